@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { canonicalJson } from '../core/base/canonical.ts';
 import { findNearest } from '../core/base/nearest.ts';
-import { drawRun, type Target } from '../sandbox/explorer/draw.ts';
+import { drawRun, drawRuns, listFeatures, MAX_MISSES, type Target } from '../sandbox/explorer/draw.ts';
 import { playRun } from '../sandbox/explorer/play.ts';
 import { type Failure, RULES } from '../sandbox/explorer/rules/judge.ts';
 import { compactRun, parseRun, type Run } from '../sandbox/explorer/run.ts';
@@ -33,6 +33,8 @@ const USAGE = `usage: muster rehearse --explore N [--config FILE] [--app NAME] [
   --seed N       draws the runs; the same seed gives the same runs (default 1)
   --config FILE  the configuration to explore (default: muster.yaml here, else the example in many variations)
   --app NAME     which of your applications (default: the first)
+  --with NAME    only runs that have this setting (fence, traffic=arc), trouble (ecs-silent) or act (people=abort);
+                 give it again for runs that have both
   --json         print one JSON object and nothing else
   --jobs N       how many processes play (default: one for each core)
   --no-shrink    do not search for the smallest run that breaks each rule
@@ -48,6 +50,7 @@ const OPTIONS = {
   seed: { type: 'string' },
   config: { type: 'string' },
   app: { type: 'string' },
+  with: { type: 'string', multiple: true },
   json: { type: 'boolean' },
   jobs: { type: 'string' },
   'no-shrink': { type: 'boolean' },
@@ -76,7 +79,7 @@ export const exploreCommand = (args: readonly string[]): Promise<number> =>
     checkRule(values.rule);
     const runs =
       values.shrink === undefined
-        ? Array.from({ length: count }, (_, nth) => drawRun(target, `${seed}-${nth + 1}`))
+        ? drawWanted(target, `${seed}`, count, values.with ?? [])
         : [await readRun(target, values.shrink)];
     const jobs = Math.min(runs.length, parseCount('--jobs', values.jobs ?? String(availableParallelism())));
     // Once, before several processes would build them at the same time.
@@ -97,6 +100,21 @@ function parseCount(flag: string, input: string): number {
   if (!/^[1-9]\d{0,4}$/.test(input))
     throw new UsageError(`${flag} takes a whole number from 1 to 99999, not '${input}'`);
   return Number(input);
+}
+
+function drawWanted(target: Target, seed: string, count: number, features: readonly string[]): Run[] {
+  const runs = drawRuns(target, seed, count, features);
+  if (runs.length === count) return runs;
+  const known = [...new Set(drawRuns(target, seed, MAX_MISSES).flatMap(listFeatures))];
+  const unknown = features.find((one) => !known.includes(one));
+  if (unknown === undefined) {
+    throw new UsageError(`${features.join(' with ')} is drawn too seldom, or never`, 'Leave out one --with.');
+  }
+  const suggestion = findNearest(unknown, known);
+  throw new UsageError(
+    `no run has '${unknown}'${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}`,
+    'The first line of --tell shows what a run has. The plainest value of a setting has no name.',
+  );
 }
 
 /** A misspelt rule would count nothing, and every run would pass. */

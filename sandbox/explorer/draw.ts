@@ -21,7 +21,12 @@ function applicationOf(target: Target, setup: Setup): ApplicationConfig {
 }
 
 const pick = <const T>(random: Random, list: readonly T[]): T => list[Math.floor(random.next() * list.length)] as T;
-const repeat = <T>(count: number, draw: () => T): T[] => Array.from({ length: count }, draw);
+const repeat = <T>(count: number, draw: (nth: number) => T): T[] =>
+  Array.from({ length: count }, (_, nth) => draw(nth));
+
+/** Gives each name a draw of its own, so a new name changes only the picks that it wins. */
+const pickName = (random: Random, names: readonly string[]): string =>
+  names.map((name) => ({ name, lot: random.split(name).next() })).reduce((a, b) => (b.lot > a.lot ? b : a)).name;
 
 /** Each setting has draws of its own, so a new one leaves the others of a seed as they were. */
 function drawSetup(random: Random, isOwn: boolean): Setup {
@@ -60,7 +65,10 @@ export function drawRun(target: Target, seed: string): Run {
   const app = applicationOf(target, setup);
   const possible = Object.keys(TROUBLES).filter((what) => TROUBLES[what]?.fits?.(app, target.isOwn) ?? true);
   // A run knows few kinds of trouble and meets them often: even draws from all kinds seldom let two of them meet.
-  const kinds = ['home-lost', ...repeat(pick(random, [1, 2, 3]), () => pick(random, possible))];
+  const kinds = [
+    'home-lost',
+    ...repeat(pick(random, [1, 2, 3]), (nth) => pickName(random.split(`kind-${nth}`), possible)),
+  ];
   const drawTrouble = (): PlannedTrouble => ({
     what: pick(random, kinds),
     at: pick(random, MOMENTS) || 1 + Math.floor(random.next() * EVENTS),
@@ -77,4 +85,29 @@ export function drawRun(target: Target, seed: string): Run {
     troubles: repeat(pick(random, [0, 1, 1, 2, 3]), drawTrouble),
   });
   return { seed, setup, acts: repeat(pick(random, [1, 1, 1, 1, 2, 2, 2, 3]), drawAct) };
+}
+
+/** Returns the names by which `--with` finds a run: `fence`, `traffic=arc`, `ecs-silent`, `people=abort`. */
+export const listFeatures = ({ setup, acts }: Run): string[] => [
+  ...Object.entries(setup).flatMap(([key, value]) => [key, `${key}=${value}`]),
+  ...acts.flatMap(({ troubles, ...act }) => [
+    ...Object.entries(act).map(([key, value]) => `${key}=${value}`),
+    ...troubles.map(({ what }) => what),
+  ]),
+];
+
+/** A search for features ends after so many draws in a row that lack one. */
+export const MAX_MISSES = 5_000;
+
+/** Returns the first runs of a seed that have all these features. They are fewer if the search ends first. */
+export function drawRuns(target: Target, seed: string, count: number, features: readonly string[] = []): Run[] {
+  const runs: Run[] = [];
+  for (let nth = 1, misses = 0; runs.length < count && misses < MAX_MISSES; nth += 1) {
+    const run = drawRun(target, `${seed}-${nth}`);
+    const present = listFeatures(run);
+    const isWanted = features.every((one) => present.includes(one));
+    if (isWanted) runs.push(run);
+    misses = isWanted ? 0 : misses + 1;
+  }
+  return runs;
 }

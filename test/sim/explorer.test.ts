@@ -48,6 +48,7 @@ describe('muster rehearse --explore', () => {
     [['--explore', '0'], /--explore takes a whole number/],
     [['--explore', '5', '--seed', 'x'], /--seed takes a whole number/],
     [['--explore', '5', '--rule', 'heal'], /there is no rule 'heal'; did you mean 'heals'/],
+    [['--explore', '5', '--with', 'ecs-silnt'], /no run has 'ecs-silnt'; did you mean 'ecs-silent'/],
     [['--tell', '{"seed":'], /no JSON/],
     [['--tell', '{"seed":"1","acts":[{"people":"dance"}]}'], /acts\.0\.people/],
     [['--tell', 'no-such-run.json'], /no-such-run\.json is not there/],

@@ -3,15 +3,14 @@ import { stringify } from 'yaml';
 import { loadConfig } from '../../../cli/artifacts.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { requireValidConfig } from '../../../infra/config-file.ts';
-import { configOf, drawRun } from '../../../sandbox/explorer/draw.ts';
+import { configOf, drawRuns } from '../../../sandbox/explorer/draw.ts';
 import { compactRun, parseRun, type Run } from '../../../sandbox/explorer/run.ts';
 import { SETTINGS } from '../../../sandbox/explorer/settings.ts';
 import { shrinkRun } from '../../../sandbox/explorer/shrink.ts';
 import { TROUBLES } from '../../../sandbox/explorer/troubles.ts';
 
 const example = { config: await loadConfig(), application: 'shop', isOwn: false };
-const draw = (seed: number, count: number, target = example) =>
-  Array.from({ length: count }, (_, nth) => drawRun(target, `${seed}-${nth + 1}`));
+const draw = (seed: number, count: number, target = example) => drawRuns(target, `${seed}`, count);
 const runs = draw(1, 1_000);
 
 test('a seed draws the same runs each time, and another seed draws others', () => {
@@ -29,6 +28,14 @@ test('1,000 runs have every value of every setting, and every trouble', () => {
   expect(missing).toEqual([]);
   const drawn = new Set(runs.flatMap(({ acts }) => acts.flatMap(({ troubles }) => troubles.map(({ what }) => what))));
   expect([...drawn].sort()).toEqual(Object.keys(TROUBLES).sort());
+});
+
+test('runs that are drawn with features are those of the seed that have them all', () => {
+  const wanted = runs.filter(
+    ({ setup, acts }) => setup['fence'] && setup['traffic'] === 'arc' && acts.some(({ people }) => people === 'abort'),
+  );
+  expect(drawRuns(example, '1', 3, ['fence', 'traffic=arc', 'people=abort'])).toEqual(wanted.slice(0, 3));
+  expect(JSON.stringify(drawRuns(example, '1', 1, ['ecs-silent']))).toContain('ecs-silent');
 });
 
 test('drawn configurations are valid', () => {
