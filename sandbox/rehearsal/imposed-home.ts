@@ -160,7 +160,17 @@ const led_s = (world: World, running: RunningApplication, operation: Operation):
 export function cutOff_s(world: World, running: RunningApplication, operation: Operation): number | null {
   const moved_s = switchover_s(world, operation);
   if (moved_s === null) return null;
-  return round(moved_s + (running.databaseEndpointUsedAt_ms() === undefined ? 0 : led_s(world, running, operation)));
+  if (running.databaseEndpointUsedAt_ms() !== undefined) return round(moved_s + led_s(world, running, operation));
+  return round(moved_s + getEndpointDelay_s(world));
+}
+
+/**
+ * Returns how much longer than the switchover a write through the global endpoint can fail. Its name follows the writer
+ * late, while the old writer still took writes in the switchover's first two phases.
+ */
+function getEndpointDelay_s({ environment }: World): number {
+  const getLast_s = (name: string): number => (environment.drawn(`rds.${name}`).at(-1) ?? 0) / 1000;
+  return Math.max(0, getLast_s('global-dns') - getLast_s('switchover-verify') - getLast_s('switchover-demote'));
 }
 
 /** Returns how long the simulated switchover took by itself, or null if there was none. */

@@ -14,9 +14,9 @@ export interface HomeTruth {
   /** How long the simulated switchover took by itself, from the call until the global cluster was available again. */
   readonly switchover_s: number | null;
   /**
-   * The part of the downtime that Muster cannot avoid. It is the switchover, and the routing of users if the remaining
-   * tasks cannot follow the writer. They cannot after a detach, because a person gave them their own cluster's
-   * endpoint.
+   * The part of the downtime that Muster cannot avoid. It is the switchover until the global endpoint leads to the new
+   * writer, or the switchover and the routing of users if the remaining tasks cannot follow the writer. They cannot
+   * after a detach, because a person gave them their own cluster's endpoint.
    */
   readonly cutOff_s: number | null;
   /**

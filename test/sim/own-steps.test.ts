@@ -3,7 +3,7 @@ import { ANA, approve, askForLiveDrill, BO, CHEN, HOME, STANDBY, watchFor } from
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { OWN_QUESTION, OWN_STEP_SCENARIOS, withSteps } from '../../sandbox/rehearsal/scenarios/own-steps.ts';
 import { play, playScenario, type Run } from './runs.ts';
-import { OWN_WAY } from './ways-home.ts';
+import { expectWay, OWN_WAY } from './ways-home.ts';
 
 function getStep({ result }: Run, id: string) {
   const step = result.steps.find((one) => one.id === id);
@@ -94,8 +94,7 @@ test('users see the page until the step `ready` is done', async () => {
 
 test('a failback calls the functions at home', async () => {
   const run = await play(OWN_WAY.scenario);
-  expect(run.result).toMatchObject({ outcome: 'succeeded', world: { writerRegion: HOME, trafficRegion: HOME } });
-  expect(run.result.home?.rows?.missingOfSurvivor).toBe(0);
+  expectWay(OWN_WAY, run);
   const calls = run.world.ownCalls.filter(({ kind }) => kind === 'failback');
   expect(calls).toMatchObject(
     ['capacity', 'ready', 'served'].map((point) => ({ point, region: HOME, to: HOME, forced: false })),

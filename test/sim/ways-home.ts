@@ -33,7 +33,7 @@ export const WAYS: readonly Way[] = [
   { scenario: 'move-back-in-the-bake', ...home },
   { scenario: 'forced-promote-in-the-bake', outcome: 'succeeded', writer: STANDBY, serves: STANDBY },
   { scenario: 'round-trip', outcome: 'succeeded', writer: STANDBY, serves: STANDBY },
-  { scenario: 'workers-home', ...home },
+  { scenario: 'workers-home', ...home, maxOverhead_s: 25 },
 ];
 
 /** Home’s database is stale and has to be made again: `failback-stale.test.ts`. */
