@@ -10,6 +10,7 @@ import { formatCount } from '../base/units.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { checkAccounts } from './accounts.ts';
+import { checkGroups } from './groups.ts';
 import { checkOverlaps } from './overlaps.ts';
 import { checkOwnSteps } from './own-steps.ts';
 
@@ -25,6 +26,7 @@ export function findContradictions(config: Config): readonly Contradiction[] {
     ...checkReservedNames(config),
     ...checkOverlaps(config),
     ...checkAccounts(config),
+    ...checkGroups(config),
     ...Object.entries(config.applications).flatMap(([name, app]) =>
       [
         ...checkSidesDiffer(app),
@@ -83,8 +85,8 @@ function checkSoloApproval({ approvals: { promote }, paging }: Config): Contradi
 
 /** The daily self-test's lock and its person have this name in the ledger. */
 function checkReservedNames(config: Config): Contradiction[] {
-  return (['applications', 'people'] as const).flatMap((list) =>
-    SELF_TEST in config[list]
+  return (['applications', 'groups', 'people'] as const).flatMap((list) =>
+    SELF_TEST in (config[list] ?? {})
       ? [{ path: [list, SELF_TEST], value: SELF_TEST, fix: "choose another name: this is the daily self-test's" }]
       : [],
   );

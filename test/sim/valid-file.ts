@@ -98,7 +98,9 @@ export const validFile: fc.Arbitrary<string> = surroundings.chain((all) => {
       name,
       { ...drawn[index], ...(isElsewhere ? { account: { id: ELSEWHERE, externalId: 'muster' } } : {}) },
     ]);
-    const file = { version: 1, account: OWN, slack: inSlack, ...people, ...more };
+    const [first, ...later] = all.map(({ name }) => name);
+    const groups = later.length < 2 ? {} : { groups: { all: [[first, ...later]] } };
+    const file = { version: 1, account: OWN, slack: inSlack, ...people, ...more, ...groups };
     return stringify({ ...file, applications: Object.fromEntries(named) }, { aliasDuplicateObjects: false });
   });
 });

@@ -36,6 +36,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
         "Muster's own AWS account, 12 digits in quotation marks. Needed if an application lives in another account: the roles there trust only this one. ARNs of other accounts are then refused.",
       newRegions:
         'Regions that AWS has opened since this version of Muster, such as `[eu-north-7]`. Every other unknown region is an error that names the nearest one.',
+      groups:
+        'Applications that move by one request and one approval. Each group has a name and a list of waves: `{ all: [[identity], [shop, blog]] }`. A wave moves when the earlier ones serve users. An application may be in several groups. No group has the name of an application.',
     },
     holders: {
       approvals: 'Who must approve.',

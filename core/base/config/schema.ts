@@ -185,6 +185,16 @@ const PromoteApproval = v.strictObject({
   alone_after_minutes: v.optional(integerSchema(10, 120)),
 });
 
+const WAVES_EXAMPLE = '[[identity], [shop, blog]]';
+const Wave = v.pipe(
+  v.array(Name, `write each wave as a list of applications, such as ${WAVES_EXAMPLE}`),
+  v.minLength(1, 'name an application in this wave, or remove the wave'),
+);
+const Waves = v.pipe(
+  v.array(Wave, `write a list of waves, such as ${WAVES_EXAMPLE}`),
+  v.minLength(1, `write at least one wave, such as ${WAVES_EXAMPLE}`),
+);
+
 /** Settings of the command line (docs/configuration.md). */
 const BreakGlass = v.strictObject({
   /**
@@ -242,6 +252,8 @@ export const ConfigSchema = v.strictObject({
   /** When Muster reminds people to rehearse. */
   drills: v.optional(Drills, {}),
   applications: v.record(Name, ApplicationSchema),
+  /** Applications that move by one decision, in waves. */
+  groups: v.optional(v.record(Name, Waves)),
 });
 
 type ParsedConfig = v.InferOutput<typeof ConfigSchema>;

@@ -5,7 +5,8 @@ export function suggestValueFix(issue: BaseIssue<unknown>): string {
   const { type, expected, input, message } = issue;
   if (type === 'strict_object' && expected?.startsWith('"')) return 'add this key';
   if (type === 'strict_object' || type === 'record') return 'write a mapping of keys';
-  if (type === 'array') return isStringOrNumber(input) ? `write a list: [${input}]` : 'write a list';
+  if (type === 'array' && !message.startsWith('write '))
+    return isStringOrNumber(input) ? `write a list: [${input}]` : 'write a list';
   const hint = suggestNotation(type, input);
   return hint === undefined || message.includes(hint) ? message : `${message}, ${hint}`;
 }

@@ -1,0 +1,31 @@
+import type { Config, Contradiction } from '../base/config/schema.ts';
+import { findNearest } from '../base/nearest.ts';
+
+/** Returns a group's waves, or undefined if `name` is no group. */
+export const findWaves = ({ groups = {} }: Config, name: string): readonly (readonly string[])[] | undefined =>
+  Object.hasOwn(groups, name) ? groups[name] : undefined;
+
+/** Returns the first group in which the application waits for an earlier wave, or undefined if it waits in none. */
+export const findGroupWithEarlierWave = ({ groups = {} }: Config, application: string): string | undefined =>
+  Object.entries(groups).find(([, waves]) => waves.slice(1).flat().includes(application))?.[0];
+
+/** Commands take a group where they take an application, so both have one namespace. */
+export function checkGroups({ groups = {}, applications }: Config): Contradiction[] {
+  const names = Object.keys(applications);
+  return Object.entries(groups).flatMap(([group, waves]) => {
+    const entries = waves.flatMap((wave, at) =>
+      wave.map((value, nth) => ({ path: ['groups', group, at, nth], value })),
+    );
+    const problems = entries.flatMap((entry, index) => {
+      const first = entries.findIndex(({ value }) => value === entry.value);
+      if (first < index) return [{ ...entry, fix: 'remove it here: a group names each application once' }];
+      if (names.includes(entry.value)) return [];
+      if (Object.hasOwn(groups, entry.value)) return [{ ...entry, fix: 'this is a group: name its applications' }];
+      const near = findNearest(entry.value, names);
+      const fix = near === undefined ? `write one of the applications: ${names.join(', ')}` : `did you mean '${near}'?`;
+      return [{ ...entry, fix }];
+    });
+    const fix = 'choose another name for the group: an application has this one';
+    return names.includes(group) ? [{ path: ['groups', group], value: waves, fix }, ...problems] : problems;
+  });
+}
