@@ -1,6 +1,6 @@
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../../engine/extension.ts';
 import { getRetryLabel, type StepState } from '../../engine/folds/steps.ts';
-import { actions, type Block, type Button, context, plainText } from '../../engine/format/block-kit.ts';
+import { actions, type Block, type Button, plainText } from '../../engine/format/block-kit.ts';
 import { prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getStepRules, type StepId } from '../../engine/steps.ts';
@@ -66,11 +66,15 @@ export function renderMoveBackButton(operation: Operation, now: string): readonl
 }
 
 /** People decide about one step at a time, so that the message stays short. */
-export function renderPauseButtons(operation: Operation): readonly Block[] {
-  const [first, ...others] = listPausedSteps(operation);
-  if (operation.ended !== undefined || first === undefined) return [];
-  const titles = others.map(({ step }) => `"${quoteStepTitle(step, operation)}"`).join(', ');
-  return [...renderPauseRow(operation, first), ...(others.length === 0 ? [] : [context(`Next to decide: ${titles}.`)])];
+export const renderPauseButtons = (operation: Operation, phase: Phase): readonly Block[] =>
+  phase.phase === 'paused' ? phase.steps.slice(0, 1).flatMap((state) => renderPauseRow(operation, state)) : [];
+
+/** Returns the line that names the paused steps whose buttons come after the present decision. */
+export function formatNextDecisions(operation: Operation, phase: Phase): readonly string[] {
+  if (phase.phase !== 'paused' && phase.phase !== 'asking') return [];
+  const waiting = listPausedSteps(operation).slice(phase.phase === 'paused' ? 1 : 0);
+  const titles = waiting.map(({ step }) => `"${quoteStepTitle(step, operation)}"`).join(', ');
+  return waiting.length === 0 ? [] : [`Next to decide: ${titles}.`];
 }
 
 function renderPauseRow(operation: Operation, { step, pause }: StepState): readonly Block[] {

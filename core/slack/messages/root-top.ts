@@ -37,7 +37,6 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
       return [
         ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, users)),
         ...formatSoloWarning(operation, config),
-        ...(phase.asking === undefined ? [] : formatApprovalLines(operation, config, phase.asking)),
       ];
     case 'running': {
       const past = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';

@@ -18,7 +18,12 @@ import { getModeRules } from '../../plan/live-drill.ts';
 import { leavesHome } from '../../plan/plan.ts';
 import { encodeMessageState, getStepIndicator, type StepIndicator } from './message-state.ts';
 import { listApplicableSteps } from './progress.ts';
-import { renderDecisionButtons, renderMoveBackButton, renderPauseButtons } from './root-buttons.ts';
+import {
+  formatNextDecisions,
+  renderDecisionButtons,
+  renderMoveBackButton,
+  renderPauseButtons,
+} from './root-buttons.ts';
 import { getClaims } from './root-claims.ts';
 import { TO_DO_HEADING } from './root-ended.ts';
 import { formatFooter, formatRequestSummary } from './root-footer.ts';
@@ -43,14 +48,16 @@ export function renderRootMessage(stored: Operation, config: Config, now: string
   const mentions = formatMentions(operation, config, phase);
   const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
   const top = prependMentions(mentions, formatTopLines(operation, config, phase));
+  const next = formatNextDecisions(operation, phase);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
     withClaims(section(top.join('\n')), getClaims(operation, phase)),
-    ...renderPauseButtons(operation),
+    ...renderPauseButtons(operation, phase),
     ...renderDecisionButtons(operation, phase),
+    ...next.map((line) => context(line)),
     ...(phase.phase === 'ended' ? renderMoveBackButton(operation, now) : []),
     ...renderStepStrip(operation, phase),
-    context(formatFooter(operation, config, phase, now, countRows(top) > MAX_ROWS)),
+    context(formatFooter(operation, config, phase, now, countRows([...top, ...next]) > MAX_ROWS)),
   ];
   return {
     text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),

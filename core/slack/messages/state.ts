@@ -38,8 +38,7 @@ export type Phase =
       readonly at: string;
     }
   | { readonly phase: 'aborting'; readonly by: string; readonly reason: string }
-  /** `asking` is an open approval in a parallel branch. */
-  | { readonly phase: 'paused'; readonly steps: readonly StepState[]; readonly asking: ApprovalPhase | undefined }
+  | { readonly phase: 'paused'; readonly steps: readonly StepState[] }
   | { readonly phase: 'running'; readonly steps: readonly StepState[] }
   | { readonly phase: 'ended'; readonly ended: NonNullable<Operation['ended']> };
 
@@ -57,14 +56,17 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
     round === undefined || decision !== undefined
       ? undefined
       : quorumToPhase(evaluateQuorum(createBallot(config, operation), round, now), round);
-  if (paused.length > 0) return { phase: 'paused', steps: paused, asking: open?.phase === 'asking' ? open : undefined };
+  // People decide one thing at a time. An approval expires, so it comes before a pause in a parallel branch.
+  if (open?.phase === 'asking') return open;
+  const answer = decision ?? (open?.phase === 'decided' ? open : undefined);
+  const isClosing = answer?.what === 'declined' && getDeclineEffect(operation) === 'ends';
+  if (paused.length > 0 && !isClosing) return { phase: 'paused', steps: paused };
   if (round === undefined && steps.length > 0 && !KIND_TRAITS[operation.plan.kind].needsApproval) {
     return { phase: 'running', steps: steps.filter(({ status }) => status === 'running') };
   }
   if (decision === undefined) return open ?? { phase: 'starting' };
   // The work that people approved first has begun. If they are asked again in the middle, it goes on, unless a decline
   // ends it.
-  const isClosing = decision.what === 'declined' && getDeclineEffect(operation) === 'ends';
   const hasBegun = !isClosing && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
   if (decision.what === 'approved' || decision.what === 'not-needed' || hasBegun) {
     const running = steps.filter((step) => step.status === 'running' && step.step !== 'request-approval');
@@ -78,11 +80,8 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
   return { phase: 'decided', what: decision.what, by: decision.by, at: decision.at };
 }
 
-/** Returns the question that people have to decide now, whatever else goes on. */
-export function findOpenApproval(phase: Phase): ApprovalPhase | undefined {
-  if (phase.phase === 'paused') return phase.asking;
-  return phase.phase === 'asking' ? phase : undefined;
-}
+export const findOpenApproval = (phase: Phase): ApprovalPhase | undefined =>
+  phase.phase === 'asking' ? phase : undefined;
 
 function quorumToPhase(state: QuorumState, round: ApprovalRound): Phase {
   switch (state.state) {

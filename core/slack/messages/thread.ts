@@ -98,6 +98,9 @@ function needsAttention(event: LedgerEvent, operation: Operation, phase: Phase):
       return phase.phase === 'paused' && isPaused(operation, event.data.step);
     case 'approval-asked':
       return findOpenApproval(phase) !== undefined;
+    // A pause has waited behind this approval.
+    case 'approval-decided':
+      return phase.phase === 'paused';
     default:
       return false;
   }

@@ -42,7 +42,9 @@ export function measureOutage(operation: Operation, watchRecords: WatchRecords =
   const isUpperBound = bound === 'at-most';
   const later = observed.filter(({ at }) => at >= since);
   const end = isUpperBound ? until : getLastKnownDown(operation, later, outageStart, until);
-  const served = isUpperBound ? listCertainlyServed(operation, later) : listServedSpans(later, outageStart, end);
+  const served = isUpperBound
+    ? listCertainlyServed(operation, later)
+    : listServedSpans(operation, later, outageStart, end);
   const isNoticed = bound === 'seen' && watchRecords.notifiedAt !== undefined && watchRecords.notifiedAt >= since;
   const outage = {
     ...outageStart,
@@ -130,21 +132,23 @@ function listCertainlyServed(operation: Operation, observed: readonly UsersObser
 
 /**
  * Returns when users were served in between. For a lower bound, a span begins with the observation before. For an
- * estimate, it begins with its own first observation, as an outage does.
+ * estimate, it begins halfway between the two. Once Muster moves users, its steps tell more than that.
  */
 function listServedSpans(
+  operation: Operation,
   observed: readonly UsersObserved[],
   { since, bound }: OutageStart,
   until: string,
 ): readonly Span[] {
-  const unobserved_ms = bound === 'at-least' ? OBSERVATION_INTERVAL_MS : 0;
+  const [interruptedAt = until] = listInterruptions(operation);
   const spans: Span[] = [];
   let down_ms = Date.parse(since);
   let from_ms: number | undefined;
   for (const observation of [...observed, { at: until, canWrite: 'none' } as const]) {
     const at_ms = Date.parse(observation.at);
     if (!isOutage(observation)) {
-      from_ms ??= Math.max(down_ms, at_ms - unobserved_ms);
+      const likely_ms = observation.at < interruptedAt ? (down_ms + at_ms) / 2 : at_ms;
+      from_ms ??= bound === 'at-least' ? Math.max(down_ms, at_ms - OBSERVATION_INTERVAL_MS) : likely_ms;
       continue;
     }
     if (from_ms !== undefined) spans.push({ from_ms, to_ms: at_ms });

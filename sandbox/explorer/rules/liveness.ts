@@ -7,13 +7,19 @@ import { isApprovedMove, isWaitingForPeople, type Rule, requestedAt_ms } from '.
 
 /** What must happen in time. Where users cannot write, either Muster is at work, or people know that they are needed. */
 export const LIVENESS: Readonly<Record<string, Rule>> = {
-  /** While users cannot write and an API could move them, an open operation asks people within 12 minutes. */
+  /**
+   * While users cannot write and an API could move them, an open operation asks people within 12 minutes. A question
+   * would only hold up a move that has just finished a step.
+   */
   'acts-or-asks': ({ stage, app, fail, countMinutes }) => ({
-    onSample: ({ isDown, users }, operation) => {
+    onSample: ({ at_ms, isDown, users }, operation) => {
       const canRoute =
         app.config.traffic.strategy !== 'record' || (stage.serves(ROUTE_53_REGION) && !stage.isHindered('routing'));
       const isSilent = isDown && canRoute && operation !== undefined && !isWaitingForPeople(operation);
-      if (countMinutes(isSilent) > 12) fail(`for 12 minutes Muster has asked no one, and users meet ${users}`);
+      if (countMinutes(isSilent) <= 12) return;
+      const ends_ms = [...(operation?.steps.values() ?? [])].map(({ endedAt }) => Date.parse(endedAt ?? '') || 0);
+      if (at_ms - Math.max(...ends_ms) > 3 * MINUTE_MS)
+        fail(`for 12 minutes Muster has asked no one, and users meet ${users}`);
     },
   }),
 

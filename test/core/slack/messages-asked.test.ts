@@ -60,6 +60,14 @@ const STATES: readonly (readonly [string, () => Streams])[] = [
   ['a fallback, midway', () => askedAbout(underWay(HEALTHY).pass(700), 'failover', 'the switchover is stuck')],
 ];
 
+test('a pause in the other branch waits until the approval is decided', () => {
+  const streams = STATES.find(([name]) => name.includes('other branch is paused'))?.[1]();
+  if (streams === undefined) throw new Error('no such state');
+  const text = JSON.stringify(renderRootMessage(streams.operation(), config, streams.now).blocks);
+  expect(text).toMatch(/"action_id":"approve".*Next to decide: \\"Scale out/);
+  expect(text).not.toContain('"action_id":"retry"');
+});
+
 describe.each(STATES)('%s', (_, state) => {
   const streams = state();
   const operation = streams.operation();

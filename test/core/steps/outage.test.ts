@@ -150,7 +150,7 @@ test('an outage that Route 53 had ended before the request is measured only by t
   const lost = (seconds: number): Scene => ({ home: 'lost', writer: 'none', seconds });
   const placements = watched({ seconds: -600 }, lost(-540), lost(-480), lost(-420), { ...served, seconds: -360 });
   const outage = measureOutage(ended, { placements });
-  expect([outage?.bound, outage && totalOutage_s(outage)]).toEqual(['seen', 180]);
+  expect([outage?.bound, outage && totalOutage_s(outage)]).toEqual(['seen', 150]);
 });
 
 describe('what is said', () => {
