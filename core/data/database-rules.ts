@@ -118,7 +118,7 @@ export interface CallObstacle {
 export interface DatabaseRunbook {
   /** Lines of bash that assign the names of muster.yaml. */
   listVariables(from: Side, to: Side): readonly string[];
-  /** Bash for each script. It defines `choose`, `is_ours`, `begin_move` and `end_move`. */
+  /** Bash for each script. It defines `prepare_move`, `has_moved`, `start_database_move` and `await_database_move`. */
   readonly promote: readonly string[];
   readonly failback: readonly string[];
   /** The methods that `promote-dr.sh` accepts beside switchover and failover, and what each means. */

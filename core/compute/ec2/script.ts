@@ -3,24 +3,24 @@ import { bash } from '../../base/shell.ts';
 export const EC2_SCRIPT = bash`
 # ---- EC2 Auto Scaling groups ----
 
-ec2_target_groups() { :; }
+ec2_list_target_groups() { :; }
 ec2_restart() { :; }
 
 # Weighted instances count their units, whose sum may be printed as 6.0.
-ec2_count() {
-  local seen
-  seen=$(aws autoscaling describe-auto-scaling-groups --region "$REGION" --auto-scaling-group-names "$SERVICE" \
+ec2_read_count() {
+  local output
+  output=$(aws autoscaling describe-auto-scaling-groups --region "$REGION" --auto-scaling-group-names "$SERVICE" \
     --query "AutoScalingGroups[0].[DesiredCapacity,sum(Instances[?LifecycleState=='InService'].to_number(WeightedCapacity||'1')),length(Instances[?LifecycleState=='InService'])]" 2>&1) || return 1
-  read -r COUNT UP INSTANCES <<<"$seen"
-  UP=$\{UP%.*}
+  read -r COUNT HEALTHY INSTANCES <<<"$output"
+  HEALTHY=$\{HEALTHY%.*}
 }
 
-ec2_bounds() {
+ec2_read_bounds() {
   aws autoscaling describe-auto-scaling-groups --region "$REGION" --auto-scaling-group-names "$SERVICE" \
     --query "AutoScalingGroups[0].[MinSize,MaxSize,contains(SuspendedProcesses[].ProcessName,'AlarmNotification')]"
 }
 
-ec2_set() {
+ec2_set_capacity() {
   if [ "$4" = true ]; then
     # Named: without names the termination of instances is suspended, too.
     aws autoscaling suspend-processes --region "$REGION" --auto-scaling-group-name "$SERVICE" \

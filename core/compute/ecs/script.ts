@@ -3,35 +3,35 @@ import { bash } from '../../base/shell.ts';
 export const ECS_SCRIPT = bash`
 # ---- ECS services ----
 
-ecs_target_groups() {
+ecs_list_target_groups() {
   aws ecs describe-services --region "$REGION" --cluster "$CLUSTER" --services "$SERVICE" \
-    --query "services[0].[taskSets[].loadBalancers[].targetGroupArn,loadBalancers[?targetGroupArn=='$TARGETS'||advancedConfiguration.alternateTargetGroupArn=='$TARGETS'].[targetGroupArn,advancedConfiguration.alternateTargetGroupArn][]][][]"
+    --query "services[0].[taskSets[].loadBalancers[].targetGroupArn,loadBalancers[?targetGroupArn=='$TARGET_GROUP'||advancedConfiguration.alternateTargetGroupArn=='$TARGET_GROUP'].[targetGroupArn,advancedConfiguration.alternateTargetGroupArn][]][][]"
 }
 
 # ECS runs one task of a DAEMON service on each instance, and takes no count for it.
-ecs_count() {
-  local seen state
-  seen=$(aws ecs describe-services --region "$REGION" --cluster "$CLUSTER" --services "$SERVICE" \
+ecs_read_count() {
+  local output state
+  output=$(aws ecs describe-services --region "$REGION" --cluster "$CLUSTER" --services "$SERVICE" \
     --query 'services[0].[desiredCount,runningCount,status,schedulingStrategy]' 2>&1) || return 1
-  read -r COUNT UP state STRATEGY <<<"$seen"
+  read -r COUNT HEALTHY state STRATEGY <<<"$output"
   [ "$state" = ACTIVE ] || COUNT=None
 }
 
-ecs_bounds() {
+ecs_read_bounds() {
   aws application-autoscaling describe-scalable-targets --region "$REGION" --service-namespace ecs \
     --resource-ids "service/$CLUSTER/$SERVICE" --scalable-dimension ecs:service:DesiredCount \
     --query 'ScalableTargets[0].[MinCapacity,MaxCapacity,SuspendedState.DynamicScalingInSuspended]'
 }
 
 # Bounds first, or scaling undoes the count.
-ecs_set() {
+ecs_set_capacity() {
   [ "$STRATEGY" != DAEMON ] || return 0
-  if [ "$LOW" != None ]; then
+  if [ "$SCALING_MIN" != None ]; then
     aws application-autoscaling register-scalable-target --region "$REGION" --service-namespace ecs \
       --resource-id "service/$CLUSTER/$SERVICE" --scalable-dimension ecs:service:DesiredCount \
       --min-capacity "$1" --max-capacity "$3" \
       --suspended-state "DynamicScalingInSuspended=$4,DynamicScalingOutSuspended=$4,ScheduledScalingSuspended=$4" >/dev/null ||
-      say "the scaling of $NAME in $REGION could not be set"
+      log "the scaling of $NAME in $REGION could not be set"
   fi
   aws ecs update-service --region "$REGION" --cluster "$CLUSTER" --service "$SERVICE" --desired-count "$2" \
     --query service.desiredCount >/dev/null
@@ -39,6 +39,6 @@ ecs_set() {
 
 ecs_restart() {
   aws ecs update-service --region "$REGION" --cluster "$CLUSTER" --service "$SERVICE" --force-new-deployment \
-    --query service.serviceName || say "$NAME was not restarted (CodeDeploy's services refuse it): stop its old tasks one by one"
+    --query service.serviceName || log "$NAME was not restarted (CodeDeploy's services refuse it): stop its old tasks one by one"
 }
 `;

@@ -7,15 +7,15 @@ import type { Aurora } from './config.ts';
 export const createAuroraRunbook = (database: Aurora, app: Regions): DatabaseRunbook => ({
   listVariables: (from, to) => [
     formatAssignments({ GLOBAL: database.globalCluster, FROM_CLUSTER: database[from], TO_CLUSTER: database[to] }),
-    formatAssignments({ STUCK_S: database.stuckAfter_minutes * 60 }),
+    formatAssignments({ STUCK_AFTER_S: database.stuckAfter_minutes * 60 }),
     ...(to === 'home'
-      ? [formatAssignments({ SYNCED_MS: database.syncedBelow_ms, SYNCED_S: database.syncedFor_minutes * 60 })]
+      ? [formatAssignments({ SYNCED_BELOW_MS: database.syncedBelow_ms, SYNCED_FOR_S: database.syncedFor_minutes * 60 })]
       : []),
   ],
   promote: [renderDatabaseCallsBash(), renderChooseMethodBash()],
   failback: [renderDatabaseCallsBash(), renderAwaitSyncBash()],
   methods: [['detach', 'where AWS refuses a failover or it hangs: the database endpoint changes']],
-  reconnect: ['  to_services restart_service || true'],
+  reconnect: ['  each_to_service restart_service || true'],
   planMove: (isForced) => ({
     method: isForced ? 'failover' : 'switchover',
     fallback: isForced ? 'detach' : 'failover',

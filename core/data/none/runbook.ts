@@ -15,28 +15,28 @@ export const createEmptyRunbook = (): DatabaseRunbook => ({
 /** Only a silent home is left by force. */
 const renderPromoteBash = (): string => bash`
 # ---- The application has no database: capacity and users move ----
-is_ours() { is_led; }
-begin_move() { :; }
-end_move() { :; }
-lag_within() { echo "no database"; }
-answers_at_home() { briefly look_service; }
+has_moved() { is_dns_switched; }
+start_database_move() { :; }
+await_database_move() { :; }
+read_lag_ms() { echo "no database"; }
+probe_service() { with_short_timeout read_service; }
 # Without a service in muster.yaml, only its load balancer shows whether home is lost. Any answer counts.
-home_answers() {
-  if [ "$SERVICES" != 0 ]; then from_services answers_at_home; return; fi
-  has curl || return 0
+is_source_reachable() {
+  if [ "$SERVICE_COUNT" != 0 ]; then each_from_service probe_service; return; fi
+  has_command curl || return 0
   [ "$(curl -sS -m 3 -o /dev/null -w '%{http_code}' --connect-to "::$FROM_TARGET:443" "$HEALTH_URL" 2>/dev/null)" != 000 ]
 }
-choose() {
-  METHOD=$WANTED
-  [ -z "$WANTED" ] || return 0
+prepare_move() {
+  METHOD=$ACTION
+  [ -z "$ACTION" ] || return 0
   METHOD=switchover
-  home_answers || { sleep 5 && home_answers; } || METHOD=failover
+  is_source_reachable || { sleep 5 && is_source_reachable; } || METHOD=failover
 }
 `;
 
 const renderFailbackBash = (): string => bash`
-choose() { say "the application has no database: capacity and users move"; }
-is_ours() { is_led; }
-begin_move() { :; }
-end_move() { :; }
+prepare_move() { log "the application has no database: capacity and users move"; }
+has_moved() { is_dns_switched; }
+start_database_move() { :; }
+await_database_move() { :; }
 `;

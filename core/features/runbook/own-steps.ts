@@ -20,7 +20,7 @@ export function describeOwnStep(point: OwnPoint, app: ApplicationConfig, move: M
   return { title: step.title, line, expect: EXPECTED };
 }
 
-/** Returns the functions `own_capacity`, `own_ready` and `own_served` of a script. They print, and people act. */
+/** Returns the functions `run_own_capacity`, `run_own_ready` and `run_own_served` of a script. They print, and people act. */
 export function renderOwnStepsBash(application: string, app: ApplicationConfig, to: Side): string {
   const move =
     to === 'standby'
@@ -28,13 +28,13 @@ export function renderOwnStepsBash(application: string, app: ApplicationConfig, 
       : ({ application, kind: 'failback', from: app.standby, to: app.home } as const);
   return OWN_POINTS.flatMap((point) => {
     const [planned, forced] = [false, true].map((forced) => describeOwnStep(point, app, { ...move, forced }));
-    if (planned === undefined || forced === undefined) return [`own_${point}() { :; }`];
+    if (planned === undefined || forced === undefined) return [`run_own_${point}() { :; }`];
     return [
       '# shellcheck disable=SC2016',
-      `own_${point}() {`,
+      `run_own_${point}() {`,
       `  local line=${shellQuote(planned.line)}`,
       ...(to === 'standby' ? [`  [ "$METHOD" = switchover ] || line=${shellQuote(forced.line)}`] : []),
-      `  part ${shellQuote(planned.title)}`,
+      `  print_heading ${shellQuote(planned.title)}`,
       `  printf '%s\\n' "$line"`,
       `  confirm ${shellQuote(`This step is yours. Expect: ${planned.expect}`)} yes`,
       '}',

@@ -83,7 +83,7 @@ function listSharedFunctions(app: ApplicationConfig, to: Side): readonly string[
     getTrafficRunbook(app, to).script,
     ...(listener === undefined ? [] : [LISTENER_BASH]),
     ...(caches.length === 0 ? [] : [CACHES_BASH]),
-    ['after_move() {', ...(afterMove.length === 0 ? ['  :'] : afterMove), '}'].join('\n'),
+    ['finish_move() {', ...(afterMove.length === 0 ? ['  :'] : afterMove), '}'].join('\n'),
   ];
 }
 
@@ -103,7 +103,7 @@ function renderHeader(file: string, purpose: string, usage: readonly (readonly [
 ${uses.join('\n')}
 # shellcheck disable=SC2034,SC2317
 set -uo pipefail
-ME=$0
-WANTED=\${1:-}
-case $WANTED in ${known}) ;; *) sed -n '2,/^# shell/p' "$0"; exit 2 ;; esac`;
+SCRIPT=$0
+ACTION=\${1:-}
+case $ACTION in ${known}) ;; *) sed -n '2,/^# shell/p' "$0"; exit 2 ;; esac`;
 }

@@ -33,19 +33,19 @@ export function renderScriptSettings({ config, name, app, from, to }: ScriptCont
     ...getDatabaseRunbook(app).listVariables(from, to),
     formatAssignments({ RECORD: traffic.record, FROM_TARGET: traffic[from].target, TO_TARGET: traffic[to].target }),
     formatAssignments(getTrafficRunbook(app, to).variables),
-    formatAssignments({ SERVICES: app.services.length }),
+    formatAssignments({ SERVICE_COUNT: app.services.length }),
     formatAssignments({ HEALTH_URL: verify.healthUrl, WRITE_URL: verify.writeUrl ?? '' }),
     formatAssignments({
       RESOLVERS: verify.resolvers.join(' '),
       IN_A_ROW: verify.inARow,
-      VERIFY_S: verify.within_minutes * 60,
+      VERIFY_TIMEOUT_S: verify.within_minutes * 60,
     }),
     ...(listOneRegionTables(app).length === 0
       ? []
-      : [formatAssignments({ ONE_REGION: listOneRegionTables(app).join(' ') })]),
+      : [formatAssignments({ ONE_REGION_TABLES: listOneRegionTables(app).join(' ') })]),
     ...(app.listener === undefined
       ? []
-      : [formatAssignments({ LISTENER: app.listener.arn, LISTENER_TARGETS: app.listener.activeTargetGroupArn })]),
+      : [formatAssignments({ LISTENER: app.listener.arn, LISTENER_TARGET_GROUP: app.listener.activeTargetGroupArn })]),
   ];
   return [...lines, '', ...renderIterators({ config, name, app, from, to })].join('\n');
 }
@@ -58,18 +58,18 @@ function renderIterators({ app, from, to }: ScriptContext): readonly string[] {
   return [
     ...sides.flatMap(([prefix, region, side]) => [
       renderIterator(
-        `${prefix}_services`,
+        `each_${prefix}_service`,
         app.services.map((service) => toServiceItem(service, side, app.enough_percent)),
         region,
       ),
       renderIterator(
-        `${prefix}_workers`,
+        `each_${prefix}_worker`,
         app.workers.map((worker) => toWorkerItem(worker, side)),
         region,
       ),
     ]),
     renderIterator(
-      'home_listeners',
+      'each_home_listener',
       (app.fence?.listeners ?? []).map((arn) => ({ call: shellQuote(arn) })),
     ),
     ...Object.entries(getTrafficRunbook(app, to).lists).map(([list, items]) =>
@@ -92,10 +92,10 @@ function renderIterator(name: string, items: readonly IteratorItem[], region?: s
   if (items.length === 0) return `${name}() { :; }`;
   const calls = items.flatMap(({ values, call }) => [
     ...(values === undefined ? [] : [`  ${formatAssignments(values)}`]),
-    `  "$@"${call === undefined ? '' : ` ${call}`} || bad=1`,
+    `  "$@"${call === undefined ? '' : ` ${call}`} || failed=1`,
   ]);
-  const first = region === undefined ? '  local bad=0' : `  local bad=0 REGION=$${region}`;
-  return [`${name}() {`, first, ...calls, '  return $bad', '}'].join('\n');
+  const first = region === undefined ? '  local failed=0' : `  local failed=0 REGION=$${region}`;
+  return [`${name}() {`, first, ...calls, '  return $failed', '}'].join('\n');
 }
 
 function toServiceItem(service: ServiceConfig, side: Side, enough_percent: number): IteratorItem {
@@ -105,12 +105,12 @@ function toServiceItem(service: ServiceConfig, side: Side, enough_percent: numbe
       NAME: service.name,
       KIND: service.kind,
       ...getComputeRules(service).getScriptValues(side),
-      TARGETS: service[side].targetGroupArn ?? '',
+      TARGET_GROUP: service[side].targetGroupArn ?? '',
       WORKER: isWorker(service) ? 'yes' : 'no',
       MIN: active.min,
       DESIRED: active.desired,
       MAX: active.max,
-      ENOUGH: getMinimumHealthy(active.desired, enough_percent),
+      MIN_HEALTHY: getMinimumHealthy(active.desired, enough_percent),
       IDLE_MIN: idle.min,
       IDLE_DESIRED: idle.desired,
       IDLE_MAX: idle.max,

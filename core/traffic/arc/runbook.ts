@@ -28,22 +28,22 @@ export function createArcRunbook(
 check_traffic() { :; }
 set_controls() {
   local endpoint region
-  SEEN=''
+  PROGRESS=''
   for endpoint in $ENDPOINTS; do
     region=$\{endpoint#*cluster.}
     region=$\{region%%.*}
-    briefly aws route53-recovery-cluster update-routing-control-states --region "$region" --endpoint-url "$endpoint" \
+    with_short_timeout aws route53-recovery-cluster update-routing-control-states --region "$region" --endpoint-url "$endpoint" \
       --update-routing-control-state-entries "RoutingControlArn=$ON,RoutingControlState=On" "RoutingControlArn=$OFF,RoutingControlState=Off" &&
       return 0
   done
   return 1
 }
 # AWS answers a conflict with another change with "try again".
-lead_to_standby() {
-  wait_for 45 "the routing controls" set_controls || stop "No endpoint of the cluster set the routing controls, for the reason above."
-  say "the routing controls lead users to $TO"
+route_to_standby() {
+  wait_for 45 "the routing controls" set_controls || die "No endpoint of the cluster set the routing controls, for the reason above."
+  log "the routing controls lead users to $TO"
 }
-lead_home() { lead_to_standby; }
+route_home() { route_to_standby; }
 `,
   };
 }

@@ -26,7 +26,7 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
     ],
     otherwise:
       'Route 53’s own API is in us-east-1: without an answer, try again. If the list is `[]`, no record set is left to move. If Route 53 refuses the change, make it in the console.',
-    variables: { ZONE: traffic.hostedZoneId, TO_ZONE: zoneId, TO_TARGET6: aliasTargetName(target, 'AAAA') },
+    variables: { ZONE: traffic.hostedZoneId, TO_ZONE: zoneId, TO_TARGET_IPV6: aliasTargetName(target, 'AAAA') },
     lists: { each_name: listRecordNames(traffic).map((name) => ({ NAME: normalizeHostName(name) })) },
     script: bash`
 # Adds the changes for one name to CHANGES. What is there moves: a record left behind would lead its users to what is lost.
@@ -39,33 +39,33 @@ add_name() {
   for type in $types; do
     case $type in
       A/ | AAAA/) CHANGES="$CHANGES$\{CHANGES:+,}$(change_of "$\{type%/}")" ;;
-      *) stop "$NAME has a record set that this script does not move ($type): move it by hand in the console." ;;
+      *) die "$NAME has a record set that this script does not move ($type): move it by hand in the console." ;;
     esac
   done
-  [ -n "$types" ] || stop "$NAME is not in the hosted zone $ZONE."
+  [ -n "$types" ] || die "$NAME is not in the hosted zone $ZONE."
 }
 change_of() {
   local target=$TO_TARGET
-  [ "$1" = A ] || target=$TO_TARGET6
+  [ "$1" = A ] || target=$TO_TARGET_IPV6
   printf '{"Action":"UPSERT","ResourceRecordSet":{"Name":"%s","Type":"%s","AliasTarget":{"DNSName":"%s","HostedZoneId":"%s","EvaluateTargetHealth":false}}}' \
     "$NAME" "$1" "$target" "$TO_ZONE"
 }
-is_in_sync() {
-  SEEN=$(aws route53 get-change --region us-east-1 --id "$CHANGE" --query ChangeInfo.Status) && [ "$SEEN" = INSYNC ]
+is_change_in_sync() {
+  PROGRESS=$(aws route53 get-change --region us-east-1 --id "$CHANGE" --query ChangeInfo.Status) && [ "$PROGRESS" = INSYNC ]
 }
 # Before anything moves: users could not follow a record that this cannot change.
 check_traffic() {
   CHANGES=''
-  each_name add_name || say "Route 53 (us-east-1) does not answer: users can be moved only once it does"
+  each_name add_name || log "Route 53 (us-east-1) does not answer: users can be moved only once it does"
 }
-lead_to_standby() {
+route_to_standby() {
   CHANGES=''
-  each_name add_name || stop "Route 53 (us-east-1) does not answer, and $RECORD is moved only there. Run this script again until it does."
+  each_name add_name || die "Route 53 (us-east-1) does not answer, and $RECORD is moved only there. Run this script again until it does."
   CHANGE=$(aws route53 change-resource-record-sets --region us-east-1 --hosted-zone-id "$ZONE" \
-    --change-batch "{\"Changes\":[$CHANGES]}" --query ChangeInfo.Id) || stop "Route 53 did not take the change, for the reason above."
-  wait_for 300 "Route 53" is_in_sync || say "Route 53 took the change and does not say that it has arrived everywhere"
+    --change-batch "{\"Changes\":[$CHANGES]}" --query ChangeInfo.Id) || die "Route 53 did not take the change, for the reason above."
+  wait_for 300 "Route 53" is_change_in_sync || log "Route 53 took the change and does not say that it has arrived everywhere"
 }
-lead_home() { lead_to_standby; }
+route_home() { route_to_standby; }
 `,
   };
 }

@@ -22,22 +22,22 @@ export function createStopRunbook(
     lists: {},
     script: bash`
 check_traffic() { :; }
-lead_to_standby() {
+route_to_standby() {
   aws s3api put-object --region "$STANDBY" --bucket "$FLAG_BUCKET" --key "$FLAG_KEY" --content-type text/plain >/dev/null ||
-    stop "The flag that leads users to $STANDBY could not be put."
-  if briefly aws route53 update-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" --disabled --inverted \
+    die "The flag that leads users to $STANDBY could not be put."
+  if with_short_timeout aws route53 update-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" --disabled --inverted \
     --query HealthCheck.Id >/dev/null; then
-    say "the flag is there, and the health check is pinned"
+    log "the flag is there, and the health check is pinned"
   else
-    say "NOT PINNED: Route 53 does not answer. Users arrive all the same. Run this script again later: unpinned, users go home if the flag’s endpoint fails"
+    log "NOT PINNED: Route 53 does not answer. Users arrive all the same. Run this script again later: unpinned, users go home if the flag’s endpoint fails"
   fi
 }
-lead_home() {
+route_home() {
   aws s3api delete-object --region "$STANDBY" --bucket "$FLAG_BUCKET" --key "$FLAG_KEY" >/dev/null ||
-    stop "The flag that holds users in $STANDBY could not be removed."
+    die "The flag that holds users in $STANDBY could not be removed."
   aws route53 update-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" --no-disabled --inverted \
-    --query HealthCheck.Id >/dev/null || stop "Route 53 did not take the change: users stay in $STANDBY until the health check watches again."
-  say "the flag is gone, and the health check watches again"
+    --query HealthCheck.Id >/dev/null || die "Route 53 did not take the change: users stay in $STANDBY until the health check watches again."
+  log "the flag is gone, and the health check watches again"
 }
 `,
   };

@@ -63,7 +63,7 @@ test('a plan lists the steps of its kind by the team’s titles, in the order in
 test('a script prints the call or the question, and waits for a confirmation', () => {
   const app = shop(withSteps({ capacity: PODS, ready: { title: "It's $(ours)", ask: 'Is `it` open?' } }));
   const run = (script: string, input = '') => spawnSync('bash', ['-c', script], { input, encoding: 'utf8' });
-  const script = `${HELPERS_BASH}\n${renderOwnStepsBash('shop', app, 'standby')}\nMETHOD=failover; own_served; own_capacity; own_ready`;
+  const script = `${HELPERS_BASH}\n${renderOwnStepsBash('shop', app, 'standby')}\nMETHOD=failover; run_own_served; run_own_capacity; run_own_ready`;
   const { status, stdout } = run(script, 'yes\nno\n');
   expect([status, stdout]).toEqual([1, expect.stringContaining("== It's $(ours)\n# Is `it` open?\n")]);
   const [command] = /^aws lambda invoke --region us-west-2 --function-name pods .*$/m.exec(stdout) ?? [];

@@ -3,36 +3,36 @@ import { bash } from '../../../base/shell.ts';
 /** The main part of `failback.sh`, in the order of core/operations/failback.ts. */
 export const FAILBACK_MAIN_BASH = bash`
 # ---- What it does ----
-look_who
-if [ "$WANTED" = idle ]; then
-  is_ours || stop "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
-  from_services idle_service
+check_caller
+if [ "$ACTION" = idle ]; then
+  has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
+  each_from_service scale_in_service
   exit
 fi
-part 'Look'
+print_heading 'Look'
 check_traffic
-choose
-start_for_users
-own_capacity
-home_listeners open_listener
+prepare_move
+start_user_services
+run_own_capacity
+each_home_listener open_listener
 confirm "$TO is ready. A SWITCHOVER of $APP brings writer and users home. Nothing is lost; writes fail for one to three minutes." "$APP"
 fence_workers
-part 'Move the writer'
-begin_move switchover
-end_move
+print_heading 'Move the writer'
+start_database_move switchover
+await_database_move
 stop_writes
-to_services raise_worker || true
+each_to_service scale_out_if_worker || true
 
-part 'Workers'
-from_workers worker_is off || true
-to_workers worker_is on || true
-own_ready
-after_move
-part "Lead users to $TO"
-lead_home
-verify
-own_served
-part 'DONE'
-say "$APP runs in $TO, and $FROM stands by. When all is well, give $FROM its idle capacity: bash $ME idle"
-say "Does your infrastructure code say where $APP is active? Plan it before anybody applies it."
+print_heading 'Workers'
+each_from_worker switch_worker off || true
+each_to_worker switch_worker on || true
+run_own_ready
+finish_move
+print_heading "Lead users to $TO"
+route_home
+verify_traffic
+run_own_served
+print_heading 'DONE'
+log "$APP runs in $TO, and $FROM stands by. When all is well, give $FROM its idle capacity: bash $SCRIPT idle"
+log "Does your infrastructure code say where $APP is active? Plan it before anybody applies it."
 `;

@@ -4,27 +4,27 @@ import { bash } from '../../../base/shell.ts';
 export const HELPERS_BASH = bash`
 # ---- How it calls AWS, talks, asks and waits ----
 export AWS_PAGER='' AWS_MAX_ATTEMPTS=3 AWS_STS_REGIONAL_ENDPOINTS=regional
-READ_S=20
-SEEN=''
+READ_TIMEOUT_S=20
+PROGRESS=''
 
 # Every call ends: a region that is lost takes connections and never answers. In a rehearsal AWS_ENDPOINT_URL names the
 # sandbox: version 1 of the command line ignores it for RDS in us-east-1, and would move the real database.
 aws() {
-  command aws --output text --cli-connect-timeout 3 --cli-read-timeout "$READ_S" \
+  command aws --output text --cli-connect-timeout 3 --cli-read-timeout "$READ_TIMEOUT_S" \
     $\{AWS_ENDPOINT_URL:+--endpoint-url "$AWS_ENDPOINT_URL"} "$@" </dev/null
 }
 
 # For what may be lost, and must not hold up anything: one try of 3 seconds.
-briefly() {
-  local READ_S=3 AWS_MAX_ATTEMPTS=1
+with_short_timeout() {
+  local READ_TIMEOUT_S=3 AWS_MAX_ATTEMPTS=1
   export AWS_MAX_ATTEMPTS
   "$@"
 }
 
-say() { printf '%s  %s\n' "$(date -u +%H:%M:%S)" "$*"; }
-part() { printf '\n== %s\n' "$*"; }
+log() { printf '%s  %s\n' "$(date -u +%H:%M:%S)" "$*"; }
+print_heading() { printf '\n== %s\n' "$*"; }
 
-stop() {
+die() {
   printf '\nSTOPPED: %s\nYou may run this script again at any time: it looks first, and does what remains.\n' "$*" >&2
   exit 1
 }
@@ -35,48 +35,48 @@ confirm() {
   printf '\n%s\nType %s to go on, anything else to stop: ' "$1" "$2"
   read -r answer || true
   printf '\n'
-  [ "$answer" = "$2" ] || stop "$2 was not typed, so this was not done."
+  [ "$answer" = "$2" ] || die "$2 was not typed, so this was not done."
 }
 
-# wait_for SECONDS WHAT LOOK...: looks until it is so, and shows in SEEN what changes. Fails when the time is over.
+# wait_for SECONDS WHAT LOOK...: looks until it is so, and shows in PROGRESS what changes. Fails when the time is over.
 wait_for() {
-  local limit=$1 what=$2 began last=''
+  local limit=$1 what=$2 started_s last=''
   shift 2
-  began=$(date +%s)
+  started_s=$(date +%s)
   until "$@"; do
-    [ "$SEEN" = "$last" ] || say "$what: $SEEN"
-    last=$SEEN
-    [ $(($(date +%s) - began)) -lt "$limit" ] || return 1
+    [ "$PROGRESS" = "$last" ] || log "$what: $PROGRESS"
+    last=$PROGRESS
+    [ $(($(date +%s) - started_s)) -lt "$limit" ] || return 1
     sleep 5
   done
-  [ -z "$SEEN" ] || say "$what: $SEEN"
+  [ -z "$PROGRESS" ] || log "$what: $PROGRESS"
 }
 
 # GNU's date first, then that of macOS.
-utc() { date -u -d "@$1" +%FT%TZ 2>/dev/null || date -u -r "$1" +%FT%TZ; }
-larger() { if [ "$1" -gt "$2" ]; then echo "$1"; else echo "$2"; fi; }
-smaller() { if [ "$1" -lt "$2" ]; then echo "$1"; else echo "$2"; fi; }
+format_utc() { date -u -d "@$1" +%FT%TZ 2>/dev/null || date -u -r "$1" +%FT%TZ; }
+max() { if [ "$1" -gt "$2" ]; then echo "$1"; else echo "$2"; fi; }
+min() { if [ "$1" -lt "$2" ]; then echo "$1"; else echo "$2"; fi; }
 
 # Whose credentials these are, and whether Muster works on the same application: two who move one database are one too many.
-look_who() {
+check_caller() {
   local who account partition kind running
   who=$(aws sts get-caller-identity --region "$STANDBY" --query '[Account,Arn]') ||
-    stop "AWS does not know you in $STANDBY: sign in again, or check AWS_PROFILE."
+    die "AWS does not know you in $STANDBY: sign in again, or check AWS_PROFILE."
   read -r account who <<<"$who"
-  say "you are $who"
+  log "you are $who"
   [ -z "$APP_ACCOUNT" ] || [ "$account" = "$APP_ACCOUNT" ] ||
-    stop "$APP lives in the account $APP_ACCOUNT, and these are credentials of $account."
+    die "$APP lives in the account $APP_ACCOUNT, and these are credentials of $account."
   partition=$\{who#arn:}
   partition=$\{partition%%:*}
   for kind in promote failback; do
-    if running=$(briefly aws stepfunctions list-executions --region "$STANDBY" --status-filter RUNNING \
+    if running=$(with_short_timeout aws stepfunctions list-executions --region "$STANDBY" --status-filter RUNNING \
       --state-machine-arn "arn:$partition:states:$STANDBY:$\{MUSTER_ACCOUNT:-$account}:stateMachine:$MUSTER-$kind" \
       --query "executions[?contains(name, '-$APP-')]|[0].executionArn" 2>/dev/null); then
       [ "$running" = None ] ||
-        stop "Muster itself is at work. Leave it, or stop it first and wait 60 s:
+        die "Muster itself is at work. Leave it, or stop it first and wait 60 s:
   aws stepfunctions stop-execution --region $STANDBY --execution-arn $running"
     else
-      say "could not see whether Muster works on $APP ($kind): make sure that no one else moves it"
+      log "could not see whether Muster works on $APP ($kind): make sure that no one else moves it"
     fi
   done
 }

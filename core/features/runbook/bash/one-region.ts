@@ -5,22 +5,22 @@ export const LAST_WRITES_BASH = bash`
 # ---- Tables that only one region may write to ----
 
 # Prints ten times the largest replication latency of the last 10 minutes, in seconds.
-last_writes_s() {
-  local now table latency most=1000
+estimate_replication_s() {
+  local now table latency largest=1000
   now=$(date +%s)
-  for table in $ONE_REGION; do
-    latency=$(briefly aws cloudwatch get-metric-statistics --region "$FROM" --namespace AWS/DynamoDB \
+  for table in $ONE_REGION_TABLES; do
+    latency=$(with_short_timeout aws cloudwatch get-metric-statistics --region "$FROM" --namespace AWS/DynamoDB \
       --metric-name ReplicationLatency --dimensions "Name=TableName,Value=$table" "Name=ReceivingRegion,Value=$TO" \
-      --period 60 --statistics Maximum --start-time "$(utc $((now - 600)))" --end-time "$(utc "$now")" \
+      --period 60 --statistics Maximum --start-time "$(format_utc $((now - 600)))" --end-time "$(format_utc "$now")" \
       --query 'sort_by(Datapoints,&Maximum)[-1].Maximum') || latency=30000
-    [ "$latency" = None ] || most=$(larger "$most" "$\{latency%.*}")
+    [ "$latency" = None ] || largest=$(max "$largest" "$\{latency%.*}")
   done
-  echo $((most / 100 + 1))
+  echo $((largest / 100 + 1))
 }
 await_last_writes() {
   local copied_s
-  copied_s=$(last_writes_s)
-  say "waits $copied_s s: then the last writes are copied"
+  copied_s=$(estimate_replication_s)
+  log "waits $copied_s s: then the last writes are copied"
   sleep "$copied_s"
 }
 `;
@@ -28,11 +28,11 @@ await_last_writes() {
 /** Ends all writes in the region that is left, by the rules of lambdas/steps/stop-writes/step.ts. */
 export const STOP_WRITES_BASH = bash`
 stop_writes() {
-  part "Stop $FROM: only one region may write to $ONE_REGION"
-  SILENT=no
-  from_services stop_service || stop "A service in $FROM could not be stopped: two regions would write."
-  from_workers worker_is off || stop "A worker in $FROM could not be stopped: two regions would write."
-  wait_for 900 "$FROM" is_stopped || stop "Tasks in $FROM do not end: $SEEN"
+  print_heading "Stop $FROM: only one region may write to $ONE_REGION_TABLES"
+  SOURCE_SILENT=no
+  each_from_service stop_service || die "A service in $FROM could not be stopped: two regions would write."
+  each_from_worker switch_worker off || die "A worker in $FROM could not be stopped: two regions would write."
+  wait_for 900 "$FROM" are_services_stopped || die "Tasks in $FROM do not end: $PROGRESS"
   await_last_writes
 }
 `;
@@ -40,8 +40,8 @@ stop_writes() {
 /** The same if muster.yaml names nothing that the script could stop. The notice in core/plan/one-region.ts asks it, too. */
 export const MANUAL_STOP_WRITES_BASH = bash`
 stop_writes() {
-  part "Stop $FROM by hand: only one region may write to $ONE_REGION"
-  confirm "muster.yaml names no service in $FROM that this script could stop. STOP BY HAND everything that writes to $ONE_REGION there.
+  print_heading "Stop $FROM by hand: only one region may write to $ONE_REGION_TABLES"
+  confirm "muster.yaml names no service in $FROM that this script could stop. STOP BY HAND everything that writes to $ONE_REGION_TABLES there.
 Users get errors from then on until they reach $TO. Go on only when nothing in $FROM writes any more." "$FROM"
   await_last_writes
 }

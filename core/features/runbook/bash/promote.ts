@@ -3,71 +3,71 @@ import { bash } from '../../../base/shell.ts';
 /** The main part of `promote-dr.sh`, in the order of core/operations/promote.ts. */
 export const PROMOTE_MAIN_BASH = bash`
 # ---- What it does ----
-planned() {
-  ON_REFUSAL="If it hangs or home dies meanwhile, and losing data is better than waiting: bash $ME failover"
+move_planned() {
+  ADVICE_IF_REFUSED="If it hangs or home dies meanwhile, and losing data is better than waiting: bash $SCRIPT failover"
   confirm "A SWITCHOVER of $APP from $FROM to $TO. Nothing is lost; writes fail for one to three minutes." "$APP"
-  start_for_users
-  own_capacity
+  start_user_services
+  run_own_capacity
   fence_workers
-  part 'Move the writer'
-  begin_move switchover
-  end_move
+  print_heading 'Move the writer'
+  start_database_move switchover
+  await_database_move
   stop_writes
-  to_services raise_worker || true
+  each_to_service scale_out_if_worker || true
 }
 
-forced() {
-  say "the newest replication lag in ms: $(lag_within 30)"
+move_forced() {
+  log "the newest replication lag in ms: $(read_lag_ms 30)"
   if [ "$METHOD" = detach ]; then
-    say "$TO_CLUSTER becomes a database of its own: the application needs another address, and home keeps a writer"
+    log "$TO_CLUSTER becomes a database of its own: the application needs another address, and home keeps a writer"
   fi
   confirm "A $METHOD of $APP: $TO takes over BY FORCE. What was not copied from $FROM is lost." "$TO"
-  part "Fence $FROM, as far as it answers"
-  fence
-  if [ "$METHOD" = detach ] && [ "$FENCED" = no ] && [ "$SILENT" = no ]; then
+  print_heading "Fence $FROM, as far as it answers"
+  fence_source
+  if [ "$METHOD" = detach ] && [ "$FENCED" = no ] && [ "$SOURCE_SILENT" = no ]; then
     confirm "NOT CONFIRMED that nothing runs in $FROM: TWO REGIONS MAY WRITE after a detach. Stop it there first, unless you cannot." "$FROM"
   fi
-  part "Move the writer, and start the capacity in $TO meanwhile"
-  begin_move "$METHOD"
-  to_services raise_service || true
-  own_capacity
-  end_move
+  print_heading "Move the writer, and start the capacity in $TO meanwhile"
+  start_database_move "$METHOD"
+  each_to_service scale_out_service || true
+  run_own_capacity
+  await_database_move
 }
 
-finish() {
-  part "Capacity in $TO"
-  wait_for 900 "$TO" is_up || stop "After 15 minutes too little runs: $SEEN. Look at the events of the service in the console."
-  part 'Workers and listener'
-  from_workers worker_off_briefly || true
-  to_workers worker_is on || true
-  own_ready
-  after_move
-  part "Lead users to $TO"
-  lead_to_standby
-  verify
-  own_served
-  part 'DONE'
-  say "$APP runs in $TO. Write down the time."
+finish_promote() {
+  print_heading "Capacity in $TO"
+  wait_for 900 "$TO" are_services_up || die "After 15 minutes too little runs: $PROGRESS. Look at the events of the service in the console."
+  print_heading 'Workers and listener'
+  each_from_worker try_switch_worker_off || true
+  each_to_worker switch_worker on || true
+  run_own_ready
+  finish_move
+  print_heading "Lead users to $TO"
+  route_to_standby
+  verify_traffic
+  run_own_served
+  print_heading 'DONE'
+  log "$APP runs in $TO. Write down the time."
   if [ "$METHOD" != switchover ]; then
-    say "There is NO STANDBY now. When $FROM wakes up it must stay quiet, so run this every few minutes: bash $ME fence"
+    log "There is NO STANDBY now. When $FROM wakes up it must stay quiet, so run this every few minutes: bash $SCRIPT fence"
   else
-    say "When all is well, give $FROM its idle capacity: bash $ME idle"
+    log "When all is well, give $FROM its idle capacity: bash $SCRIPT idle"
   fi
-  say "The way home, once $FROM is well: bash failback.sh"
+  log "The way home, once $FROM is well: bash failback.sh"
 }
-worker_off_briefly() { briefly worker_is off; }
+try_switch_worker_off() { with_short_timeout switch_worker off; }
 
-look_who
-case $WANTED in
+check_caller
+case $ACTION in
   fence | idle)
-    is_ours || stop "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
-    if [ "$WANTED" = fence ]; then fence; from_workers worker_off_briefly; else from_services idle_service; fi
+    has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
+    if [ "$ACTION" = fence ]; then fence_source; each_from_worker try_switch_worker_off; else each_from_service scale_in_service; fi
     exit
     ;;
 esac
-part 'Look'
+print_heading 'Look'
 check_traffic
-choose
-if [ "$METHOD" = switchover ]; then planned; else forced; fi
-finish
+prepare_move
+if [ "$METHOD" = switchover ]; then move_planned; else move_forced; fi
+finish_promote
 `;

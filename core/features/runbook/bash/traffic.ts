@@ -7,27 +7,27 @@ import { bash } from '../../../base/shell.ts';
 export const WORKERS_BASH = bash`
 # ---- Workers: crons and consumers that must work in one region only ----
 
-# worker_is on|off, for the one that from_workers or to_workers names.
-worker_is() {
+# switch_worker on|off, for the one that each_from_worker or each_to_worker names.
+switch_worker() {
   local flag=--enabled verb=enable-rule state=ENABLED
   if [ "$1" = off ]; then flag=--no-enabled verb=disable-rule state=DISABLED; fi
   case $KIND in
     eventbridge-rule) aws events "$verb" --region "$REGION" --name "$ID" --event-bus-name "$GROUP" ;;
     event-source-mapping) aws lambda update-event-source-mapping --region "$REGION" --uuid "$ID" "$flag" --query State ;;
-    schedule) schedule_is "$state" ;;
-  esac || { say "$NAME in $REGION could not be switched $1: do it by hand"; return 1; }
-  say "$NAME in $REGION is $1"
+    schedule) set_schedule_state "$state" ;;
+  esac || { log "$NAME in $REGION could not be switched $1: do it by hand"; return 1; }
+  log "$NAME in $REGION is $1"
 }
 
 # AWS sets to its default what it is not given again, so it is given everything that it answered.
-schedule_is() {
+set_schedule_state() {
   local line found kept='"State": "'$1'"'
   found=$(aws scheduler get-schedule --region "$REGION" --name "$ID" --group-name "$GROUP" --output json) || return 1
   while IFS= read -r line; do
     case $line in
       '{' | '}' | '    "Arn": '* | '    "CreationDate": '* | '    "LastModificationDate": '* | '    "State": '*) ;;
       # One that has passed is refused, and one to come must stay.
-      '    "StartDate": '*) say "the schedule $ID has a start date"; return 1 ;;
+      '    "StartDate": '*) log "the schedule $ID has a start date"; return 1 ;;
       '    "'*) kept="$\{kept%,}, $line" ;;
       *) kept="$kept$line" ;;
     esac
@@ -40,20 +40,20 @@ schedule_is() {
 export const VERIFY_TRAFFIC_BASH = bash`
 # ---- Users ----
 
-has() { command -v "$1" >/dev/null 2>&1; }
-ask_dns() { dig +short +time=3 +tries=1 "@$1" "$2" A 2>/dev/null; }
+has_command() { command -v "$1" >/dev/null 2>&1; }
+resolve_name() { dig +short +time=3 +tries=1 "@$1" "$2" A 2>/dev/null; }
 
 # One resolver must answer, and all that do must lead to the region that takes over. ADDRESS: where users are led.
-is_led() {
+is_dns_switched() {
   local resolver answer there
-  SEEN=''
+  PROGRESS=''
   ADDRESS=''
   for resolver in $RESOLVERS; do
-    answer=$(ask_dns "$resolver" "$RECORD") || continue
+    answer=$(resolve_name "$resolver" "$RECORD") || continue
     read -r answer <<<"$answer"
     case $answer in '' | ';'*) continue ;; esac
-    there=$(ask_dns "$resolver" "$TO_TARGET")
-    SEEN="$SEEN $resolver answers $answer"
+    there=$(resolve_name "$resolver" "$TO_TARGET")
+    PROGRESS="$PROGRESS $resolver answers $answer"
     case "
 $there
 " in
@@ -63,28 +63,28 @@ $answer
       *) return 1 ;;
     esac
   done
-  [ -n "$ADDRESS" ] || { SEEN='no resolver answers'; return 1; }
+  [ -n "$ADDRESS" ] || { PROGRESS='no resolver answers'; return 1; }
 }
 
 # answers METHOD URL: through the address that users are given.
-answers() {
-  SEEN=$(curl -sS -m 5 -o /dev/null -w '%{http_code}' -X "$1" --connect-to "::$ADDRESS:443" "$2" 2>&1)
-  case $SEEN in 2??) return 0 ;; *) SEEN="$2 answers $SEEN"; return 1 ;; esac
+probe_url() {
+  PROGRESS=$(curl -sS -m 5 -o /dev/null -w '%{http_code}' -X "$1" --connect-to "::$ADDRESS:443" "$2" 2>&1)
+  case $PROGRESS in 2??) return 0 ;; *) PROGRESS="$2 answers $PROGRESS"; return 1 ;; esac
 }
 is_served() {
-  local nth
-  is_led || return 1
-  for ((nth = 0; nth < IN_A_ROW; nth++)); do answers GET "$HEALTH_URL" || return 1; done
-  [ -z "$WRITE_URL" ] || answers POST "$WRITE_URL" || return 1
-  SEEN="users are served, and a write was taken"
+  local attempt
+  is_dns_switched || return 1
+  for ((attempt = 0; attempt < IN_A_ROW; attempt++)); do probe_url GET "$HEALTH_URL" || return 1; done
+  [ -z "$WRITE_URL" ] || probe_url POST "$WRITE_URL" || return 1
+  PROGRESS="users are served, and a write was taken"
 }
 
-verify() {
-  if has dig && has curl; then
-    wait_for 900 "resolvers" is_led || stop "After 15 minutes users are still led elsewhere: $SEEN. $RECORD must lead to $TO_TARGET."
-    wait_for "$VERIFY_S" "the application" is_served || stop "Users arrive in $TO and are not served well: $SEEN. Look at the application’s own log."
+verify_traffic() {
+  if has_command dig && has_command curl; then
+    wait_for 900 "resolvers" is_dns_switched || die "After 15 minutes users are still led elsewhere: $PROGRESS. $RECORD must lead to $TO_TARGET."
+    wait_for "$VERIFY_TIMEOUT_S" "the application" is_served || die "Users arrive in $TO and are not served well: $PROGRESS. Look at the application’s own log."
   else
-    say "dig or curl is not installed here. Open $HEALTH_URL in a browser; $RECORD must lead to $TO_TARGET"
+    log "dig or curl is not installed here. Open $HEALTH_URL in a browser; $RECORD must lead to $TO_TARGET"
   fi
 }
 `;
@@ -92,25 +92,25 @@ verify() {
 /** A listener of the standby that leads elsewhere while it stands by (lambdas/steps/switch-listener/step.ts). */
 export const LISTENER_BASH = bash`
 # The target group that has the tasks, of those between which deployments move them.
-find_filled() {
-  local target_arn count most=0
-  [ "$TARGETS" = "$LISTENER_TARGETS" ] || return 0
-  for target_arn in $(target_groups); do
-    count=$(targets_in "$target_arn" "!='draining'")
-    [ "$count" -le "$most" ] || { most=$count && FILLED=$target_arn; }
+find_active_target_group() {
+  local target_arn count largest=0
+  [ "$TARGET_GROUP" = "$LISTENER_TARGET_GROUP" ] || return 0
+  for target_arn in $(list_target_groups); do
+    count=$(count_targets "$target_arn" "!='draining'")
+    [ "$count" -le "$largest" ] || { largest=$count && ACTIVE_TARGET_GROUP=$target_arn; }
   done
 }
 
 switch_listener() {
-  local kinds FILLED=$LISTENER_TARGETS
-  to_services find_filled
+  local kinds ACTIVE_TARGET_GROUP=$LISTENER_TARGET_GROUP
+  each_to_service find_active_target_group
   kinds=$(aws elbv2 describe-listeners --region "$TO" --listener-arns "$LISTENER" --query 'Listeners[0].DefaultActions[].Type') ||
-    stop "The load balancer in $TO does not show the listener $LISTENER."
+    die "The load balancer in $TO does not show the listener $LISTENER."
   # Given one action, AWS forgets the others: those that decide who gets in must stay.
   case $kinds in
-    *authenticate* | *jwt*) confirm "Make the listener $LISTENER forward to $FILLED in the console, and keep its other actions." "$TO" ;;
+    *authenticate* | *jwt*) confirm "Make the listener $LISTENER forward to $ACTIVE_TARGET_GROUP in the console, and keep its other actions." "$TO" ;;
     *) aws elbv2 modify-listener --region "$TO" --listener-arn "$LISTENER" --query 'Listeners[0].ListenerArn' \
-      --default-actions "Type=forward,TargetGroupArn=$FILLED" || stop "The listener $LISTENER could not be switched." ;;
+      --default-actions "Type=forward,TargetGroupArn=$ACTIVE_TARGET_GROUP" || die "The listener $LISTENER could not be switched." ;;
   esac
 }
 `;
@@ -125,9 +125,9 @@ promote_cache() {
   [ "$TO" != "$STANDBY" ] || cache=$3
   primary=$(aws elasticache describe-global-replication-groups --region "$TO" --global-replication-group-id "$1" \
     --show-member-info --query "GlobalReplicationGroups[0].Members[?Role=='PRIMARY'].ReplicationGroupRegion" --output text)
-  [ "$primary" != "$TO" ] || { say "the cache of $1 in $TO takes writes"; return 0; }
+  [ "$primary" != "$TO" ] || { log "the cache of $1 in $TO takes writes"; return 0; }
   aws elasticache failover-global-replication-group --region "$TO" --global-replication-group-id "$1" \
     --primary-region "$TO" --primary-replication-group-id "$cache" --query GlobalReplicationGroup.Status ||
-    say "the cache of $1 in $TO takes no writes: promote it in the console"
+    log "the cache of $1 in $TO takes no writes: promote it in the console"
 }
 `;
