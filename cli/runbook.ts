@@ -8,7 +8,7 @@ import { withUsage } from './usage.ts';
 
 const USAGE = `usage: muster runbook [application] [--out DIR] [--config muster.yaml]
 
-  Writes a runbook and two scripts that move an application when neither Slack nor Muster answers. The scripts need only
+  Writes a runbook and three scripts that move an application when neither Slack nor Muster answers. The scripts need only
   bash and the AWS command line. Without a name, it writes them for every application. It does not call AWS.
   --out DIR         the folder to write to (default runbook); each application gets its own, and files are replaced
   --config FILE     another muster.yaml

@@ -121,6 +121,11 @@ export interface DatabaseRunbook {
   /** Bash for each script. It defines `prepare_move`, `has_moved`, `start_database_move` and `await_database_move`. */
   readonly promote: readonly string[];
   readonly failback: readonly string[];
+  /**
+   * It also defines `read_lag_ms` and `read_source_status`. Its `prepare_move` asks only home, stops if home cannot take
+   * over, and sets `ALREADY_MOVED=yes` if no database is left to move.
+   */
+  readonly forceHome: readonly string[];
   /** The methods that `promote-dr.sh` accepts beside switchover and failover, and what each means. */
   readonly methods: readonly (readonly [method: string, meaning: string])[];
   /** Lines of bash that give tasks new connections after a move. */

@@ -89,7 +89,10 @@ export interface TrafficRunbook {
   readonly commands: readonly string[];
   /** What people do if users do not arrive. */
   readonly otherwise: string;
-  /** Defines `check_traffic`, `route_to_standby` and `route_home`. It takes values of muster.yaml only from the next two. */
+  /**
+   * Defines `check_traffic`, `route_to_standby` and `route_home`, and for a lost standby `is_routed_home` and
+   * `force_route_home`. It takes values of muster.yaml only from the next two.
+   */
   readonly script: string;
   readonly variables: Readonly<Record<string, string>>;
   /** Each becomes a function that calls its argument with the variables of each entry. */

@@ -7,7 +7,7 @@ import { runbookCommand } from '../../cli/runbook.ts';
 const folder = mkdtempSync(join(tmpdir(), 'muster-runbook-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('writes a page and two scripts that can be run, for each application or the one that is named', async () => {
+test('writes a page and three scripts that can be run, for each application or the one that is named', async () => {
   const said = vi.spyOn(console, 'log').mockImplementation(() => undefined);
   expect(await runbookCommand(['--out', join(folder, 'all')])).toBe(0);
   expect(await runbookCommand(['blog', '--out', join(folder, 'one')])).toBe(0);
@@ -15,7 +15,7 @@ test('writes a page and two scripts that can be run, for each application or the
   expect(readdirSync(join(folder, 'all')).sort()).toEqual(['blog', 'shop']);
   expect(readdirSync(join(folder, 'one'))).toEqual(['blog']);
   const files = join(folder, 'one', 'blog');
-  expect(readdirSync(files).sort()).toEqual(['failback.sh', 'promote-dr.sh', 'runbook.md']);
+  expect(readdirSync(files).sort()).toEqual(['failback.sh', 'force-home.sh', 'promote-dr.sh', 'runbook.md']);
   expect(statSync(join(files, 'failback.sh')).mode & 0o111).not.toBe(0);
   expect(readFileSync(join(files, 'runbook.md'), 'utf8')).toMatch(/^# blog: /);
 });

@@ -106,6 +106,7 @@ const RENAMED: Readonly<Record<string, string>> = {
   'no-enabled': 'enabled',
   'no-deletion-protection': 'deletion-protection',
   'no-disabled': 'disabled',
+  'no-inverted': 'inverted',
 };
 
 /** The schemas of an SDK client: operations are `[9, namespace, name, traits, input, output]`, structures list their members. */

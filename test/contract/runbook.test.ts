@@ -65,7 +65,7 @@ describe('the exported scripts', () => {
 
   const hasShellcheck = spawnSync('shellcheck', ['--version']).status === 0;
   // Between them these have every part that a script can have.
-  const varied = scripts.filter(({ path }) => /^full|^(blog|none).promote/.test(path));
+  const varied = scripts.filter(({ path }) => /^full|^(blog|none).(promote|force)/.test(path));
   test.runIf(hasShellcheck).each(varied)(
     '$path: shellcheck has nothing to say (runs only where it is installed)',
     ({ text }) => {

@@ -114,7 +114,12 @@ describe('the archive', () => {
     for (const region of ['us-west-2', 'us-east-1']) {
       const bucket = `muster-runbooks-111122223333-${region}`;
       const files = world.services.s3.keys(bucket).filter((key) => key.startsWith('shop/'));
-      expect(files.toSorted()).toEqual(['shop/failback.sh', 'shop/promote-dr.sh', 'shop/runbook.md']);
+      expect(files.toSorted()).toEqual([
+        'shop/failback.sh',
+        'shop/force-home.sh',
+        'shop/promote-dr.sh',
+        'shop/runbook.md',
+      ]);
       expect(Buffer.from(world.services.s3.read(bucket, 'shop/promote-dr.sh') ?? '').toString()).toMatch(/^#!.*bash/);
     }
   });

@@ -1,58 +1,17 @@
-import { execFile, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { planRecordMoves } from '../../core/aws/record-moves.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { renderRunbookPage } from '../../core/features/runbook/page.ts';
 import { getTrafficRunbook } from '../../core/traffic/kinds.ts';
-import { openApplicationPort } from '../../sandbox/application/port.ts';
 import { asGroup, changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { withListener } from '../../sandbox/rehearsal/scenarios/fence.ts';
 import { workers } from '../../sandbox/rehearsal/scenarios/workers.ts';
-import { openPort } from '../../simulator/aws/port.ts';
-import { createUnwatchedWorld, type ShopVariant, TRAFFIC_VARIANTS } from './unwatched-world.ts';
-
-const hasCli = ['aws', 'curl'].every((command) => spawnSync(command, ['--version']).status === 0);
+import { hasCli, openTerminal } from './aws-terminal.ts';
+import { TRAFFIC_VARIANTS } from './unwatched-world.ts';
 
 /** Returns the shell blocks of the page's section whose title begins so. */
 function listBlocks(page: string, title: string): readonly string[] {
   const section = page.split(/^## /m).find((one) => one.startsWith(title)) ?? '';
   return [...section.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, block = '']) => block);
-}
-
-/** A person's terminal with the real `aws`, which test/bin/aws keeps on this machine. Time passes only when it is told to. */
-async function openTerminal(variant: ShopVariant) {
-  const stage = await createUnwatchedWorld(variant);
-  const { world, shop, app, play } = stage;
-  const aws = await openPort({
-    port: 0,
-    handle: (request, caller) => play(world.endpoint.handle(request, caller)),
-    callerOf: () => ({ name: 'person', region: undefined }),
-  });
-  const standby = await openApplicationPort(shop.application, app.standby);
-  const cwd = mkdtempSync(join(tmpdir(), 'muster-page-'));
-  onTestFinished(async () => {
-    rmSync(cwd, { recursive: true });
-    await Promise.all([aws.close(), standby.close()]);
-  });
-  const env = {
-    PATH: process.env['PATH'],
-    SHLVL: '1',
-    HOME: cwd,
-    AWS_ENDPOINT_URL: aws.url,
-    AWS_ACCESS_KEY_ID: 'AKIDEXAMPLE',
-    AWS_SECRET_ACCESS_KEY: 'any',
-    AWS_MAX_ATTEMPTS: '1',
-  };
-  const curl = `curl() { command curl -f --proto =http "\${@/#https:\\/\\/${app.traffic.record}/http://127.0.0.1:${standby.port}}"; }`;
-  /** Rejects as soon as one command fails. */
-  const type = async (block: string): Promise<string> =>
-    (await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', `${curl}\n${block}`], { cwd, env })).stdout;
-  const read = (file: string) => JSON.parse(readFileSync(join(cwd, file), 'utf8'));
-  return { ...stage, type, read, page: renderRunbookPage('shop', app) };
 }
 
 /** Both kinds of service, every kind of worker, both listeners, a cache, and a table that only one region may write to. */

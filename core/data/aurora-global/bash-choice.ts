@@ -6,28 +6,6 @@ export const renderChooseMethodBash = (): string => bash`
 ADVICE_IF_REFUSED="If engine versions differ or it hangs, there is one way left, which changes the database endpoint: bash $SCRIPT detach"
 ADVICE_IF_CANCELLED="Home is the writer still. Give it back what was stopped there: bash failback.sh. Or run this script again."
 
-# Prints the status of home's database, or why there is none. Refused credentials are no lost region.
-read_source_status() {
-  local output
-  if output=$(with_short_timeout aws rds describe-db-clusters --region "$FROM" --db-cluster-identifier "$FROM_CLUSTER" \
-    --query 'DBClusters[0].Status' 2>&1); then
-    echo "$output"
-    return
-  fi
-  case $output in
-    *Throttl* | *RequestLimitExceeded*) echo throttled ;;
-    *'(5'??')'* | *ServiceUnavailable* | *InternalFailure*) echo silent ;;
-    *'An error occurred ('*) echo "refused: $output" ;;
-    *) echo silent ;;
-  esac
-}
-# Users are served by home's load balancer.
-is_source_serving() {
-  has_command curl || return 1
-  case $(curl -sS -m 3 -o /dev/null -w '%{http_code}' --connect-to "::$FROM_TARGET:443" "$HEALTH_URL" 2>/dev/null) in 2??) return 0 ;; esac
-  return 1
-}
-
 # Two looks, 5 seconds apart: one burst of lost packets is no lost region.
 propose_method() {
   local first second
@@ -103,7 +81,7 @@ prepare_move() {
   read_global_cluster || die "RDS in $TO does not show $GLOBAL: $PROGRESS"
   log "$PROGRESS"
   from_arn=$(aws rds describe-db-clusters --region "$FROM" --db-cluster-identifier "$FROM_CLUSTER" \
-    --query 'DBClusters[0].DBClusterArn') || die "RDS in $FROM does not answer: nothing is moved away from it now."
+    --query 'DBClusters[0].DBClusterArn') || die "RDS in $FROM does not answer: nothing is moved away from it now. If $FROM is lost: bash force-home.sh"
   follower=$(aws rds describe-global-clusters --region "$FROM" --global-cluster-identifier "$GLOBAL" \
     --query "GlobalClusters[0].GlobalClusterMembers[?DBClusterArn=='$from_arn']|[0].DBClusterArn" 2>/dev/null) || follower=None
   if [ "$follower" = None ] || [ "$MEMBER" = None ]; then
@@ -115,4 +93,31 @@ runbook.md, \"Home's database is stale or gone\"."
   wait_for 86400 "$TO_CLUSTER" is_in_sync || die "After a day it is not in step: $PROGRESS"
 }
 has_moved() { read_cluster && read_global_cluster && [ "$WRITER" = "$TO_ARN" ]; }
+`;
+
+/** Checks whether home can take over from a lost standby, by the rules of home-state.ts. It asks only home. */
+export const renderForceHomeBash = (): string => bash`
+# ---- Home's database ----
+ADVICE_IF_REFUSED="Run this script again. If that does not help, wait for $FROM or call AWS Support."
+ADVICE_IF_CANCELLED="The writer is still in $FROM. Run this script again."
+
+prepare_move() {
+  local advice="Nothing was changed. Wait for $FROM, or restore a snapshot in $TO and accept the loss of all later writes."
+  read_cluster || die "RDS in $TO does not show $TO_CLUSTER. If RDS answers and the account is right, the cluster is GONE. $advice"
+  read_global_cluster || die "RDS in $TO does not show $GLOBAL: $PROGRESS. Run this script again."
+  log "$PROGRESS"
+  # After a detach, home is alone in the old global cluster, and still its writer.
+  if [ "$MEMBER" = None ] || [ "$MEMBER_COUNT" = 1 ]; then
+    die "$TO_CLUSTER is STALE: it does not follow $FROM_CLUSTER, and lacks what users wrote there. $advice"
+  fi
+  case $MOVE_TARGET in '' | None | "$TO_ARN") ;; *) die "Aurora is moving the writer to $FROM ($MOVE_STATUS). Run this script again when that has ended." ;; esac
+  if [ "$WRITER" = "$TO_ARN" ]; then
+    ALREADY_MOVED=yes
+  elif [ "$SYNC" = pending-resync ]; then
+    die "$TO_CLUSTER has only a part of the data (pending-resync), and Aurora cannot finish its copy without $FROM. $advice"
+  elif ! is_moving && ! has_serving_instance; then
+    die "$TO_CLUSTER has no instance that could take writes. Add or start one in the RDS console, then run this script again."
+  fi
+}
+has_moved() { read_cluster && read_global_cluster && [ "$WRITER" = "$TO_ARN" ] && [ "$MEMBER_COUNT" != 1 ]; }
 `;

@@ -12,19 +12,23 @@ read_cluster() {
   read -r TO_ARN TO_STATUS ENDPOINT <<<"$output"
 }
 
-# The global cluster: STATUS, MOVE_STATUS (None: no move is under way), WRITER, how the cluster that takes over
-# follows (MEMBER, SYNC), and how the one does that follows the writer (SECONDARY_SYNC).
+read_source_status() {
+  read_status aws rds describe-db-clusters --region "$FROM" --db-cluster-identifier "$FROM_CLUSTER" --query 'DBClusters[0].Status'
+}
+
+# The global cluster: STATUS, MOVE_STATUS and MOVE_TARGET (None: no move is under way), WRITER, MEMBER_COUNT, how the
+# cluster that takes over follows (MEMBER, SYNC), and how the secondary does (SECONDARY_SYNC).
 read_global_cluster() {
   local output
   if ! output=$(aws rds describe-global-clusters --region "$TO" --global-cluster-identifier "$GLOBAL" --query "GlobalClusters[0].[
       Status, FailoverState.Status, GlobalClusterMembers[?IsWriter]|[0].DBClusterArn,
       GlobalClusterMembers[?DBClusterArn=='$TO_ARN']|[0].DBClusterArn,
       GlobalClusterMembers[?DBClusterArn=='$TO_ARN']|[0].SynchronizationStatus,
-      GlobalClusterMembers[?!IsWriter]|[0].SynchronizationStatus]" 2>&1); then
+      GlobalClusterMembers[?!IsWriter]|[0].SynchronizationStatus, FailoverState.ToDbClusterArn, length(GlobalClusterMembers)]" 2>&1); then
     PROGRESS=$output
     case $output in *GlobalClusterNotFound*) output='not-there None None None None None' ;; *) return 1 ;; esac
   fi
-  read -r STATUS MOVE_STATUS WRITER MEMBER SYNC SECONDARY_SYNC <<<"$output"
+  read -r STATUS MOVE_STATUS WRITER MEMBER SYNC SECONDARY_SYNC MOVE_TARGET MEMBER_COUNT <<<"$output"
   PROGRESS="global cluster $STATUS, writer $WRITER"
   [ "$MOVE_STATUS" = None ] || PROGRESS="$PROGRESS, $MOVE_STATUS"
 }
@@ -39,11 +43,11 @@ is_standalone() { [ "$MEMBER" = None ] && [ "$TO_STATUS" != promoting ]; }
 
 # Some instance of the cluster that takes over takes connections.
 has_serving_instance() {
-  local one all
-  all=$(aws rds describe-db-instances --region "$TO" --filters "Name=db-cluster-id,Values=$TO_CLUSTER" \
+  local status statuses
+  statuses=$(aws rds describe-db-instances --region "$TO" --filters "Name=db-cluster-id,Values=$TO_CLUSTER" \
     --query 'DBInstances[].DBInstanceStatus') || return 1
-  for one in $all; do
-    case $one in
+  for status in $statuses; do
+    case $status in
       None | creating | deleting | failed | inaccessible-* | incompatible-* | rebooting | restore-error | starting | stopped | stopping | storage-full) ;;
       *) return 0 ;;
     esac
@@ -63,20 +67,6 @@ has_move_ended() {
   if is_writer; then return 0; fi
   if [ "$WRITER" != "$TO_ARN" ] && ! is_moving; then IDLE_POLLS=$((IDLE_POLLS + 1)); else IDLE_POLLS=0; fi
   [ "$IDLE_POLLS" -ge 12 ]
-}
-
-# retry_on_invalid_state LIMIT CALL...: what AWS refuses because of a state is tried again, since states pass.
-retry_on_invalid_state() {
-  local limit=$1 started_s output
-  shift
-  started_s=$(date +%s)
-  until output=$("$@" 2>&1); do
-    log "AWS says: $output"
-    case $output in *Invalid*State*) ;; *) return 1 ;; esac
-    [ $(($(date +%s) - started_s)) -lt "$limit" ] || return 1
-    sleep 10
-  done
-  log "AWS took it: $output"
 }
 
 # In the region of the primary: it gives up nothing that it has.
@@ -112,16 +102,28 @@ read_newest_metric() {
     --start-time "$(format_utc $((now - $2 * 60)))" --end-time "$(format_utc "$now")" --query 'sort_by(Datapoints,&Timestamp)[-1].Maximum'
 }
 
-# start_database_move METHOD: calls it once; a move that is there already is adopted.
-start_database_move() {
+# adopt_move METHOD: succeeds if the writer has moved or is moving, whoever made the call.
+adopt_move() {
   if ! read_cluster || ! read_global_cluster; then die "RDS in $TO does not answer: $PROGRESS"; fi
   if [ "$WRITER" = "$TO_ARN" ] || is_standalone; then
     log "the writer is in $TO already"
   elif is_moving && [ "$1" != detach ]; then
     log "a move is under way already ($STATUS, $MOVE_STATUS): it is waited for"
   else
-    retry_on_invalid_state 180 "call_$1" || die "AWS refused the $1, for the reason above. $ADVICE_IF_REFUSED"
+    return 1
   fi
+}
+# start_database_move METHOD: a state that AWS refuses may pass, or be the move of a second person who runs this script.
+start_database_move() {
+  local output started_s
+  started_s=$(date +%s)
+  until adopt_move "$1"; do
+    if output=$("call_$1" 2>&1); then log "AWS took it: $output" && return; fi
+    log "AWS says: $output"
+    case $output in *Invalid*State*) [ $(($(date +%s) - started_s)) -lt 180 ] ;; *) false ;; esac ||
+      { adopt_move "$1" && return; } || die "AWS refused the $1, for the reason above. $ADVICE_IF_REFUSED"
+    sleep 10
+  done
 }
 # Waits until the writer is there.
 await_database_move() {

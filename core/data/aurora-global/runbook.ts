@@ -1,7 +1,7 @@
 import { formatAssignments, shellQuote } from '../../base/shell.ts';
 import type { DatabaseRunbook, Regions } from '../database-rules.ts';
 import { renderDatabaseCallsBash } from './bash.ts';
-import { renderAwaitSyncBash, renderChooseMethodBash } from './bash-choice.ts';
+import { renderAwaitSyncBash, renderChooseMethodBash, renderForceHomeBash } from './bash-choice.ts';
 import type { Aurora } from './config.ts';
 
 export const createAuroraRunbook = (database: Aurora, app: Regions): DatabaseRunbook => ({
@@ -14,6 +14,7 @@ export const createAuroraRunbook = (database: Aurora, app: Regions): DatabaseRun
   ],
   promote: [renderDatabaseCallsBash(), renderChooseMethodBash()],
   failback: [renderDatabaseCallsBash(), renderAwaitSyncBash()],
+  forceHome: [renderDatabaseCallsBash(), renderForceHomeBash()],
   methods: [['detach', 'where AWS refuses a failover or it hangs: the database endpoint changes']],
   reconnect: ['  each_to_service restart_service || true'],
   planMove: (isForced) => ({

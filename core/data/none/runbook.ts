@@ -3,8 +3,9 @@ import type { DatabaseRunbook } from '../database-rules.ts';
 
 export const createEmptyRunbook = (): DatabaseRunbook => ({
   listVariables: () => [],
-  promote: [renderPromoteBash()],
-  failback: [renderFailbackBash()],
+  promote: [renderSharedBash(), renderPromoteBash()],
+  failback: [renderSharedBash(), 'prepare_move() { log "the application has no database: capacity and users move"; }'],
+  forceHome: [renderSharedBash(), 'prepare_move() { ALREADY_MOVED=yes; }'],
   methods: [],
   reconnect: [],
   planMove: () => ({ method: 'none' }),
@@ -12,31 +13,28 @@ export const createEmptyRunbook = (): DatabaseRunbook => ({
   formatRebuild: () => [],
 });
 
-/** Only a silent home is left by force. */
-const renderPromoteBash = (): string => bash`
+const renderSharedBash = (): string => bash`
 # ---- The application has no database: capacity and users move ----
 has_moved() { is_dns_switched; }
 start_database_move() { :; }
 await_database_move() { :; }
 read_lag_ms() { echo "no database"; }
 probe_service() { with_short_timeout read_service; }
-# Without a service in muster.yaml, only its load balancer shows whether home is lost. Any answer counts.
+# Without a service in muster.yaml, only its load balancer shows whether a region is lost. Any answer counts.
 is_source_reachable() {
   if [ "$SERVICE_COUNT" != 0 ]; then each_from_service probe_service; return; fi
   has_command curl || return 0
   [ "$(curl -sS -m 3 -o /dev/null -w '%{http_code}' --connect-to "::$FROM_TARGET:443" "$HEALTH_URL" 2>/dev/null)" != 000 ]
 }
+read_source_status() { if is_source_reachable >/dev/null; then echo answers; else echo silent; fi; }
+`;
+
+/** Only a silent home is left by force. */
+const renderPromoteBash = (): string => bash`
 prepare_move() {
   METHOD=$ACTION
   [ -z "$ACTION" ] || return 0
   METHOD=switchover
   is_source_reachable || { sleep 5 && is_source_reachable; } || METHOD=failover
 }
-`;
-
-const renderFailbackBash = (): string => bash`
-prepare_move() { log "the application has no database: capacity and users move"; }
-has_moved() { is_dns_switched; }
-start_database_move() { :; }
-await_database_move() { :; }
 `;

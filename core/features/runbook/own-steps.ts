@@ -30,10 +30,9 @@ export function renderOwnStepsBash(application: string, app: ApplicationConfig, 
     const [planned, forced] = [false, true].map((forced) => describeOwnStep(point, app, { ...move, forced }));
     if (planned === undefined || forced === undefined) return [`run_own_${point}() { :; }`];
     return [
-      '# shellcheck disable=SC2016',
       `run_own_${point}() {`,
       `  local line=${shellQuote(planned.line)}`,
-      ...(to === 'standby' ? [`  [ "$METHOD" = switchover ] || line=${shellQuote(forced.line)}`] : []),
+      `  [ "$METHOD" = switchover ] || line=${shellQuote(forced.line)}`,
       `  print_heading ${shellQuote(planned.title)}`,
       `  printf '%s\\n' "$line"`,
       `  confirm ${shellQuote(`This step is yours. Expect: ${planned.expect}`)} yes`,

@@ -6,7 +6,7 @@ import { listSteps } from '../../operations/registry.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getManualStep, type ManualStep, type MoveMode } from './commands.ts';
 import { describeOwnStep } from './own-steps.ts';
-import { FAILBACK_SCRIPT, PROMOTE_SCRIPT } from './scripts.ts';
+import { FAILBACK_SCRIPT, FORCE_HOME_SCRIPT, PROMOTE_SCRIPT } from './scripts.ts';
 
 /**
  * Returns the page for moving an application when neither Slack nor Muster answers. It contains the real names, so
@@ -28,7 +28,8 @@ Does Muster answer? Then use it: \`/dr promote ${name}\`, or \`npx muster promot
 | ${home} is gone, or its database is | \`bash ${PROMOTE_SCRIPT}\` |
 | ${home} works, and you want to leave it | \`bash ${PROMOTE_SCRIPT} switchover\` |
 | users are served, and only AWS's consoles and APIs fail | nothing: a move would cut users off |
-| ${home} is back, and ${name} runs in ${standby} | \`bash ${FAILBACK_SCRIPT}\` |`,
+| ${home} is back, and ${name} runs in ${standby} | \`bash ${FAILBACK_SCRIPT}\` |
+| ${name} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT}\` |`,
     `It stopped? Its last lines say why and what to do. Run it again at any time: it does only what remains. When ${home} wakes up
 after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT} fence\`.`,
     ...renderManualSteps(name, app, 'forced'),

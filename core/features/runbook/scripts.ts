@@ -1,6 +1,6 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { shellQuote } from '../../base/shell.ts';
-import type { Side } from '../../base/side.ts';
+import { getOtherSide, type Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listOneRegionTables } from '../../data/stores.ts';
@@ -9,6 +9,7 @@ import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { CAPACITY_BASH } from './bash/capacity.ts';
 import { FAILBACK_MAIN_BASH } from './bash/failback.ts';
 import { FENCE_BASH } from './bash/fence.ts';
+import { FORCE_HOME_MAIN_BASH } from './bash/force-home.ts';
 import { HELPERS_BASH } from './bash/helpers.ts';
 import { LAST_WRITES_BASH, MANUAL_STOP_WRITES_BASH, STOP_WRITES_BASH } from './bash/one-region.ts';
 import { PROMOTE_MAIN_BASH } from './bash/promote.ts';
@@ -18,47 +19,59 @@ import { renderScriptSettings } from './settings.ts';
 
 export const PROMOTE_SCRIPT = 'promote-dr.sh';
 export const FAILBACK_SCRIPT = 'failback.sh';
+export const FORCE_HOME_SCRIPT = 'force-home.sh';
+
+type Usage = readonly (readonly [argument: string, help: string])[];
 
 const PROMOTE_ARGUMENTS = [
   ['', 'looks at both regions, and proposes what loses least'],
   ['switchover', 'planned: nothing is lost, home must answer'],
   ['failover', 'forced: what was not copied is lost'],
 ] as const;
-const FOLLOW_UP_ARGUMENTS = [
-  ['fence', 'stops what runs in the region that was left, when it wakes up'],
-  ['idle', 'later: gives the region that was left its idle capacity'],
-] as const;
-const FAILBACK_ARGUMENTS = [
-  ['', 'waits until home has everything, asks, and brings writer and users home'],
-  ['idle', 'later: gives the region that was left its idle capacity'],
-] as const;
+const FENCE_ARGUMENT = ['fence', 'stops what runs in the region that was left, when it wakes up'] as const;
+const IDLE_ARGUMENT = ['idle', 'later: gives the region that was left its idle capacity'] as const;
 
-export function renderPromoteScript(config: Config, name: string, app: ApplicationConfig): string {
+/** Returns the three scripts of an application by their names. */
+export function renderScripts(config: Config, name: string, app: ApplicationConfig) {
+  const { home, standby } = app;
   const database = getDatabaseRunbook(app);
-  const usage = [...PROMOTE_ARGUMENTS, ...database.methods, ...FOLLOW_UP_ARGUMENTS];
+  const render = (file: string, to: Side, purpose: string, usage: Usage, ownParts: readonly string[]) => ({
+    name: file,
+    text: `${[
+      renderHeader(file, purpose, usage),
+      renderScriptSettings({ config, name, app, from: getOtherSide(to), to }),
+      ...listSharedFunctions(app, to),
+      renderOwnStepsBash(name, app, to),
+      ...ownParts,
+    ].join('\n\n')}\n`,
+  });
   return [
-    renderHeader(PROMOTE_SCRIPT, `Moves ${name} from ${app.home} to ${app.standby}`, usage),
-    renderScriptSettings({ config, name, app, from: 'home', to: 'standby' }),
-    ...listSharedFunctions(app, 'standby'),
-    renderOwnStepsBash(name, app, 'standby'),
-    ...database.promote,
-    PROMOTE_MAIN_BASH,
-  ]
-    .join('\n\n')
-    .concat('\n');
-}
-
-export function renderFailbackScript(config: Config, name: string, app: ApplicationConfig): string {
-  return [
-    renderHeader(FAILBACK_SCRIPT, `Brings ${name} from ${app.standby} home to ${app.home}`, FAILBACK_ARGUMENTS),
-    renderScriptSettings({ config, name, app, from: 'standby', to: 'home' }),
-    ...listSharedFunctions(app, 'home'),
-    renderOwnStepsBash(name, app, 'home'),
-    ...getDatabaseRunbook(app).failback,
-    FAILBACK_MAIN_BASH,
-  ]
-    .join('\n\n')
-    .concat('\n');
+    render(
+      PROMOTE_SCRIPT,
+      'standby',
+      `Moves ${name} from ${home} to ${standby}`,
+      [...PROMOTE_ARGUMENTS, ...database.methods, FENCE_ARGUMENT, IDLE_ARGUMENT],
+      [...database.promote, PROMOTE_MAIN_BASH],
+    ),
+    render(
+      FAILBACK_SCRIPT,
+      'home',
+      `Brings ${name} from ${standby} home to ${home}`,
+      [['', 'waits until home has everything, asks, and brings writer and users home'], IDLE_ARGUMENT],
+      [...database.failback, FAILBACK_MAIN_BASH],
+    ),
+    render(
+      FORCE_HOME_SCRIPT,
+      'home',
+      `Brings ${name} home to ${home} by force when ${standby} is lost`,
+      [
+        ['', 'checks that the standby is lost, shows the lag, and asks'],
+        ['failover', 'also if the standby answers'],
+        FENCE_ARGUMENT,
+      ],
+      [...database.forceHome, FORCE_HOME_MAIN_BASH],
+    ),
+  ];
 }
 
 function listSharedFunctions(app: ApplicationConfig, to: Side): readonly string[] {
@@ -91,7 +104,7 @@ function listSharedFunctions(app: ApplicationConfig, to: Side): readonly string[
  * Returns the head of a script. Names of applications and regions contain only letters, digits and hyphens, so they are
  * safe in a comment. It uses no other value of muster.yaml.
  */
-function renderHeader(file: string, purpose: string, usage: readonly (readonly [string, string])[]): string {
+function renderHeader(file: string, purpose: string, usage: Usage): string {
   const uses = usage.map(([argument, help]) => `#   ${`bash ${file} ${argument}`.trim().padEnd(32)} ${help}`);
   const known = usage.map(([argument]) => (argument === '' ? "''" : argument)).join(' | ');
   return `#!/usr/bin/env bash
@@ -101,7 +114,7 @@ function renderHeader(file: string, purpose: string, usage: readonly (readonly [
 # It starts the counts of muster.yaml, and does not follow the load: raise them by hand if more was running.
 #
 ${uses.join('\n')}
-# shellcheck disable=SC2034,SC2317
+# shellcheck disable=SC2016,SC2034,SC2317
 set -uo pipefail
 SCRIPT=$0
 ACTION=\${1:-}

@@ -1,3 +1,4 @@
+import { getHost } from '../../aws/alias.ts';
 import { getMinimumHealthy } from '../../aws/capacity.ts';
 import type { ApplicationConfig, Config, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../../base/names.ts';
@@ -26,7 +27,7 @@ export function renderScriptSettings({ config, name, app, from, to }: ScriptCont
     formatAssignments({ APP: name, FROM: app[from], TO: app[to], HOME_REGION: app.home, STANDBY: app.standby }),
     // The account whose credentials are needed, if muster.yaml names it, and Muster's own account.
     formatAssignments({
-      APP_ACCOUNT: app.account?.id ?? '',
+      APP_ACCOUNT: app.account?.id ?? config.account ?? '',
       MUSTER_ACCOUNT: config.account ?? '',
       MUSTER: DEFAULT_PREFIX,
     }),
@@ -34,7 +35,7 @@ export function renderScriptSettings({ config, name, app, from, to }: ScriptCont
     formatAssignments({ RECORD: traffic.record, FROM_TARGET: traffic[from].target, TO_TARGET: traffic[to].target }),
     formatAssignments(getTrafficRunbook(app, to).variables),
     formatAssignments({ SERVICE_COUNT: app.services.length }),
-    formatAssignments({ HEALTH_URL: verify.healthUrl, WRITE_URL: verify.writeUrl ?? '' }),
+    formatAssignments({ HOST: getHost(app), HEALTH_URL: verify.healthUrl, WRITE_URL: verify.writeUrl ?? '' }),
     formatAssignments({
       RESOLVERS: verify.resolvers.join(' '),
       IN_A_ROW: verify.inARow,

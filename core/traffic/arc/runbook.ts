@@ -14,15 +14,17 @@ export function createArcRunbook(
   const from = getOtherSide(to);
   const getRank = (endpoint: string): number =>
     Number(parseArcEndpointRegion(endpoint) === app[from]) - Number(parseArcEndpointRegion(endpoint) === app[to]);
-  const [first, ...others] = endpoints
-    .toSorted((a, b) => getRank(a) - getRank(b))
-    .map((endpoint) => `--region ${parseArcEndpointRegion(endpoint)} --endpoint-url ${shellQuote(endpoint)}`);
+  // The region that is left may be lost, so its endpoint comes last.
+  const ranked = endpoints.toSorted((a, b) => getRank(a) - getRank(b));
+  const [first, ...others] = ranked.map(
+    (endpoint) => `--region ${parseArcEndpointRegion(endpoint)} --endpoint-url ${shellQuote(endpoint)}`,
+  );
   return {
     commands: [
       `aws route53-recovery-cluster update-routing-control-states ${first} --update-routing-control-state-entries RoutingControlArn=${controls[to]},RoutingControlState=On RoutingControlArn=${controls[from]},RoutingControlState=Off`,
     ],
     otherwise: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${others.map((endpointArguments) => `\`${endpointArguments}\``).join(', ')}.`,
-    variables: { ON: controls[to], OFF: controls[from], ENDPOINTS: endpoints.join(' ') },
+    variables: { ON: controls[to], OFF: controls[from], ENDPOINTS: ranked.join(' ') },
     lists: {},
     script: bash`
 check_traffic() { :; }
@@ -32,7 +34,7 @@ set_controls() {
   for endpoint in $ENDPOINTS; do
     region=$\{endpoint#*cluster.}
     region=$\{region%%.*}
-    with_short_timeout aws route53-recovery-cluster update-routing-control-states --region "$region" --endpoint-url "$endpoint" \
+    with_short_timeout aws route53-recovery-cluster update-routing-control-states --region "$region" --endpoint-url "$\{AWS_ENDPOINT_URL:-$endpoint}" \
       --update-routing-control-state-entries "RoutingControlArn=$ON,RoutingControlState=On" "RoutingControlArn=$OFF,RoutingControlState=Off" &&
       return 0
   done
@@ -44,6 +46,16 @@ route_to_standby() {
   log "the routing controls lead users to $TO"
 }
 route_home() { route_to_standby; }
+force_route_home() { route_to_standby; }
+is_routed_home() {
+  local endpoint region state
+  for endpoint in $ENDPOINTS; do
+    region=$\{endpoint#*cluster.}
+    state=$(with_short_timeout aws route53-recovery-cluster get-routing-control-state --region "$\{region%%.*}" \
+      --endpoint-url "$\{AWS_ENDPOINT_URL:-$endpoint}" --routing-control-arn "$ON" --query RoutingControlState) && break
+  done
+  [ "$state" = On ]
+}
 `,
   };
 }

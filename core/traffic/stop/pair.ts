@@ -112,3 +112,7 @@ export function listPairProblems(traffic: StopTraffic, sets: readonly RecordSetS
   }
   return faults;
 }
+
+/** Returns the seconds until a health check that was enabled again has a new result, and resolvers have its answer. */
+export const getSettleTime_s = ({ interval_s, threshold, ttl_s }: StopTraffic): number =>
+  interval_s * (threshold + 1) + ttl_s;

@@ -2,14 +2,11 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { bash, shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
 import type { TrafficRunbook } from '../rules.ts';
-import type { StopTraffic } from './pair.ts';
+import { getSettleTime_s, type StopTraffic } from './pair.ts';
 
 /** Sets or removes the flag in the standby, and the pin of the health check that watches it. */
-export function createStopRunbook(
-  { flag, healthCheckId }: StopTraffic,
-  app: ApplicationConfig,
-  to: Side,
-): TrafficRunbook {
+export function createStopRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Side): TrafficRunbook {
+  const { flag, healthCheckId } = traffic;
   const object = `--region ${app.standby} --bucket ${shellQuote(flag.bucket)} --key ${shellQuote(flag.key)}`;
   const isAway = to === 'standby';
   return {
@@ -18,7 +15,12 @@ export function createStopRunbook(
       `aws route53 update-health-check --region us-east-1 --health-check-id ${shellQuote(healthCheckId)} ${isAway ? '--disabled' : '--no-disabled'} --inverted --query HealthCheck.Id`,
     ],
     otherwise: 'Route 53’s own API is in us-east-1: try again until it answers.',
-    variables: { FLAG_BUCKET: flag.bucket, FLAG_KEY: flag.key, HEALTH_CHECK: healthCheckId },
+    variables: {
+      FLAG_BUCKET: flag.bucket,
+      FLAG_KEY: flag.key,
+      HEALTH_CHECK: healthCheckId,
+      SETTLE_S: String(getSettleTime_s(traffic)),
+    },
     lists: {},
     script: bash`
 check_traffic() { :; }
@@ -35,9 +37,28 @@ route_to_standby() {
 route_home() {
   aws s3api delete-object --region "$STANDBY" --bucket "$FLAG_BUCKET" --key "$FLAG_KEY" >/dev/null ||
     die "The flag that holds users in $STANDBY could not be removed."
+  local settle_s=0
+  # A disabled check keeps its last result. So users who were held at home may reach the standby once more.
+  if is_held_home; then settle_s=$SETTLE_S; fi
   aws route53 update-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" --no-disabled --inverted \
     --query HealthCheck.Id >/dev/null || die "Route 53 did not take the change: users stay in $STANDBY until the health check watches again."
   log "the flag is gone, and the health check watches again"
+  sleep "$settle_s"
+}
+# Disabled and not inverted: always healthy, whatever the flag says.
+is_held_home() {
+  [ "$(with_short_timeout aws route53 get-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" \
+    --query 'HealthCheck.HealthCheckConfig.[Disabled,Inverted]')" = $'True\tFalse' ]
+}
+is_routed_home() {
+  is_held_home && return
+  log "the flag returns with $STANDBY, so the health check must be set to always healthy: that needs Route 53’s API in us-east-1"
+  return 1
+}
+force_route_home() {
+  aws route53 update-health-check --region us-east-1 --health-check-id "$HEALTH_CHECK" --disabled --no-inverted --query HealthCheck.Id >/dev/null ||
+    die "Route 53’s API in us-east-1 did not take the change, and only it can hold users in $TO. Run this again until it does: bash $SCRIPT $ACTION"
+  log "the health check is always healthy: users stay in $TO when the flag returns"
 }
 `,
   };

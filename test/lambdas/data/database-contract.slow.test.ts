@@ -211,7 +211,8 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     expect(commands.filter((one) => !one?.startsWith('describe'))).toEqual(call ? [call.action.toLowerCase()] : []);
     expect(getMoveRules({ database: runbook.planMove(isForced) }).call?.action).toBe(call?.action);
     for (const name of ['prepare_move', 'has_moved', 'start_database_move', 'await_database_move']) {
-      for (const script of [runbook.promote, runbook.failback]) expect(script.join('\n')).toContain(`${name}()`);
+      for (const script of [runbook.promote, runbook.failback, runbook.forceHome])
+        expect(script.join('\n')).toContain(`${name}()`);
     }
   });
 });

@@ -330,7 +330,7 @@ describe('the archive', () => {
     const put = calls
       .filter(({ name }) => name === 'PutObject')
       .map(({ region, input }) => `${region} ${input['Key']}`);
-    const files = ['runbook.md', 'promote-dr.sh', 'failback.sh'];
+    const files = ['runbook.md', 'promote-dr.sh', 'failback.sh', 'force-home.sh'];
     expect(put.filter((one) => one.startsWith('us-west-2'))).toEqual(
       ['shop', 'blog'].flatMap((name) => files.map((file) => `us-west-2 ${name}/${file}`)),
     );

@@ -3,13 +3,14 @@ import { bash } from '../../../base/shell.ts';
 /** The main part of `failback.sh`, in the order of core/operations/failback.ts. */
 export const FAILBACK_MAIN_BASH = bash`
 # ---- What it does ----
+METHOD=switchover
 check_caller
 if [ "$ACTION" = idle ]; then
   has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
   each_from_service scale_in_service
   exit
 fi
-print_heading 'Look'
+print_heading 'Check'
 check_traffic
 prepare_move
 start_user_services

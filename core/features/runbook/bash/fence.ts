@@ -7,18 +7,19 @@ import { bash } from '../../../base/shell.ts';
 export const FENCE_BASH = bash`
 # ---- The fence: what is left must not write ----
 
-# The rule of first priority that answers users with 503 has this word in its answer.
+# A rule that answers users with 503 has this word in its answer. Muster adds the host, because a neighbour's fence must stay.
 FENCE_MARKER=muster-fence
-find_fence_rule() {
-  aws elbv2 describe-rules --region "$HOME_REGION" --listener-arn "$1" \
-    --query "Rules[?contains(to_string(Actions), '$FENCE_MARKER')]|[0].RuleArn"
+list_fence_rules() {
+  aws elbv2 describe-rules --region "$HOME_REGION" --listener-arn "$1" --query "Rules[?contains(to_string(Actions), '$FENCE_MARKER')
+    && (contains(to_string(Actions), '$FENCE_MARKER $HOST)') || !contains(to_string(Actions), '$FENCE_MARKER '))].RuleArn"
 }
 count_target_groups() {
   aws elbv2 describe-rules --region "$HOME_REGION" --listener-arn "$1" \
     --query 'Rules[].Actions[].TargetGroupArn' | tr -s '[:space:]' '\n' | sort -u | grep -c targetgroup
 }
 close_listener() {
-  [ "$(with_short_timeout find_fence_rule "$1")" = None ] || return 0
+  local rules
+  rules=$(with_short_timeout list_fence_rules "$1") && [ -z "$rules" ] || return 0
   # This rule answers everybody. Muster itself closes one application of several.
   if [ "$(with_short_timeout count_target_groups "$1")" -gt 1 ] 2>/dev/null; then
     log "$1 leads to several target groups, perhaps of other applications: no user is turned away there"
@@ -30,9 +31,9 @@ close_listener() {
     log "users are not turned away at $1"
 }
 open_listener() {
-  local rule
-  rule=$(find_fence_rule "$1") || die "The load balancer in $HOME_REGION does not answer, and may turn users away."
-  [ "$rule" = None ] || aws elbv2 delete-rule --region "$HOME_REGION" --rule-arn "$rule" || die "This rule answers users with 503: $rule"
+  local rule rules
+  rules=$(list_fence_rules "$1") || die "The load balancer in $HOME_REGION does not answer, and may turn users away."
+  for rule in $rules; do aws elbv2 delete-rule --region "$HOME_REGION" --rule-arn "$rule" || die "This rule answers users with 503: $rule"; done
 }
 
 are_services_stopped() {
@@ -49,7 +50,7 @@ fence_source() {
   FENCED=no SOURCE_SILENT=no
   each_from_service stop_service || true
   if [ "$SOURCE_SILENT" = no ]; then
-    each_home_listener close_listener
+    [ "$FROM" != "$HOME_REGION" ] || each_home_listener close_listener
     # Without a service in muster.yaml, nothing shows what runs there.
     if [ "$SERVICE_COUNT" != 0 ] && wait_for 15 "$FROM" are_services_stopped; then FENCED=yes; fi
   fi

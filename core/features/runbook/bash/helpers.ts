@@ -7,12 +7,29 @@ export AWS_PAGER='' AWS_MAX_ATTEMPTS=3 AWS_STS_REGIONAL_ENDPOINTS=regional
 READ_TIMEOUT_S=20
 PROGRESS=''
 
+# Says why AWS turned the caller away. It is a file, because most calls run in a subshell.
+DENIAL_FILE=$(mktemp) || DENIAL_FILE=/dev/null
+trap '[ ! -f "$DENIAL_FILE" ] || rm -f "$DENIAL_FILE"' EXIT
+trap 'echo "
+INTERRUPTED: AWS finishes the calls that it has accepted. To do the rest, run: bash $SCRIPT $ACTION" >&2; exit 130' INT TERM
+
 # Every call ends: a region that is lost takes connections and never answers. In a rehearsal AWS_ENDPOINT_URL names the
 # sandbox: version 1 of the command line ignores it for RDS in us-east-1, and would move the real database.
 aws() {
-  command aws --output text --cli-connect-timeout 3 --cli-read-timeout "$READ_TIMEOUT_S" \
-    $\{AWS_ENDPOINT_URL:+--endpoint-url "$AWS_ENDPOINT_URL"} "$@" </dev/null
+  local errors status
+  { errors=$(command aws --output text --cli-connect-timeout 3 --cli-read-timeout "$READ_TIMEOUT_S" \
+    $\{AWS_ENDPOINT_URL:+--endpoint-url "$AWS_ENDPOINT_URL"} "$@" </dev/null 2>&1 >&3); status=$?; } 3>&1
+  [ "$status" != 0 ] || return 0
+  printf '%s\n' "$errors" >&2
+  case $errors in
+    *[Ee]xpired* | *InvalidClientTokenId* | *UnrecognizedClient* | *'locate credentials'*)
+      echo 'Your AWS credentials are expired or missing: sign in again, or check AWS_PROFILE' >"$DENIAL_FILE" ;;
+    *AccessDenied* | *'not authorized'*) echo "You lack the right for '$1 $2': use a role that has it" >"$DENIAL_FILE" ;;
+  esac
+  return "$status"
 }
+is_denied() { [ -s "$DENIAL_FILE" ]; }
+clear_denial() { : >"$DENIAL_FILE"; }
 
 # For what may be lost, and must not hold up anything: one try of 3 seconds.
 with_short_timeout() {
@@ -22,9 +39,11 @@ with_short_timeout() {
 }
 
 log() { printf '%s  %s\n' "$(date -u +%H:%M:%S)" "$*"; }
-print_heading() { printf '\n== %s\n' "$*"; }
+print_heading() { clear_denial; printf '\n== %s\n' "$*"; }
 
+# A denied call is the cause, whatever its caller concluded from the missing answer.
 die() {
+  if is_denied; then set -- "$(cat "$DENIAL_FILE"), then run: bash $SCRIPT $ACTION"; fi
   printf '\nSTOPPED: %s\nYou may run this script again at any time: it looks first, and does what remains.\n' "$*" >&2
   exit 1
 }
@@ -32,24 +51,42 @@ die() {
 # Typing the name shows that the question was read.
 confirm() {
   local answer=''
+  clear_denial
   printf '\n%s\nType %s to go on, anything else to stop: ' "$1" "$2"
   read -r answer || true
   printf '\n'
   [ "$answer" = "$2" ] || die "$2 was not typed, so this was not done."
 }
 
-# wait_for SECONDS WHAT LOOK...: looks until it is so, and shows in PROGRESS what changes. Fails when the time is over.
+# wait_for SECONDS WHAT CHECK...: polls until CHECK succeeds, and logs PROGRESS when it changes. Fails on a timeout or a denial.
 wait_for() {
   local limit=$1 what=$2 started_s last=''
   shift 2
   started_s=$(date +%s)
-  until "$@"; do
+  until clear_denial; "$@"; do
+    if is_denied; then return 1; fi
     [ "$PROGRESS" = "$last" ] || log "$what: $PROGRESS"
     last=$PROGRESS
     [ $(($(date +%s) - started_s)) -lt "$limit" ] || return 1
     sleep 5
   done
   [ -z "$PROGRESS" ] || log "$what: $PROGRESS"
+}
+
+# read_status CALL...: prints the answer of a region that may be lost, or why there is none. A refusal is no lost region.
+read_status() {
+  local output
+  if output=$(with_short_timeout "$@" 2>&1); then
+    echo "$output"
+    return
+  fi
+  clear_denial
+  case $output in
+    *Throttl* | *RequestLimitExceeded*) echo throttled ;;
+    *'(5'??')'* | *ServiceUnavailable* | *InternalFailure*) echo silent ;;
+    *'An error occurred ('* | *[Ee]xpired*) echo "refused: $output" ;;
+    *) echo silent ;;
+  esac
 }
 
 # GNU's date first, then that of macOS.
@@ -60,12 +97,12 @@ min() { if [ "$1" -lt "$2" ]; then echo "$1"; else echo "$2"; fi; }
 # Whose credentials these are, and whether Muster works on the same application: two who move one database are one too many.
 check_caller() {
   local who account partition kind running
-  who=$(aws sts get-caller-identity --region "$STANDBY" --query '[Account,Arn]') ||
-    die "AWS does not know you in $STANDBY: sign in again, or check AWS_PROFILE."
+  who=$(aws sts get-caller-identity --region "$TO" --query '[Account,Arn]') ||
+    die "AWS does not know you in $TO, or does not answer there: sign in again, or check AWS_PROFILE."
   read -r account who <<<"$who"
   log "you are $who"
   [ -z "$APP_ACCOUNT" ] || [ "$account" = "$APP_ACCOUNT" ] ||
-    die "$APP lives in the account $APP_ACCOUNT, and these are credentials of $account."
+    die "$APP lives in the account $APP_ACCOUNT, and these are credentials of $account: set AWS_PROFILE, then run this script again."
   partition=$\{who#arn:}
   partition=$\{partition%%:*}
   for kind in promote failback; do
@@ -79,5 +116,6 @@ check_caller() {
       log "could not see whether Muster works on $APP ($kind): make sure that no one else moves it"
     fi
   done
+  clear_denial
 }
 `;

@@ -55,7 +55,6 @@ finish_promote() {
   fi
   log "The way home, once $FROM is well: bash failback.sh"
 }
-try_switch_worker_off() { with_short_timeout switch_worker off; }
 
 check_caller
 case $ACTION in
@@ -65,7 +64,7 @@ case $ACTION in
     exit
     ;;
 esac
-print_heading 'Look'
+print_heading 'Check'
 check_traffic
 prepare_move
 if [ "$METHOD" = switchover ]; then move_planned; else move_forced; fi

@@ -18,6 +18,7 @@ switch_worker() {
   esac || { log "$NAME in $REGION could not be switched $1: do it by hand"; return 1; }
   log "$NAME in $REGION is $1"
 }
+try_switch_worker_off() { with_short_timeout switch_worker off; }
 
 # AWS sets to its default what it is not given again, so it is given everything that it answered.
 set_schedule_state() {
@@ -77,6 +78,13 @@ is_served() {
   for ((attempt = 0; attempt < IN_A_ROW; attempt++)); do probe_url GET "$HEALTH_URL" || return 1; done
   [ -z "$WRITE_URL" ] || probe_url POST "$WRITE_URL" || return 1
   PROGRESS="users are served, and a write was taken"
+}
+
+# Users get answers from the load balancer of the region that is left.
+is_source_serving() {
+  has_command curl || return 1
+  case $(curl -sS -m 3 -o /dev/null -w '%{http_code}' --connect-to "::$FROM_TARGET:443" "$HEALTH_URL" 2>/dev/null) in 2??) return 0 ;; esac
+  return 1
 }
 
 verify_traffic() {

@@ -1,0 +1,61 @@
+import { bash } from '../../../base/shell.ts';
+
+/** The main part of `force-home.sh`: a forced promote with the sides exchanged. No call to the standby has to answer. */
+export const FORCE_HOME_MAIN_BASH = bash`
+# ---- What it does ----
+
+# Two observations, 5 seconds apart: one burst of lost packets is no lost region.
+require_lost_standby() {
+  local first second override="If you know better, and accept a loss of data: bash $SCRIPT failover"
+  first=$(read_source_status)
+  sleep 5
+  second=$(read_source_status)
+  log "$FROM: $first, then $second"
+  [ "$first $second" = 'silent silent' ] || die "$FROM answers, so nothing needs to be lost. Run: bash failback.sh
+$override"
+  has_moved || ! is_source_serving || die "DO NOT MOVE: $APP answers in $FROM. What fails there are AWS APIs.
+$override"
+}
+
+METHOD=failover ALREADY_MOVED=no
+check_caller
+if [ "$ACTION" = fence ]; then
+  has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
+  fence_source
+  each_from_worker try_switch_worker_off
+  exit
+fi
+print_heading 'Check'
+[ "$ACTION" = failover ] || require_lost_standby
+prepare_move
+check_traffic
+if is_routed_home && [ "$ALREADY_MOVED" = yes ] && are_services_up && is_served; then
+  print_heading 'DONE'
+  log "Nothing to do: the writer is in $TO already, and so are capacity and users."
+  exit
+fi
+[ "$ALREADY_MOVED" = yes ] || log "the newest replication lag in ms (None: unknown): $(read_lag_ms 30)"
+confirm "A failover of $APP: $TO takes over BY FORCE. What was not copied from $FROM is lost." "$TO"
+print_heading "Fence $FROM, as far as it answers"
+fence_source
+each_from_worker try_switch_worker_off || true
+print_heading "Move the writer, and start the capacity in $TO meanwhile"
+start_database_move failover
+each_to_service scale_out_unless_worker || true
+run_own_capacity
+await_database_move
+print_heading "Lift the fence of $TO, and start its workers"
+each_home_listener open_listener
+each_to_service scale_out_if_worker || true
+each_to_worker switch_worker on || true
+wait_for 900 "$TO" are_user_services_up || die "After 15 minutes too little runs: $PROGRESS. The events of the service in the console say why."
+run_own_ready
+finish_move
+print_heading "Lead users to $TO"
+force_route_home
+verify_traffic
+run_own_served
+print_heading 'DONE'
+log "$APP runs in $TO, and there is NO STANDBY. Write down the time."
+log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
+`;

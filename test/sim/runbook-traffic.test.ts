@@ -1,0 +1,57 @@
+import { describe, expect, test } from 'vitest';
+import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { recordsOf } from '../../sandbox/rehearsal/led.ts';
+import { hasCli, openTerminal } from './aws-terminal.ts';
+import { type ShopVariant, TRAFFIC_VARIANTS } from './unwatched-world.ts';
+
+/** Calls single functions of the scripts. Virtual time stands still meanwhile, so they must not wait. */
+async function openScripts(variant: ShopVariant) {
+  const terminal = await openTerminal(variant);
+  const { config, world, shop, type } = terminal;
+  const call = (script: string, line: string): Promise<string> => {
+    const [functions] = (renderRunbook(config, 'shop').find(({ name }) => name === script)?.text ?? '').split(
+      '# ---- What it does',
+    );
+    return type(`set +e\n${functions}\nwait_for() { shift 2; "$@" || :; }\n${line}\nexit 0`);
+  };
+  return { ...terminal, call, readSets: () => recordsOf(world, shop, world.clock.now_ms()) };
+}
+
+const getVariant = (name: string) => TRAFFIC_VARIANTS.find(([title]) => title === name)?.[1] as ShopVariant;
+
+describe.runIf(hasCli)('the scripts move users in the simulator (run only where `aws` is installed)', () => {
+  test.each(TRAFFIC_VARIANTS)('to the standby and home by force, with the strategy %s', async (_, variant) => {
+    const { app, call, locateUsers, readSets } = await openScripts(variant);
+    const [before, regions] = [readSets(), await locateUsers()];
+    await call('promote-dr.sh', 'route_to_standby');
+    expect(await locateUsers()).toEqual([app.standby]);
+    await call('force-home.sh', 'force_route_home');
+    expect(await locateUsers()).toEqual(regions);
+    expect(readSets()).toEqual(before);
+    expect(await call('force-home.sh', 'check_traffic; is_routed_home && echo at home')).toContain('at home');
+  });
+
+  test.each([
+    ['failover', 2],
+    ['failover-page', 0],
+  ])('with a %s, home’s health check stays only if its failure leads to the standby too', async (shape, checks) => {
+    const { call, pass, readSets } = await openScripts(getVariant(`record, ${shape}`));
+    await call('promote-dr.sh', 'route_to_standby');
+    await pass(120);
+    expect(JSON.stringify(readSets()).match(/HealthCheckId/g) ?? []).toHaveLength(checks);
+  });
+
+  test.each(['failover', 'latency', 'weighted'])('home without the promote’s file: %s', async (shape) => {
+    const { call, type, pass, readSets } = await openScripts(getVariant(`record, ${shape}`));
+    const listTargets = () => JSON.stringify(readSets()).replace(/"EvaluateTargetHealth":\w+/g, '');
+    const before = listTargets();
+    await call('promote-dr.sh', 'route_to_standby');
+    await type('rm shop-home-sets.tsv');
+    await pass(120);
+    if (shape === 'weighted') await expect(call('failback.sh', 'route_home <<<7')).rejects.toThrow(/You typed '7'/);
+    const output = await call('failback.sh', '{ check_traffic; route_home; } <<<1');
+    expect(output.includes('cannot know which')).toBe(shape === 'weighted');
+    await pass(120);
+    expect(listTargets()).toBe(before);
+  });
+});
