@@ -5,6 +5,7 @@ import { withSlashCommand } from '../core/base/slash-command.ts';
 import { formatList } from '../core/engine/format/block-kit.ts';
 import { rehearse } from '../sandbox/rehearsal/rehearse.ts';
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
+import { listIsolationScenarios } from '../sandbox/rehearsal/scenarios/isolation.ts';
 import { LIVE_DRILL_SCENARIOS } from '../sandbox/rehearsal/scenarios/live-drill.ts';
 import { isExample, ownScenarios } from '../sandbox/rehearsal/scenarios/own.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../sandbox/rehearsal/scenarios.ts';
@@ -179,12 +180,13 @@ function listScenarios(config: Config, [kind, extra]: readonly string[], app: st
   const own = ownScenarios(config, application).filter(
     (scenario) => kind === undefined || (scenario.kind ?? 'promote') === kind,
   );
-  if (app !== undefined || !isExample(config)) return own;
+  const isolations = (kind ?? 'drill') === 'drill' ? listIsolationScenarios(application, config) : [];
+  if (app !== undefined || !isExample(config)) return [...own, ...isolations];
   const kinds = kind === undefined ? Object.values(SCENARIOS_BY_KIND) : [SCENARIOS_BY_KIND[kind]];
   const examples = kinds.flatMap(({ scenarios }) => scenarios);
   // The example names no store, so a file that does is a team's own.
   const named = config.applications[application]?.data === undefined ? [] : own;
-  return [...named, ...examples.filter(({ name }) => !named.some((scenario) => scenario.name === name))];
+  return [...named, ...examples.filter(({ name }) => !named.some((scenario) => scenario.name === name)), ...isolations];
 }
 
 function requireScenario(requested: string | undefined, known: readonly Scenario[], kind = 'promote'): Scenario {

@@ -44,6 +44,9 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     ...(result.kind === 'promote' ? formatPromoteFigures(result) : []),
     ...(result.data ?? []).map(formatStore),
     ...formatFailbackFigures(result),
+    ...(result.isolation
+      ? [`  isolation  ${result.isolation.result}; users failed for ${formatDuration(result.isolation.failed_s)}`]
+      : []),
     '',
     'The world now',
     world.writerRegion == null ? '  no database writer' : `  database writer in ${world.writerRegion}`,

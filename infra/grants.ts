@@ -16,6 +16,7 @@ import {
 } from './grants/compute-kinds.ts';
 import { allowDatabases, allowReadDatabase, allowReadLag } from './grants/database-kinds.ts';
 import { type Grant, grantIfAny } from './grants/grant.ts';
+import { allowIsolationCheck } from './grants/isolation.ts';
 import {
   allowDescribeExecutions,
   allowExportRunbooks,
@@ -86,7 +87,7 @@ const createStepGrantBuilder = (id: StepId): GrantBuilder => {
   return (deployment, own) => [
     ...allowLedger(deployment, own, reads, ['op', 'abort']),
     ...(verifiesVotes(id) ? allowVerifyVotes(own) : []),
-    ...getStepOwnGrants(id, deployment),
+    ...getStepOwnGrants(id, deployment, own),
   ];
 };
 
@@ -109,6 +110,7 @@ const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
   readiness: (deployment) => [
     ...allowReadinessChecks(deployment),
     ...allowFindOwnFunctions(deployment),
+    ...allowIsolationCheck(deployment),
     ...allowTraffic(['check'])(deployment),
     ...allowComputeChecks(deployment, SIDES),
     ...allowReadStoreLags(deployment),

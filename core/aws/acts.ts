@@ -73,6 +73,8 @@ export type Act =
   | { readonly kind: 'apply-code'; readonly cluster: string; readonly attempt: number }
   | { readonly kind: 'plan-code'; readonly project: string; readonly region: string; readonly attempt: number }
   | { readonly kind: 'call-function'; readonly name: string; readonly region: string }
+  | { readonly kind: 'start-experiment'; readonly template: string; readonly region: string; readonly cutFrom: string }
+  | { readonly kind: 'stop-experiment'; readonly id: string }
   /** The fence that another operation keeps. */
   | { readonly kind: 'end-fence'; readonly region: string; readonly operation: string }
   /** No act of Muster: the writer was seen there. It is still a point of no return. */

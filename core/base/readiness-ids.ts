@@ -30,5 +30,6 @@ export const CHECK_IDS = [
   'address-ranges',
   'ttl',
   'accelerated-recovery',
+  'isolation',
 ] as const;
 export type CheckId = (typeof CHECK_IDS)[number];

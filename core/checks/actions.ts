@@ -52,10 +52,10 @@ export const EC2_ACTIONS = [
   'ec2:DescribeLaunchTemplateVersions',
 ] as const;
 
-/** Only for the functions of a team's own steps (infra/grants/own-steps.ts). */
-type OwnStepAction = 'lambda:GetFunctionConcurrency';
+/** Only with the keys that need them (infra/grants/own-steps.ts, infra/grants/isolation.ts). */
+type OptionalAction = 'lambda:GetFunctionConcurrency' | 'ec2:DescribeRouteTables';
 
 /** Only doctor makes these, with the rights of its caller. */
 type DoctorAction = 'rds:DescribeGlobalClusters' | 's3:GetBucketVersioning' | 's3:ListBucket';
 
-export type ReadAction = (typeof READ_ACTIONS | typeof EC2_ACTIONS)[number] | OwnStepAction | DoctorAction;
+export type ReadAction = (typeof READ_ACTIONS | typeof EC2_ACTIONS)[number] | OptionalAction | DoctorAction;

@@ -11,6 +11,7 @@ import { getDatabaseRules } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { checkAccounts } from './accounts.ts';
 import { checkGroups } from './groups.ts';
+import { checkIsolation } from './isolation.ts';
 import { checkOverlaps } from './overlaps.ts';
 import { checkOwnSteps } from './own-steps.ts';
 
@@ -37,6 +38,7 @@ export function findContradictions(config: Config): readonly Contradiction[] {
         ...checkListenerRegion(app),
         ...checkFenceListeners(app),
         ...checkRehearsal(app),
+        ...checkIsolation(app),
         ...checkOwnSteps(app.steps),
         ...checkCostFigures(app.cost),
       ].map((found) => ({

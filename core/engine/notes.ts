@@ -29,6 +29,8 @@ export type Note =
   /** In a verification that takes longer than one call of its function: since when every check has passed. */
   | { readonly kind: 'checks-pass'; readonly since: string }
   | { readonly kind: 'check-failed'; readonly says: string }
+  | { readonly kind: 'experiment-started'; readonly experiment: string; readonly commands: readonly string[] }
+  | { readonly kind: 'isolation-failed'; readonly says: string }
   /** The bounds that Application Auto Scaling did not take during the move. */
   | { readonly kind: 'scaling-bounds-set' }
   | ({ readonly kind: 'scaling-bounds-refused'; readonly service: string } & FailureCause)

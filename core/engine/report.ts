@@ -58,6 +58,8 @@ export interface Report {
   readonly failback?: readonly string[];
   /** After a failback: the rescue snapshot of the promote before it, which people still have to look at. */
   readonly rescue?: Rescue;
+  /** After a failback: it is the second half of a live drill that has not passed. */
+  readonly followsStoppedIsolation?: true;
   readonly fence: string;
   readonly notes: readonly string[];
   /** The `notes` that are left to do, and that the operation's message does not already contain. */

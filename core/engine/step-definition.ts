@@ -41,6 +41,7 @@ export type Permission =
   | 'make-test-record'
   | 'remove-test-record'
   | 'run-smoke-tests'
+  | 'run-experiment'
   | `run-own-${OwnPoint}`
   | 'undo-own-capacity'
   | 'plan-infrastructure-code'

@@ -77,6 +77,8 @@ export const STEP_RULES = {
   'early-traffic': { ...DEFAULT_RULES, title: 'Lead users early', skipNeedsSecondPerson: false, isRolledBack: true },
   fence: { ...DEFAULT_RULES, title: 'Fence the old region', isRolledBack: true },
   'health-checks': { ...DRILL_CHECK_RULES, title: 'Ask the standby ten times' },
+  // FIS ends the longest experiment within the pause.
+  isolate: { ...DEFAULT_RULES, title: 'Cut the standby off from home', pauseTimeout_minutes: 30 },
   'lift-fence': {
     ...DEFAULT_RULES,
     title: 'Open the load balancer',

@@ -112,7 +112,7 @@ const ACT_PATTERNS = {
   'writer-seen': /^the writer is in (?<region>\S+)$/,
   'end-operation': /^the operation ended$/,
 } as const satisfies Readonly<
-  Record<Exclude<Act['kind'], 'unknown' | 'set-routing-controls' | 'call-function'>, RegExp>
+  Record<Exclude<Act['kind'], 'unknown' | 'set-routing-controls' | 'call-function' | `${string}-experiment`>, RegExp>
 >;
 
 function parseAct(words: string): Act {
@@ -151,6 +151,8 @@ type NewerNote =
   | 'unknown'
   | 'checks-pass'
   | 'check-failed'
+  | 'experiment-started'
+  | 'isolation-failed'
   | 'records-moved'
   | 'minimum-released'
   | 'workers-started'

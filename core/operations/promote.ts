@@ -1,6 +1,7 @@
 import { close } from '../steps/close/definition.ts';
 import { earlyTraffic } from '../steps/early-traffic/definition.ts';
 import { fence } from '../steps/fence/definition.ts';
+import { isolate } from '../steps/isolate/definition.ts';
 import { ownCapacity, ownReady, ownServed } from '../steps/own/definition.ts';
 import { preflight } from '../steps/preflight/definition.ts';
 import { prewarm } from '../steps/prewarm/definition.ts';
@@ -52,6 +53,7 @@ export const promote = defineOperation({
           earlyTraffic,
           ...STEPS_AFTER_PROMOTION,
           ownServed,
+          isolate,
         ),
       ],
     ),
@@ -75,7 +77,7 @@ export const promote = defineOperation({
     ),
     step(switchTraffic),
     step(verify),
-    step(ownServed),
+    parallel('served', 'Users are served, and wait for neither of these.', [step(ownServed)], [step(isolate)]),
     step(report),
   ],
   close,

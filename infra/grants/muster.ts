@@ -28,6 +28,8 @@ export interface OwnArns {
   readonly droppedQueueArn: string;
   /** Missing without a webhook. */
   readonly webhookSecretArn?: string;
+  /** Missing without `drill.isolate`. */
+  readonly experimentTemplateArns?: readonly string[];
 }
 
 /**

@@ -19,7 +19,8 @@ import {
 import { allowDatabases, allowReadDatabase, allowReadLag } from './database-kinds.ts';
 import { allowRunSmokeTests } from './drill.ts';
 import type { Grant } from './grant.ts';
-import { allowPage, allowSendTaskSuccess } from './muster.ts';
+import { allowRunExperiments } from './isolation.ts';
+import { allowPage, allowSendTaskSuccess, type OwnArns } from './muster.ts';
 import { allowRunOwnStep, allowUndoOwnCapacity } from './own-steps.ts';
 import { allowReadPlacement } from './placement.ts';
 import {
@@ -51,7 +52,11 @@ type WithoutSide<FullName extends Permission> = FullName extends `${infer Name}:
 type PermissionName = WithoutSide<Permission>;
 
 /** Rights to Muster's own parts: they are granted by the function's own role only. */
-const OWN_PERMISSIONS = { 'wake-execution': allowSendTaskSuccess, 'page-people': allowPage } as const;
+const OWN_PERMISSIONS = {
+  'wake-execution': allowSendTaskSuccess,
+  'page-people': allowPage,
+  'run-experiment': allowRunExperiments,
+} as const;
 /** Rights to the ledger. Their statements are in infra/grants.ts. */
 const LEDGER_PERMISSIONS = [
   'read-lock',
@@ -143,9 +148,9 @@ export function getStepApplicationGrants(id: StepId): (deployment: DeploymentTar
 }
 
 /** The rights of a step to Muster's own parts. */
-export const getStepOwnGrants = (id: StepId, deployment: DeploymentTarget): readonly Grant[] =>
+export const getStepOwnGrants = (id: StepId, deployment: DeploymentTarget, own: OwnArns): readonly Grant[] =>
   getStepDefinition(id).permissions.flatMap((permission) =>
-    permission in OWN_PERMISSIONS ? OWN_PERMISSIONS[permission as keyof typeof OWN_PERMISSIONS](deployment) : [],
+    permission in OWN_PERMISSIONS ? OWN_PERMISSIONS[permission as keyof typeof OWN_PERMISSIONS](deployment, own) : [],
   );
 
 /** The streams of the ledger that a step reads beside its operation's. */

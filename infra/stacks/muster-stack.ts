@@ -21,6 +21,7 @@ import { Alarms } from '../constructs/alarms.ts';
 import { addAlarmRule, addWebhook } from '../constructs/alerts.ts';
 import { addCommandLineUrl } from '../constructs/command-line.ts';
 import { addDeployCheck } from '../constructs/deploy-check.ts';
+import { addExperimentTemplates } from '../constructs/isolation.ts';
 import { LedgerStore } from '../constructs/ledger.ts';
 import { MusterMachine } from '../constructs/machine.ts';
 import { MusterFunction } from '../constructs/muster-function.ts';
@@ -75,6 +76,10 @@ export class MusterStack extends OwnStack {
     const machines = KINDS.map((kind) => new MusterMachine(this, MACHINE_IDS[kind], deployment, kind));
     const streamArn = store.table.tableStreamArn;
     if (streamArn === undefined) throw new Error('the ledger’s table has no stream');
+    const templates = addExperimentTemplates(this, deployment);
+    const experimentTemplateArns = templates.map(([, id]) =>
+      arn('fis', deployment.region, `experiment-template/${id}`),
+    );
     const own: OwnArns = {
       secretArns,
       macKeyArn: store.macKey.keyArn,
@@ -82,6 +87,7 @@ export class MusterStack extends OwnStack {
       streamArn,
       archiveArn: store.archive.bucketArn,
       droppedQueueArn: dropped.queueArn,
+      ...(templates.length > 0 && { experimentTemplateArns }),
     };
     const { topic } = new AlarmTopic(this, 'Pages', topicName(deployment));
     const environment = getCommonVariables(deployment, store);
@@ -90,6 +96,7 @@ export class MusterStack extends OwnStack {
       archive: { MUSTER_ARCHIVE_BUCKET: store.archive.bucketName, MUSTER_ACCOUNT: ACCOUNT_ID },
       slack: { MUSTER_SLACK_LISTED: joinSlackAccounts(deployment.config) },
       relay: { MUSTER_PAGES_TOPIC_ARN: topic.topicArn },
+      'step-isolate': { MUSTER_EXPERIMENT_TEMPLATES: this.toJsonString(Object.fromEntries(templates)) },
     };
     const functions = new Map<string, LambdaFunction>();
     const getFunction = (name: string): LambdaFunction => {

@@ -8,16 +8,8 @@ export interface AlarmsObservation {
   readonly missing: readonly string[];
 }
 
-/**
- * A call takes at most 100 names (API reference, DescribeAlarms). INSUFFICIENT_DATA does not count as an alarm, because
- * the standby has only just started to work.
- */
-export async function observeAlarms(
-  region: string,
-  clientOptions: ClientOptions,
-  names: readonly string[],
-): Promise<AlarmsObservation> {
-  if (names.length === 0) return { ringing: [], missing: [] };
+/** A call takes at most 100 names (API reference, DescribeAlarms). */
+export async function readAlarms(region: string, clientOptions: ClientOptions, names: readonly string[]) {
   const answer = await getMetricsClient(region, clientOptions).send(
     new DescribeAlarmsCommand({
       AlarmNames: [...names],
@@ -25,7 +17,16 @@ export async function observeAlarms(
       MaxRecords: 100,
     }),
   );
-  const found = [...(answer.MetricAlarms ?? []), ...(answer.CompositeAlarms ?? [])];
+  return [...(answer.MetricAlarms ?? []), ...(answer.CompositeAlarms ?? [])];
+}
+
+/** INSUFFICIENT_DATA does not count as an alarm, because the standby has only just started to work. */
+export async function observeAlarms(
+  region: string,
+  clientOptions: ClientOptions,
+  names: readonly string[],
+): Promise<AlarmsObservation> {
+  const found = names.length === 0 ? [] : await readAlarms(region, clientOptions, names);
   return {
     ringing: found.flatMap((alarm) => (alarm.StateValue === 'ALARM' ? [alarm.AlarmName ?? ''] : [])),
     missing: names.filter((name) => !found.some((alarm) => alarm.AlarmName === name)),

@@ -19,6 +19,8 @@ export interface Environment {
   };
   /** The common prefix of the ARNs of all state machines: `arn:aws:states:...:stateMachine:muster`, then `-promote`. */
   readonly machines: string;
+  /** The ids of the FIS templates, by application. Only the step `isolate` has them. */
+  readonly experimentTemplates?: Readonly<Record<string, string>>;
 }
 
 export function readEnvironment(): Environment {
@@ -33,6 +35,7 @@ export function readEnvironment(): Environment {
       selfTest: requireVariable('MUSTER_SELF_TEST_KEY_ID'),
     },
     machines: requireVariable('MUSTER_MACHINES'),
+    experimentTemplates: JSON.parse(process.env['MUSTER_EXPERIMENT_TEMPLATES'] ?? '{}') as Record<string, string>,
   };
 }
 

@@ -26,6 +26,7 @@ import { deleteStale } from '../steps/delete-stale/step.ts';
 import { earlyTraffic } from '../steps/early-traffic/step.ts';
 import { fence } from '../steps/fence/step.ts';
 import { healthChecks } from '../steps/health-checks/step.ts';
+import { isolate } from '../steps/isolate/step.ts';
 import { liftFence } from '../steps/lift-fence/step.ts';
 import { createOwnStep } from '../steps/own/step.ts';
 import { preflight } from '../steps/preflight/step.ts';
@@ -83,6 +84,7 @@ const STEPS: Readonly<Record<StepId, StepFunction>> = {
   'promote-caches': toStepFunction(promoteCaches),
   'switch-traffic': toStepFunction(switchTraffic),
   verify: toStepFunction(verify),
+  isolate: toStepFunction(isolate),
   'restore-infrastructure-code': toStepFunction(restoreInfrastructureCode),
   report,
   confirm,

@@ -14,6 +14,7 @@ import type { CallRecord } from '../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { StoreTruth } from '../world/store-writes.ts';
 import type { World } from '../world/world.ts';
+import { type IsolationResult, measureIsolation } from './isolation.ts';
 import { type LedTo, ledBy, recordsOf } from './led.ts';
 import { round, type Truth } from './measure.ts';
 import type { HomeTruth } from './measure-home.ts';
@@ -51,6 +52,8 @@ export interface RehearsalResult {
   readonly data?: readonly (StoreLoss & Omit<StoreTruth, 'name'>)[];
   /** The figures of a failback. Missing if the scenario has none. */
   readonly home?: HomeTruth;
+  /** Whether the standby worked without home. Only in a live drill with `drill.isolate`. */
+  readonly isolation?: IsolationResult;
   readonly steps: readonly StepResultLine[];
   readonly world: {
     readonly writerRegion: string | null;
@@ -126,6 +129,7 @@ export function makeResult(input: ResultInput): RehearsalResult {
   const approvals = operation === undefined ? [] : approvalsOf(operation, at_s);
   const posted = postedBy(world, input.operationId);
   const led = ledBy(world, running, operation, zero_ms);
+  const isolation = measureIsolation(world, running, operation);
   return {
     operation: input.operationId ?? null,
     kind: input.scenario.kind ?? 'promote',
@@ -143,6 +147,7 @@ export function makeResult(input: ResultInput): RehearsalResult {
     trueLoss_s: truth.loss_s,
     ...dataOf(input),
     ...(input.home === undefined ? {} : { home: input.home }),
+    ...(isolation && { isolation }),
     steps: operation === undefined ? [] : stepsOf(operation, at_s),
     world: worldNow(world, running, operation),
     led,
@@ -209,6 +214,8 @@ function overhead_s(operation: Operation | undefined, truth: Truth): number | nu
   );
   const ends = [...operation.steps.values()]
     .filter((step) => step.step !== 'report' && step.endedAt !== undefined)
+    // The minutes of an experiment are what people asked for.
+    .filter((step) => step.step !== 'isolate' || step.outcome === 'not-needed')
     .map((step) => Date.parse(step.endedAt ?? ''));
   if (completing === undefined || ends.length === 0) return null;
   return round((Math.max(...ends) - Date.parse(completing.at)) / 1000 - truth.lowerBound_s);

@@ -48,6 +48,8 @@ export interface RunningApplication {
    * normally again.
    */
   fail(region: string, fault: Fault | undefined): void;
+  /** Cuts the standby's tasks off from home. Only an application that needs home notices. */
+  setCutOff(isCutOff: boolean): void;
   /** When a person last did so, Unix milliseconds. */
   databaseEndpointUsedAt_ms(): number | undefined;
 }
@@ -62,7 +64,7 @@ export function createApplications(
   config: Config,
   base: { readonly clock: Clock; readonly environment: WorldEnvironment; readonly random: Random },
   accounts: Accounts,
-  changes: Pick<SeedChanges, 'frontDoor' | 'lacksTexts' | 'regionHeader' | 'writesThrough'>,
+  changes: Pick<SeedChanges, 'frontDoor' | 'lacksTexts' | 'needsHome' | 'regionHeader' | 'writesThrough'>,
   originRegion: (application: Application, record: string, at_ms: number) => string | undefined,
 ): RunningApplication[] {
   const all = Object.values(config.applications);
@@ -134,6 +136,10 @@ export function createApplications(
       forwardsTo: (region) => services.rds.forwardsTo(region, clusterIn(region))?.region,
       originRegion: (at_ms) => originRegion(application, app.traffic.record, at_ms),
     });
+    const ownFaults = new Map<string, Fault | undefined>();
+    let lacksHome = false;
+    const applyFaults = (region: string): void =>
+      application.fail(region, lacksHome && region === app.standby ? { status: 503 } : ownFaults.get(region));
     return {
       name,
       config: app,
@@ -156,7 +162,12 @@ export function createApplications(
         for (const group of frontGroups(app, region, services)) {
           services.elb.setProbe(group, () => fault?.unhealthyTargets !== true);
         }
-        application.fail(region, fault);
+        ownFaults.set(region, fault);
+        applyFaults(region);
+      },
+      setCutOff: (isCutOff) => {
+        lacksHome = isCutOff && changes.needsHome === true;
+        applyFaults(app.standby);
       },
       useDatabaseEndpoint: (region, host) => {
         endpoints.set(region, host);

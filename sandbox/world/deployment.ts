@@ -14,6 +14,7 @@ import type { Lambda } from '../../simulator/lambda/functions.ts';
 import type { StreamMapping } from '../../simulator/lambda/stream-mapping.ts';
 import type { WorkspaceSpec } from '../../simulator/slack/model.ts';
 import type { StepFunctions } from '../../simulator/stepfunctions/stepfunctions.ts';
+import { getExperimentVariables } from './experiments.ts';
 import type { RegionalServices } from './services.ts';
 
 /** The artifacts to deploy: the built bundles and the committed state machines. */
@@ -125,6 +126,7 @@ export function deployMuster(
     archive: () => ({ MUSTER_ARCHIVE_BUCKET: ARCHIVE, MUSTER_ACCOUNT: accountId }),
     slack: (of) => ({ MUSTER_SLACK_LISTED: joinSlackAccounts(of) }),
     relay: () => ({ MUSTER_PAGES_TOPIC_ARN: `arn:aws:sns:${region}:${accountId}:${names.topicName(DEFAULT_PREFIX)}` }),
+    'step-isolate': getExperimentVariables,
     [SELF_TEST]: () => ({ MUSTER_RECEIVER_URL: urlOf('slack') }),
   };
   const defineFunction = (row: FunctionSpec, of: Config, { bundles, constants = {} }: Artifacts): void => {

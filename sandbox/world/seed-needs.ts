@@ -4,6 +4,8 @@ import type { RegionalServices } from './services.ts';
 
 type Ecs = Extract<ServiceConfig, { kind: 'ecs' }>;
 
+const ZONES = ['a', 'b', 'c'];
+
 interface Needs {
   readonly subnets: readonly string[];
   readonly role: string;
@@ -11,12 +13,16 @@ interface Needs {
   readonly environment: { name: string; value: string }[];
 }
 
+/** Returns the subnets that muster.yaml names for the tasks of a side, if any. */
+export const listIsolatedSubnets = (app: ApplicationConfig, side: Side): readonly string[] | undefined =>
+  side === 'standby' ? app.drill?.isolate?.subnets : undefined;
+
 /** Returns the resources that the tasks of an ECS service need. All services of a cluster share them. */
 export function needsOf(app: ApplicationConfig, service: Ecs, side: Side, account: string): Needs {
   const { cluster } = service[side];
   const region = app[side];
   return {
-    subnets: ['a', 'b', 'c'].map((zone) => `subnet-${cluster}-${zone}`),
+    subnets: listIsolatedSubnets(app, side) ?? ZONES.map((zone) => `subnet-${cluster}-${zone}`),
     role: `${cluster}-tasks`,
     environment: [
       { name: 'QUEUE', value: `https://sqs.${region}.amazonaws.com/${account}/${cluster}` },
@@ -39,19 +45,25 @@ export function seedNeeds(app: ApplicationConfig, side: Side, services: Regional
   const region = app[side];
   const ecs = app.services.filter((service) => service.kind === 'ecs');
   const clusters = new Map(ecs.map((service) => [service[side].cluster, service]));
-  for (const [cluster, service] of clusters) {
-    const { subnets, role } = needsOf(app, service, side, '');
-    const VpcId = `vpc-${cluster}`;
+  const seedNetwork = (VpcId: string, subnets: readonly string[]): void => {
     const CidrBlock = side === 'home' ? '10.0.0.0/16' : '10.1.0.0/16';
+    const Routes = [{ DestinationCidrBlock: CidrBlock }, { DestinationCidrBlock: '0.0.0.0/0' }];
     services.ec2.seedNetwork(region, {
       vpcs: [{ VpcId, CidrBlock, CidrBlockAssociationSet: [{ CidrBlock }] }],
-      subnets: subnets.map((SubnetId) => ({
+      routeTables: [{ RouteTableId: `rtb-of-${VpcId}`, VpcId, Routes, Associations: [{ Main: true }] }],
+      subnets: subnets.map((SubnetId, index) => ({
         SubnetId,
         VpcId,
-        AvailabilityZone: `${region}${SubnetId.at(-1)}`,
+        AvailabilityZone: `${region}${ZONES[index % ZONES.length]}`,
         AvailableIpAddressCount: 4_000,
       })),
     });
+  };
+  const isolated = listIsolatedSubnets(app, side);
+  if (isolated !== undefined && clusters.size === 0) seedNetwork('vpc-of-groups', isolated);
+  for (const [cluster, service] of clusters) {
+    const { subnets, role } = needsOf(app, service, side, '');
+    seedNetwork(`vpc-${cluster}`, subnets);
     services.iam.seedRole(role);
     services.sqs.seedQueue(region, cluster);
     services.rds.seedProxy(region, cluster, 'available');

@@ -8,7 +8,7 @@ import type { OwnAnswers } from './own-functions.ts';
 import type { PartialRule } from './partial-rules.ts';
 import type { RecordShape } from './records.ts';
 import { seedLoadBalancer } from './seed-balancers.ts';
-import { needsOf, seedNeeds } from './seed-needs.ts';
+import { listIsolatedSubnets, needsOf, seedNeeds } from './seed-needs.ts';
 import type { RegionalServices } from './services.ts';
 
 /** How the start of a world may differ from normal operation. */
@@ -54,6 +54,8 @@ export interface SeedChanges {
   readonly regionHeader?: string;
   /** Removes the texts that the team's smoke tests need from the pages. */
   readonly lacksTexts?: boolean;
+  /** The applications use something at home, so they answer 503 in a standby that is cut off from it. */
+  readonly needsHome?: boolean;
   /** By application: the ARN of the listener that users reach, where `muster.yaml` names none. */
   readonly listenerArns?: Readonly<Record<string, { readonly home?: string; readonly standby?: string }>>;
   /** The stores beside the databases. By default, buckets are copied both ways, with metrics. */
@@ -226,6 +228,7 @@ function seedService(
       region,
       name: service[side].group,
       ...capacity,
+      subnetIds: listIsolatedSubnets(app, side) ?? [],
       ...(changes.instanceWeight === undefined ? {} : { weight: changes.instanceWeight }),
       ...(targetGroupArn === undefined ? {} : { targetGroupArns: [targetGroupArn] }),
     });

@@ -13,6 +13,7 @@ import { createEcs } from '../../simulator/aws/services/ecs/ecs.ts';
 import { createElb } from '../../simulator/aws/services/elastic-load-balancing-v2/elastic-load-balancing-v2.ts';
 import { createElastiCache } from '../../simulator/aws/services/elasticache.ts';
 import { createEventBridge } from '../../simulator/aws/services/eventbridge/eventbridge.ts';
+import { createFis } from '../../simulator/aws/services/fis.ts';
 import { createIam } from '../../simulator/aws/services/iam.ts';
 import { createKms } from '../../simulator/aws/services/kms.ts';
 import { createRds } from '../../simulator/aws/services/rds/rds.ts';
@@ -83,5 +84,6 @@ export function createRegionalServices(
     sqs: createSqs(),
     caches: createElastiCache(),
     userPools: createCognito(),
+    fis: createFis(base, cloudwatch.alarmState),
   };
 }

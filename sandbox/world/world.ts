@@ -30,6 +30,7 @@ import { firstServedWrite } from '../application/user.ts';
 import { type Accounts, createAccounts, seedRoles, servicesOf } from './accounts.ts';
 import { createApplications, hostAt, type RunningApplication, seedAlarms, seedPlans } from './applications.ts';
 import { type Artifacts, type Deployment, deployMuster } from './deployment.ts';
+import { seedExperimentTemplates } from './experiments.ts';
 import { createFlagEndpoint, type FlagEndpoint } from './flag-endpoint.ts';
 import { LedgerView } from './ledger-view.ts';
 import { originRegion } from './origin.ts';
@@ -193,6 +194,7 @@ export function createWorld(options: WorldOptions): World {
   late.applications = applications;
   seedAlarms(applications);
   seedPlans(applications);
+  seedExperimentTemplates(applications);
   const slack = createSlack({ clock, random, spec: workspaceOf(config, changes.inOrganisation) });
   const rules: FaultOf[] = [lostRegions(environment)];
   const known = { known: identities, isFunction: (key: string) => lambda.functionOf(key) !== undefined };

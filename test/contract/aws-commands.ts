@@ -8,6 +8,7 @@ import * as ecs from '@aws-sdk/client-ecs';
 import * as loadBalancing from '@aws-sdk/client-elastic-load-balancing-v2';
 import * as elastiCache from '@aws-sdk/client-elasticache';
 import * as eventBridge from '@aws-sdk/client-eventbridge';
+import * as fis from '@aws-sdk/client-fis';
 import * as kms from '@aws-sdk/client-kms';
 import * as lambda from '@aws-sdk/client-lambda';
 import * as rds from '@aws-sdk/client-rds';
@@ -36,6 +37,7 @@ const CLIENTS: Readonly<Record<string, object>> = {
   logs: cloudWatchLogs,
   rds,
   route53,
+  fis,
   s3api: s3,
   s3control: s3Control,
   scheduler,

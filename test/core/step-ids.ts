@@ -20,6 +20,7 @@ export const PROMOTE_STEPS = [
   'switch-traffic',
   'verify',
   'own-served',
+  'isolate',
   'report',
   'close',
 ] as const satisfies readonly StepId[];

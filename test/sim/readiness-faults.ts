@@ -43,6 +43,7 @@ export const FOUND_IN_BLOG: Readonly<Partial<Record<CheckId, string>>> = {
     'aws ecs update-service --region us-west-2 --cluster blog --service blog --capacity-provider-strategy',
   'accelerated-recovery': 'aws route53 update-hosted-zone-features --hosted-zone-id Z0SHOPEXAMPLE',
   ttl: 'set it to 60 s or less in the hosted zone Z0SHOPEXAMPLE',
+  isolation: 'name the subnets of the tasks in us-west-2 in drill.isolate.subnets',
 };
 
 export function faultyBlog(config: Config): Config {
@@ -52,8 +53,10 @@ export function faultyBlog(config: Config): Config {
     smokeTests: [],
     tables: ['posts'],
     buckets: [{ home: 'blog-media-use2', standby: 'blog-media-usw2' }],
+    isolate: { subnets: ['subnet-0a1b2c3d'], for_minutes: 5 },
   };
-  return { ...config, applications: { ...config.applications, blog: { ...blog, drill } } };
+  const verify = { ...blog.verify, alarms: ['blog-errors'] };
+  return { ...config, applications: { ...config.applications, blog: { ...blog, drill, verify } } };
 }
 
 export async function plantInBlog({ services, endpoint }: World): Promise<void> {

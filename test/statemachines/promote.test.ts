@@ -22,6 +22,7 @@ const TOGETHER: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ['early-traffic'],
   ],
   'make-ready': [['switch-workers'], ['restart-tasks'], ['own-ready', 'switch-listener'], ['promote-caches']],
+  served: [['own-served'], ['isolate']],
 };
 const IN_BRANCHES: readonly string[] = Object.values(TOGETHER)
   .flat(2)

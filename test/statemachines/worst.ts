@@ -21,6 +21,7 @@ import { awaitSync, decideSync } from '../../lambdas/steps/await-sync/step.ts';
 import { deleteStale } from '../../lambdas/steps/delete-stale/step.ts';
 import { earlyTraffic } from '../../lambdas/steps/early-traffic/step.ts';
 import { fence } from '../../lambdas/steps/fence/step.ts';
+import { isolate } from '../../lambdas/steps/isolate/step.ts';
 import { liftFence } from '../../lambdas/steps/lift-fence/step.ts';
 import { createOwnStep } from '../../lambdas/steps/own/step.ts';
 import { preflight } from '../../lambdas/steps/preflight/step.ts';
@@ -92,6 +93,8 @@ const REAL = {
   'own-capacity': { ...createOwnStep(ownCapacity), limit_s: () => 3_600 },
   'own-ready': { ...createOwnStep(ownReady), limit_s: () => 3_600 },
   'own-served': { ...createOwnStep(ownServed), limit_s: () => 3_600 },
+  // With the longest experiment, which has started.
+  isolate: { ...isolate, limit_s: () => 2_820, atLimit: 'pause' },
 } as const;
 type RealId = keyof typeof REAL;
 const isReal = (id: StepId): id is RealId => id in REAL;

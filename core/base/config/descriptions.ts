@@ -344,7 +344,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   'applications.<name>.drill': {
-    says: 'What a rehearsal (`drill`) checks beside the database. It moves no user.',
+    says: 'What a rehearsal (`drill`) checks beside the database. It moves no user. Only `isolate` is for a live drill.',
     keys: {
       record:
         'An unused name in the hosted zone of `traffic.record`. It leads to the standby during a rehearsal. Without it a rehearsal is never complete.',
@@ -362,10 +362,14 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
         'A pair of buckets that S3 replicates. At most 20 pairs. The same as entries of `data`, which is the better place.',
       scaleOut_percent:
         'Share of the active capacity to start in the standby for some minutes. Needed if the standby runs no task (`idle.desired: 0`), or nothing answers.',
+      'isolate.subnets':
+        "1 to 6 subnets of the standby's tasks. After a live drill has moved the users, AWS FIS cuts them off from home (the step `isolate`). Needs 1 to 5 `verify.alarms`, which stop it, and an application in Muster's own account.",
+      'isolate.for_minutes': 'How long they are cut off.',
     },
     holders: {
       smokeTests: 'Tests that run once against the standby.',
       buckets: 'Buckets that S3 replicates.',
+      isolate: 'Proves in a live drill that the standby works without home.',
     },
   },
   'applications.<name>.infrastructureCode': {

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { Hostname, integerSchema, Name, textSchema, Url } from './values.ts';
+import { Hostname, integerSchema, Name, patternSchema, textSchema, Url } from './values.ts';
 
 const SmokeTest = v.variant(
   'kind',
@@ -28,6 +28,16 @@ const SmokeTest = v.variant(
   "write 'http' or 'lambda'",
 );
 
+const Isolate = v.strictObject({
+  subnets: v.pipe(
+    v.array(patternSchema(/^subnet-[0-9a-f]{8,17}$/, "a subnet's id, such as 'subnet-0a1b2c3d'")),
+    v.minLength(1, 'name at least one subnet of the tasks in the standby region'),
+    v.maxLength(6, 'name at most 6 subnets, which is the default quota of FIS'),
+    v.check((ids) => new Set(ids).size === ids.length, 'name each subnet once'),
+  ),
+  for_minutes: v.optional(integerSchema(1, 30), 5),
+});
+
 /** What a rehearsal checks in addition to the database (core/operations/drill.ts). */
 export const Drill = v.strictObject({
   /** A name in the application's hosted zone that only Muster uses. It points to the standby while a rehearsal runs. */
@@ -53,6 +63,8 @@ export const Drill = v.strictObject({
    * none.
    */
   scaleOut_percent: v.optional(integerSchema(1, 100)),
+  /** Only for a live drill (core/steps/isolate/). */
+  isolate: v.optional(Isolate),
 });
 
 export type DrillConfig = v.InferOutput<typeof Drill>;

@@ -70,6 +70,10 @@ export function formatAct(act: Act): string {
       return `plan ${act.project} in ${act.region}, try ${act.attempt}`;
     case 'call-function':
       return `call the function ${act.name} in ${act.region}`;
+    case 'start-experiment':
+      return `cut ${act.region} off from ${act.cutFrom} with the FIS template ${act.template}`;
+    case 'stop-experiment':
+      return `stop the experiment ${act.id}`;
     case 'end-fence':
       return `end the fence of ${act.region} that ${act.operation} keeps`;
     case 'writer-seen':

@@ -44,6 +44,10 @@ export function formatNote(note: Note): string {
       return `health checks have passed since ${note.since}`;
     case 'check-failed':
       return `a health check failed, and the row of checks begins again: ${note.says}`;
+    case 'experiment-started':
+      return `FIS accepted the experiment ${note.experiment}. You can stop it at any time`;
+    case 'isolation-failed':
+      return `two checks in a row failed, so the experiment must end: ${note.says}`;
     case 'scaling-bounds-set':
       return 'the scaling bounds of every service are set now';
     case 'scaling-bounds-refused':

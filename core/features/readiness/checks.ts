@@ -9,6 +9,7 @@ import { RECORD_CHECKS } from '../../traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../traffic/stop/checks.ts';
 import { buckets } from './checks/buckets.ts';
 import { certificates } from './checks/certificates.ts';
+import { isolation } from './checks/isolation.ts';
 import { lambdaConcurrency } from './checks/lambda-concurrency.ts';
 import { ownSteps } from './checks/own-steps.ts';
 import { ipv6, loadBalancedGroups, regionHeader } from './checks/settings.ts';
@@ -36,6 +37,7 @@ const GENERAL_CHECKS = [
   buckets,
   certificates,
   ttl,
+  isolation,
 ];
 
 /** Returns the checks of the application's kinds, and those of every application. */

@@ -8,9 +8,10 @@ import { findDecidingOperation } from '../../engine/intent.ts';
 import type { LedgerEvent, PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { LOCK_REMINDER_DAYS } from '../../engine/person-locks.ts';
-import { getModeRules } from '../../plan/live-drill.ts';
+import { getModeRules, getRunMode } from '../../plan/live-drill.ts';
 import { formatCommand } from '../../plan/requests.ts';
 import { formatLock } from '../../slack/messages/locks.ts';
+import { wasIsolationStopped } from '../../steps/isolate/result.ts';
 import { hasNoStandby } from '../../steps/report/failback-summary.ts';
 import { type Finding, filterOpenFindings, findFindingsMessage, foldFindings } from '../findings/fold.ts';
 import { toPastRun } from '../report/criteria.ts';
@@ -18,14 +19,28 @@ import type { PassedDrill } from './due.ts';
 import { formatMention } from './reminder-message.ts';
 import type { OpenIssue } from './round.ts';
 
-/** Rehearsals and live drills count, where everything in them went well. */
-export const isPassedDrill = ({ plan, ended }: Operation): boolean =>
-  getModeRules(plan).isPractice && ended?.outcome === 'succeeded';
+/** Returns whether a requester without a Slack account rehearsed. Of a removed person, only the used account is known. */
+export const isPipelineRehearsal = ({ plan, request }: Operation, { people }: Pick<Config, 'people'>): boolean =>
+  getRunMode(plan) === 'rehearsal' &&
+  (people[request.requester]?.slack ?? [request.requesterSlack]).every((account) => account.startsWith('arn:'));
+
+/** Rehearsals and live drills count if they went well, and if people got their practice. */
+export function isPassedDrill(operation: Operation, config: Pick<Config, 'people'>): boolean {
+  const { plan, ended } = operation;
+  if (!getModeRules(plan).isPractice || ended?.outcome !== 'succeeded') return false;
+  return !(
+    isPipelineRehearsal(operation, config) ||
+    wasIsolationStopped(operation) ||
+    ended.report?.followsStoppedIsolation
+  );
+}
 
 /** Returns the last drill that passed. `recent` are an application's operations, newest first. */
-export function findLastPassedDrill(recent: readonly Operation[], timeZone: string): PassedDrill | undefined {
-  const found = recent.find(isPassedDrill);
-  return found?.ended === undefined ? undefined : { id: found.id, on: toLocalDay(found.ended.at, timeZone) };
+export function findLastPassedDrill(recent: readonly Operation[], config: Config): PassedDrill | undefined {
+  const found = recent.find((operation) => isPassedDrill(operation, config));
+  return found?.ended === undefined
+    ? undefined
+    : { id: found.id, on: toLocalDay(found.ended.at, config.drills.timeZone) };
 }
 
 const toLocalDay = (at: string, timeZone: string): Day => toLocalTime(Date.parse(at), timeZone).day;

@@ -6,6 +6,7 @@ import type { Report } from '../../engine/report.ts';
 import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatOutageSentence } from '../../slack/messages/measured.ts';
+import { findIsolation } from '../../steps/isolate/result.ts';
 import { stripMrkdwn } from './plain.ts';
 
 /** A target, the measured value, and how it was measured. */
@@ -68,7 +69,18 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
     compareWithTarget('Recovery time (RTO)', recoveryTarget_s, ended?.report?.rto_s, formatOutageSentence(operation)),
     evaluateLossCriterion(lossTarget_s, ended?.report),
     verified,
+    ...listIsolationCriteria(operation),
   ];
+}
+
+function listIsolationCriteria(operation: Operation): readonly Criterion[] {
+  const { result, detail: how = '' } = findIsolation(operation) ?? {};
+  const [passed, stopped] = [
+    { measured: 'yes', verdict: 'met' },
+    { measured: `no (${how})`, verdict: 'missed' },
+  ] as const;
+  const outcomes = { passed, stopped, 'not-measured': NOT_MEASURED };
+  return result === undefined ? [] : [{ name: 'Served without home', target: 'yes', how, ...outcomes[result] }];
 }
 
 /** A store that was not measured may have lost more than the target allows. */

@@ -37,7 +37,7 @@ export function buildDrillsStatus(
   const today = toLocalTime(Date.parse(now), timeZone).day;
   const reminders = foldReminders(records.drills);
   const interval = getRehearsalInterval(config, application);
-  const passed = findLastPassedDrill(records.operations, timeZone);
+  const passed = findLastPassedDrill(records.operations, config);
   const next = getNextRehearsal(interval, passed, reminders, today);
   const open = filterOpenFindings(foldFindings(records.drills));
   return {

@@ -17,9 +17,11 @@ import {
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
 import { hasDrillBecomeReal } from '../../plan/live-drill.ts';
 import { formatSourceDependencies, isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { isSafeUnfence } from '../../plan/two-writers.ts';
+import { formatIsolationPlan } from '../../steps/isolate/definition.ts';
 import { getCurrentHomeVerdict } from './progress.ts';
 import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
@@ -31,9 +33,11 @@ import { formatPersonName } from './state.ts';
  */
 export function formatDecisionLines(operation: Operation, config: Config, shortenLevel = 0): readonly string[] {
   const warnings = formatWarnings(operation, config, shortenLevel);
+  const isolation = formatIsolationPlan(operation.plan, getApprovedApp(operation));
   return [
     ...warnings,
     ...formatCostLines(operation, warnings.length > 0 || isSingleApproverRule(operation), shortenLevel === 0),
+    ...(isolation === undefined ? [] : [`Then ${isolation}.`]),
   ];
 }
 

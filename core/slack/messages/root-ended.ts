@@ -23,6 +23,7 @@ import { isMove } from '../../plan/plan.ts';
 import { formatRepeatCommand, formatReverseCommand } from '../../plan/requests.ts';
 import { getEarlyRoutingState } from '../../steps/early-traffic/early.ts';
 import { isRefusedByGuard } from '../../steps/guard.ts';
+import { findIsolation } from '../../steps/isolate/result.ts';
 import { formatFollowUp } from './follow-ups.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from './measured.ts';
 import { formatLocations } from './state.ts';
@@ -49,8 +50,20 @@ export function formatEndedLines(operation: Operation, ended: Ended, config: Con
           `*Writes lost:* ${formatMeasuredLoss(operation)}.${formatLateStoresNote(operation)}`,
         ]
       : []),
+    ...(isMoved ? formatIsolationLines(operation) : []),
     ...formatToDoList(listToDos(operation, ended, config)),
   ];
+}
+
+function formatIsolationLines(operation: Operation): readonly string[] {
+  const { result, detail = '' } = findIsolation(operation) ?? {};
+  if (result === undefined) return [];
+  const verdict = {
+    passed: 'passed',
+    stopped: '*STOPPED*, so this drill has not passed',
+    'not-measured': 'not measured',
+  };
+  return [`*Without home:* ${verdict[result]}. ${withFullStop(quoteText(capitalize(firstSentences(detail, 160))))}`];
 }
 
 function formatServed(operation: Operation): string {

@@ -155,7 +155,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'step-noted':
       return isRepeatedNote(event, operation)
         ? undefined
-        : `${event.data.note.kind === 'scaling-bounds-refused' ? formatEndMentions(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}`;
+        : `${event.data.note.kind === 'scaling-bounds-refused' ? formatEndMentions(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
     case 'step-done':
       if (event.data.outcome === 'not-needed' && !listApplicableSteps(operation).includes(event.data.step))
         return undefined;

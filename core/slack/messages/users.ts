@@ -30,8 +30,10 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   const { ended, plan, steps } = operation;
   if (!isMove(plan)) return undefined;
   const newest = listUsersObserved(operation).at(-1);
-  const verify = steps.get('verify');
-  const verifiedAt = verify?.outcome === 'done' ? (verify.endedAt ?? '') : undefined;
+  const [verify, isolate] = [steps.get('verify'), steps.get('isolate')];
+  // `isolate` records data only after the same checks have passed again.
+  const lastCheck = isolate?.data === undefined ? verify : isolate;
+  const verifiedAt = verify?.outcome === 'done' ? (lastCheck?.endedAt ?? '') : undefined;
   // A failback goes on after `verify`, and its users may fail meanwhile.
   if (verifiedAt !== undefined && (newest === undefined || newest.at < verifiedAt || !isOutage(newest))) {
     return toStatement({ at: verifiedAt, canWrite: 'all', regions: [plan.to] });

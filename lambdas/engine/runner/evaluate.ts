@@ -38,11 +38,12 @@ export async function evaluateStep<Observation, Action, Data>(
   const { id } = step.definition;
   const configured = getApprovedApp(operation);
   if (configured === undefined) throw new Error(`muster.yaml no longer has the application ${operation.application}`);
-  // The start is written in parallel with the first observation. The step does not act on that before the start is in
-  // the ledger.
-  const startRecorded = operation.steps.has(id) ? undefined : recordStepStart(attempt);
   // The plan that people approved used the same rule.
   const description = step.definition.describe(operation.plan, configured);
+  // The start is written in parallel with the first observation. The step does not act on that before the start is in
+  // the ledger. Parallel steps append in turn while users wait, so an idle one writes it only to name the old region.
+  const needsStart = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
+  const startRecorded = needsStart ? recordStepStart(attempt) : undefined;
   if (!description.applies) {
     await startRecorded;
     return finishStep(deps, operation, id, 'not-needed', description.why);

@@ -132,7 +132,7 @@ async function observeStatus(
       ? tryWithinLimit(
           limits,
           loadStatusRecords(
-            ledger,
+            { config, ledger },
             name,
             operations.then(({ recent }) => recent),
           ),

@@ -34,14 +34,14 @@ export async function loadRehearsalHistory(
   const [records, locks, { recent }, moved] = await Promise.all([
     ledger.read(ledger.drill(application)),
     loadActiveLocks(ledger, application),
-    loadOperationsBackTo(ledger, application, isPassedDrill, { counts: () => true }),
+    loadOperationsBackTo(ledger, application, (operation) => isPassedDrill(operation, config), { counts: () => true }),
     loadOperationsBackTo(ledger, application, isDecisive),
   ]);
   const events = toEvents(records);
   const away = app === undefined ? undefined : findAwayFromHomeIssue(application, app, moved.recent, timeZone, today);
   return {
     application,
-    passed: findLastPassedDrill(recent, timeZone),
+    passed: findLastPassedDrill(recent, config),
     reminders: foldReminders(events),
     standing: [
       ...(away === undefined ? [] : [away]),

@@ -1,13 +1,16 @@
+import type { Config } from '../../../core/base/config/schema.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
+import { isPassedDrill, isPipelineRehearsal } from '../../../core/features/reminders/open-issues.ts';
 import type { ApplicationRecords } from '../../../core/features/status/recorded.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { getLatestReadiness, readLastCheckTime, readReadinessHistory } from '../../engine/readiness-history.ts';
+import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 
 /** Reads the ledger's other records of an application. The newest operations are enough, however many there are. */
 export async function loadStatusRecords(
-  ledger: Ledger,
+  { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   application: string,
   newest: Promise<readonly Operation[]>,
 ): Promise<ApplicationRecords> {
@@ -21,7 +24,11 @@ export async function loadStatusRecords(
   ]);
   const drills = toEvents(drill);
   const change = toEvents(watched).findLast((event) => event.type === 'service-changed');
-  const older = await loadLastPassedDrill(ledger, drills, recent);
+  const isPassed = (operation: Operation): boolean => isPassedDrill(operation, config);
+  // A pipeline's rehearsals push people's own out of the newest operations, long before a reminder names it.
+  const older = recent.some((operation) => isPipelineRehearsal(operation, config))
+    ? (await loadOperationsBackTo(ledger, application, isPassed, { counts: () => true })).recent
+    : await loadLastPassedDrill(ledger, drills, recent);
   return {
     drills,
     operations: [...recent, ...older],

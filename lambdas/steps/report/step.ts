@@ -13,6 +13,7 @@ import { getStepData } from '../../../core/engine/step-result.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { addSeconds, type HomeResponse } from '../../../core/plan/loss.ts';
 import { formatSnapshotNotes } from '../../../core/steps/delete-stale/stale.ts';
+import { wasIsolationStopped } from '../../../core/steps/isolate/result.ts';
 import { promoteDatabase } from '../../../core/steps/promote-database/definition.ts';
 import { recreateHome } from '../../../core/steps/recreate-home/definition.ts';
 import { findDetectedOutage, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
@@ -188,6 +189,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     ...getStandbyStatus(operation, observation, promotedAt),
     ...(observation.since.length === 0 ? {} : { failback: summarizeFailback(operation, observation.since, loss.data) }),
     ...(rescue && { rescue }),
+    ...(observation.since.some(wasIsolationStopped) && { followsStoppedIsolation: true }),
     fence: fence === undefined ? 'not part of this operation' : fence.detail,
     notes: [
       ...operation.notes.map(({ note }) => formatNote(note)),

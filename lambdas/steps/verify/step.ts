@@ -202,7 +202,7 @@ type HealthCheckResult = Pick<Verification, 'wrong' | 'silent'>;
  * Checks once, by the rule of `switch-traffic`: at least one resolver must answer, and all that do must agree that all
  * is well.
  */
-async function checkHealthOnce(context: StepContext): Promise<HealthCheckResult> {
+export async function checkHealthOnce(context: StepContext): Promise<HealthCheckResult> {
   const { app } = context;
   const { verify: rules, traffic } = app;
   const silent: string[] = [];
@@ -237,7 +237,9 @@ async function checkHealthOnce(context: StepContext): Promise<HealthCheckResult>
   return { wrong: silent.length === found.length ? none : found.find((fault) => fault !== undefined), silent };
 }
 
-async function checkWrite(app: ApplicationConfig): Promise<{ wrong: string | undefined; at: string | undefined }> {
+export async function checkWrite(
+  app: ApplicationConfig,
+): Promise<{ wrong: string | undefined; at: string | undefined }> {
   const { writeUrl, resolvers } = app.verify;
   if (writeUrl === undefined) return { wrong: undefined, at: undefined };
   const address = await resolveFirstAddress(resolvers, new URL(writeUrl).hostname, REQUEST_TIMEOUT_MS);

@@ -9,6 +9,8 @@ import { answersFor, atTerminal, done } from './without-slack.ts';
 
 export interface Asked {
   readonly command: 'promote' | 'failback' | 'drill';
+  /** People ask for the move as a live drill. */
+  readonly isLiveDrill?: true;
   readonly application: string;
   /** The region that takes over; of a drill the standby. */
   readonly region: string;
@@ -26,12 +28,16 @@ export interface Member {
   decide(world: World, asked: Pick<Asked, 'application' | 'region'>, choice: PauseChoice): Promise<void>;
 }
 
+const formatRequest = ({ command, application, isLiveDrill }: Asked): string =>
+  isLiveDrill ? `drill ${application} live` : `${command} ${application}`;
+
 const inSlack = (user: string, isApprover: boolean): Member => ({
   isApprover,
-  request: async (world, script, { command, application, region, reason }) => {
+  request: async (world, script, asked) => {
+    const { command, region, reason } = asked;
     const person = world.person(user);
     script.commandGiven();
-    await person.type(`/dr ${command} ${application}`);
+    await person.type(`/dr ${formatRequest(asked)}`);
     const view = await person.waitForModal((one) => hasField('reason')(one) || isRefusal(one), {
       timeout_s: 60,
     });
@@ -64,10 +70,10 @@ const inSlack = (user: string, isApprover: boolean): Member => ({
 
 const byCommandLine = (id: string, isApprover: boolean): Member => ({
   isApprover,
-  request: async (world, script, { command, application, region }) => {
+  request: async (world, script, asked) => {
     script.commandGiven();
-    const { status, err } = await atTerminal(world, id).type(`${command} ${application}`, {
-      answers: answersFor(region),
+    const { status, err } = await atTerminal(world, id).type(formatRequest(asked), {
+      answers: answersFor(asked.region),
     });
     if (status !== 0) script.leave(err);
     return status === 0;

@@ -12,6 +12,8 @@ const DEFAULTS: Readonly<Record<string, number>> = {
   'fargate/L-3032A538': 6,
   'ec2/L-1216C47A': 5,
   'ec2/L-DB2E81BA': 0,
+  // Routes per route table (VPC user guide, "Amazon VPC quotas").
+  'vpc/L-93826ACB': 500,
 };
 
 /** Quotas are seeded, and enforced by nothing. API reference, GetServiceQuota. */

@@ -10,6 +10,7 @@ import { awaitSync } from '../../../lambdas/steps/await-sync/step.ts';
 import { deleteStale } from '../../../lambdas/steps/delete-stale/step.ts';
 import { earlyTraffic } from '../../../lambdas/steps/early-traffic/step.ts';
 import { fence } from '../../../lambdas/steps/fence/step.ts';
+import { isolate } from '../../../lambdas/steps/isolate/step.ts';
 import { liftFence } from '../../../lambdas/steps/lift-fence/step.ts';
 import { preflight } from '../../../lambdas/steps/preflight/step.ts';
 import { prewarm } from '../../../lambdas/steps/prewarm/step.ts';
@@ -47,6 +48,7 @@ const LIMITS: readonly (readonly [StepId, Pinned, limit_s: number, Pinned['atLim
   ['promote-caches', promoteCaches, 300, 'go-on'],
   ['switch-traffic', switchTraffic, 900, 'pause'],
   ['verify', verify, 600, 'pause'],
+  ['isolate', isolate, 1_020, 'go-on'],
 ];
 
 /** Of a way home alone. */
@@ -93,6 +95,7 @@ describe('the time limit of a step', () => {
     expect(steps.flatMap(([id, step]) => (step.pollsWhilePaused ? [id] : []))).toEqual([
       'promote-database',
       'stop-writes',
+      'isolate',
       'delete-stale',
       'recreate-home',
       'await-sync',
@@ -183,6 +186,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   'own-capacity': ['run-own-capacity'],
   'own-ready': ['run-own-ready'],
   'own-served': ['run-own-served'],
+  isolate: ['run-experiment'],
   'switch-listener': ['switch-listener'],
   'promote-caches': ['promote-caches', 'read-lock'],
   'switch-traffic': ['switch-traffic', 'read-lock'],

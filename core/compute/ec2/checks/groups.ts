@@ -26,6 +26,7 @@ const Group = v.object({
   SuspendedProcesses: v.optional(v.array(v.object({ ProcessName: optionalString })), []),
   LaunchTemplate: v.optional(TemplateSpecification),
   MixedInstancesPolicy: v.optional(MixedInstances),
+  VPCZoneIdentifier: optionalString,
 });
 /** It leaves out the user data, which may hold secrets. */
 const TemplateVersion = v.object({

@@ -15,7 +15,10 @@ export type Subnet = v.InferOutput<typeof Subnet>;
 export async function readSubnets(read: ReadAws, regional: RegionalService): Promise<readonly Subnet[]> {
   const { networkConfiguration } = await readEcsService(read, regional);
   const { subnets = [] } = networkConfiguration?.awsvpcConfiguration ?? {};
-  if (subnets.length === 0) return [];
-  const input = { SubnetIds: subnets.toSorted() };
-  return read({ action: 'ec2:DescribeSubnets', region: regional.region, input, answer: listSchema('Subnets', Subnet) });
+  return subnets.length === 0 ? [] : readSubnetsById(read, regional.region, subnets);
+}
+
+export function readSubnetsById(read: ReadAws, region: string, ids: readonly string[]): Promise<readonly Subnet[]> {
+  const input = { SubnetIds: ids.toSorted() };
+  return read({ action: 'ec2:DescribeSubnets', region, input, answer: listSchema('Subnets', Subnet) });
 }

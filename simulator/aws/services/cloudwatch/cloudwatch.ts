@@ -12,6 +12,10 @@ export interface MetricSink {
 export interface CloudWatch extends MetricSink {
   readonly service: Service;
   seedAlarm(alarm: SeedAlarm): void;
+  /** Returns undefined if there is no such alarm. */
+  alarmState(region: string, name: string): schemas.StateValue | undefined;
+  /** Holds an alarm in a state, whatever it watches. With undefined it follows its metric again. */
+  setAlarmState(region: string, name: string, state: schemas.StateValue | undefined): void;
   /** GetMetricData in a region succeeds with results of this status, until it is set to `Complete` again. */
   setResultStatus(region: string, status: 'Complete' | 'InternalError' | 'PartialData'): void;
 }
@@ -19,6 +23,7 @@ export interface CloudWatch extends MetricSink {
 export function createCloudWatch(options: ServiceOptions): CloudWatch {
   const store = new MetricStore(options.clock);
   const alarms: SeedAlarm[] = [];
+  const heldStates = new Map<string, schemas.StateValue | undefined>();
   const incomplete = new Map<string, 'InternalError' | 'PartialData'>();
   return {
     service: {
@@ -32,7 +37,11 @@ export function createCloudWatch(options: ServiceOptions): CloudWatch {
       else incomplete.set(region, status);
     },
     seedAlarm: (alarm) => {
-      alarms.push(alarm);
+      const key = `${alarm.region} ${alarm.description.AlarmName}`;
+      alarms.push({ ...alarm, state: (now_ms) => heldStates.get(key) ?? alarm.state(now_ms) });
     },
+    alarmState: (region, name) =>
+      alarms.find((one) => one.region === region && one.description.AlarmName === name)?.state(options.clock.now_ms()),
+    setAlarmState: (region, name, state) => void heldStates.set(`${region} ${name}`, state),
   };
 }

@@ -2,12 +2,14 @@ import type {
   AvailabilityZone,
   DescribeAvailabilityZonesRequest,
   DescribeInstancesRequest,
+  DescribeRouteTablesRequest,
   DescribeSecurityGroupsRequest,
   DescribeSubnetsRequest,
   DescribeTransitGatewayVpcAttachmentsRequest,
   DescribeVpcsRequest,
   Filter,
   Instance,
+  RouteTable,
   SecurityGroup,
   Subnet,
   Tag,
@@ -24,6 +26,7 @@ type Seeded<T, K extends keyof T> = T & { readonly [P in K]-?: NonNullable<T[P]>
 
 type SeedVpc = Seeded<Vpc, 'VpcId'>;
 type SeedSubnet = Seeded<Subnet, 'SubnetId'>;
+type SeedRouteTable = Seeded<RouteTable, 'RouteTableId'>;
 type SeedZone = Seeded<AvailabilityZone, 'ZoneName'>;
 type SeedSecurityGroup = Seeded<SecurityGroup, 'GroupId'>;
 type SeedAttachment = Seeded<TransitGatewayVpcAttachment, 'VpcId'>;
@@ -32,6 +35,7 @@ type SeedInstance = Seeded<Instance, 'InstanceId'>;
 interface SeedNetwork {
   readonly vpcs?: readonly SeedVpc[];
   readonly subnets?: readonly SeedSubnet[];
+  readonly routeTables?: readonly SeedRouteTable[];
   readonly zones?: readonly SeedZone[];
   readonly securityGroups?: readonly SeedSecurityGroup[];
   readonly attachments?: readonly SeedAttachment[];
@@ -52,6 +56,7 @@ interface Ec2 extends InstanceRegistry {
 interface Region {
   vpcs: SeedVpc[];
   subnets: SeedSubnet[];
+  routeTables: SeedRouteTable[];
   zones: SeedZone[];
   securityGroups: SeedSecurityGroup[];
   attachments: SeedAttachment[];
@@ -67,6 +72,7 @@ export function createEc2(_options: ServiceOptions): Ec2 {
     const known = regions.get(region) ?? {
       vpcs: [],
       subnets: [],
+      routeTables: [],
       zones: [],
       securityGroups: [],
       attachments: [],
@@ -85,6 +91,7 @@ export function createEc2(_options: ServiceOptions): Ec2 {
         ...operations,
         DescribeVpcs: (input: DescribeVpcsRequest, call) => describeVpcs(at(call.region), input),
         DescribeSubnets: (input: DescribeSubnetsRequest, call) => describeSubnets(at(call.region), input),
+        DescribeRouteTables: (input: DescribeRouteTablesRequest, call) => describeRouteTables(at(call.region), input),
         DescribeAvailabilityZones: (input: DescribeAvailabilityZonesRequest, call) =>
           describeZones(at(call.region), input, call),
         DescribeSecurityGroups: (input: DescribeSecurityGroupsRequest, call) => describeGroups(at(call.region), input),
@@ -97,6 +104,7 @@ export function createEc2(_options: ServiceOptions): Ec2 {
       const known = at(region);
       known.vpcs = put(known.vpcs, network.vpcs, (one) => one.VpcId);
       known.subnets = put(known.subnets, network.subnets, (one) => one.SubnetId);
+      known.routeTables = put(known.routeTables, network.routeTables, (one) => one.RouteTableId);
       known.zones = put(known.zones, network.zones, (one) => one.ZoneName);
       known.securityGroups = put(known.securityGroups, network.securityGroups, (one) => one.GroupId);
       known.attachments = put(known.attachments, network.attachments, (one) => one.VpcId);
@@ -133,6 +141,12 @@ function describeSubnets(region: Region, input: DescribeSubnetsRequest): object 
     state: (one) => [one.State],
   });
   return listed('Subnets', kept, input);
+}
+
+function describeRouteTables({ routeTables }: Region, input: DescribeRouteTablesRequest): object {
+  const ids = input.RouteTableIds;
+  const all = byId(routeTables, ids, (one) => one.RouteTableId, 'InvalidRouteTableID.NotFound', 'routeTable ID');
+  return listed('RouteTables', filtered(all, input.Filters, { 'vpc-id': (one) => [one.VpcId] }), input);
 }
 
 function describeZones(region: Region, input: DescribeAvailabilityZonesRequest, call: Call): object {

@@ -81,7 +81,7 @@ const healthCheck = (change: object) => ({
 });
 
 /** ec2.test.ts has the checks of Auto Scaling groups. */
-const ROWS: { readonly [Id in Exclude<CheckId, 'launch-templates' | 'own-steps'>]: readonly Row[] } = {
+const ROWS: { readonly [Id in Exclude<CheckId, 'launch-templates' | 'own-steps' | 'isolation'>]: readonly Row[] } = {
   'record-sets': [
     [
       'the name is not there',
@@ -377,8 +377,8 @@ const ROWS: { readonly [Id in Exclude<CheckId, 'launch-templates' | 'own-steps'>
   ],
 };
 
-const EVERY = CHECK_IDS.filter((id) => id !== 'launch-templates' && id !== 'own-steps').flatMap((id) =>
-  ROWS[id].map((row) => ({ id, what: row[0], row })),
+const EVERY = CHECK_IDS.filter((id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'isolation').flatMap(
+  (id) => ROWS[id].map((row) => ({ id, what: row[0], row })),
 );
 
 test.each(EVERY)('$id does not pass: $what', async ({ id, row: [, answers, finds, app] }) => {

@@ -110,10 +110,40 @@ describe('a finding', () => {
   });
 });
 
-test('a rehearsal and a live drill count if they passed, and a real promote does not', () => {
-  const at = '2026-12-18T23:30:00Z';
-  const of = (plan: object, outcome = 'succeeded') => operation({ id: 'it', plan, ended: { outcome, at } });
-  expect(findLastPassedDrill([of({ kind: 'drill' })], ZONE)).toEqual({ id: 'it', on: '2026-12-19' });
-  expect(findLastPassedDrill([of({ kind: 'promote', drill: {} })], ZONE)).toMatchObject({ id: 'it' });
-  expect(findLastPassedDrill([of({ kind: 'drill' }, 'failed'), of({ kind: 'promote' })], ZONE)).toBeUndefined();
+describe('the last drill that passed', () => {
+  const GITHUB = 'arn:aws:sts::111122223333:assumed-role/shop-deploy/github';
+  const base = config();
+  const people = { ...base.people, github: { name: 'GitHub', slack: [], aws: [GITHUB], approver: false } };
+  const find = (...recent: Operation[]) =>
+    findLastPassedDrill(recent, { ...base, people, drills: { ...base.drills, timeZone: ZONE } });
+  const ended = { outcome: 'succeeded', at: '2026-12-18T23:30:00Z' };
+  const by = (requester: string, requesterSlack = 'U0ANA', terms = {}) => ({ requester, requesterSlack, terms });
+  const of = (plan: object, more: object = {}) => operation({ id: 'it', plan, request: by('ana'), ended, ...more });
+  const [REHEARSAL, LIVE] = [{ kind: 'drill' }, { kind: 'promote', drill: {}, from: 'us-east-1', to: 'us-west-2' }];
+
+  test('is a rehearsal or a live drill that succeeded, and no real promote', () => {
+    expect(find(of(REHEARSAL))).toEqual({ id: 'it', on: '2026-12-19' });
+    expect(find(of(LIVE))).toMatchObject({ id: 'it' });
+    expect(find(of(REHEARSAL, { ended: { ...ended, outcome: 'failed' } }), of({ kind: 'promote' }))).toBeUndefined();
+  });
+
+  test('is not a pipeline’s rehearsal, also after the pipeline has left muster.yaml', () => {
+    const later = { ended: { ...ended, at: '2027-02-01T09:00:00Z' }, id: 'weekly' };
+    const weekly = ['github', 'removed'].map((id) => of(REHEARSAL, { ...later, request: by(id, GITHUB) }));
+    expect(find(...weekly, of(REHEARSAL))).toEqual({ id: 'it', on: '2026-12-19' });
+  });
+
+  test('may be a person’s rehearsal from the command line, or a live drill that a pipeline asked for', () => {
+    expect(find(of(REHEARSAL, { request: by('ana', 'arn:aws:iam::111122223333:user/ana') }))).toBeDefined();
+    expect(find(of(LIVE, { request: by('github', GITHUB) }))).toBeDefined();
+  });
+
+  test('is neither half of a live drill whose experiment was stopped', () => {
+    const request = by('ana', 'U0ANA', { app: { drill: { isolate: { for_minutes: 5 } } } });
+    const isolated = (result: string) =>
+      of(LIVE, { request, notes: [], steps: new Map([['isolate', { data: { result } }]]) });
+    const back = of({ ...LIVE, kind: 'failback' }, { ended: { ...ended, report: { followsStoppedIsolation: true } } });
+    expect(find(back, isolated('stopped'))).toBeUndefined();
+    expect(find(isolated('passed'))).toBeDefined();
+  });
 });

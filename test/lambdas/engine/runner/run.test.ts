@@ -55,7 +55,7 @@ test('a step that does not apply to the plan observes nothing, and ends with the
   const looked = vi.fn(async () => null);
   expect(await run({ ...step(changes, undefined), observe: looked }, world)).toMatchObject({ status: 'done' });
   expect(looked).not.toHaveBeenCalled();
-  expect(told()).toEqual(['step-started', 'step-done']);
+  expect(told()).toEqual(['step-done']);
   expect(outcome()).toMatchObject({ outcome: 'not-needed', detail: expect.any(String) });
 });
 

@@ -1,0 +1,36 @@
+import * as v from 'valibot';
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { formatCount } from '../../base/units.ts';
+import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import { STEP_RULES } from '../../engine/steps.ts';
+import { getRunMode } from '../../plan/live-drill.ts';
+import { leavesHome, type Plan } from '../../plan/plan.ts';
+
+/** Recorded only when FIS has reported the end of the experiment, and users are served. */
+const IsolateData = v.object({ result: v.picklist(['passed', 'stopped', 'not-measured']) });
+export type IsolateData = v.InferOutput<typeof IsolateData>;
+
+/** Returns what people approve, or undefined if this plan cuts nothing off. */
+export function formatIsolationPlan(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
+  const minutes = app?.drill?.isolate?.for_minutes;
+  if (minutes === undefined || getRunMode(plan) !== 'live drill' || !leavesHome(plan)) return undefined;
+  return `${plan.to} is cut off from ${plan.from} for ${formatCount(minutes, 'minute')}`;
+}
+
+export const isolate: StepDefinition<'isolate', IsolateData> = {
+  ...STEP_DEFAULTS,
+  ...STEP_RULES.isolate,
+  id: 'isolate',
+  comment: 'In a live drill, checks that the standby serves users while it cannot reach home.',
+  side: 'to',
+  permissions: ['run-experiment'],
+  data: IsolateData,
+  describe: (plan, app) => {
+    const effect = formatIsolationPlan(plan, app);
+    return effect === undefined
+      ? notApplicable(
+          app.drill?.isolate ? 'only a live drill cuts the standby off' : 'muster.yaml has no drill.isolate',
+        )
+      : mutating(plan.to, ['fis:StartExperiment', 'fis:StopExperiment'], `${effect}, or until users fail`);
+  },
+};

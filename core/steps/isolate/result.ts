@@ -1,0 +1,21 @@
+import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
+import { getApprovedApp } from '../../engine/terms.ts';
+import { formatIsolationPlan, type IsolateData, isolate } from './definition.ts';
+
+/** Returns the id of the operation's experiment, or undefined if FIS has not named one. */
+export const findExperimentId = ({ notes }: Operation): string | undefined =>
+  notes.flatMap(({ note }) => (note.kind === 'experiment-started' ? [note.experiment] : []))[0];
+
+/** Returns how users failed during the experiment, or undefined if Muster saw no failure. */
+export const findIsolationFailure = ({ notes }: Operation): string | undefined =>
+  notes.flatMap(({ note }) => (note.kind === 'isolation-failed' ? [note.says] : []))[0];
+
+/** Returns whether the standby worked without home, or undefined if the plan cuts nothing off. Pure. */
+export function findIsolation(operation: Operation): (IsolateData & { readonly detail: string }) | undefined {
+  if (formatIsolationPlan(operation.plan, getApprovedApp(operation)) === undefined) return undefined;
+  const result = findIsolationFailure(operation) === undefined ? getStepData(operation, isolate)?.result : 'stopped';
+  return { result: result ?? 'not-measured', detail: operation.steps.get('isolate')?.detail || 'it did not run' };
+}
+
+export const wasIsolationStopped = (operation: Operation): boolean => findIsolation(operation)?.result === 'stopped';

@@ -1,0 +1,43 @@
+import { CfnExperimentTemplate } from 'aws-cdk-lib/aws-fis';
+import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
+import { Construct } from 'constructs';
+import { ACCOUNT_ID, arn, type DeploymentTarget } from '../deployment-target.ts';
+import { unique } from '../grants/grant.ts';
+import { getExperimentGrants } from '../grants/isolation.ts';
+import { createRole } from './policy.ts';
+
+/** Adds an FIS template for each application with `drill.isolate`, and one role for all. Returns their ids by application. */
+export function addExperimentTemplates(stack: Construct, deployment: DeploymentTarget): readonly [string, string][] {
+  const { config, prefix, region } = deployment;
+  const isolated = Object.entries(config.applications).flatMap(([name, { drill, home, verify }]) =>
+    drill?.isolate === undefined ? [] : [{ name, home, alarms: unique(verify.alarms), ...drill.isolate }],
+  );
+  if (isolated.length === 0) return [];
+  const scope = new Construct(stack, 'Isolation');
+  const fis = new ServicePrincipal('fis.amazonaws.com').withConditions({
+    StringEquals: { 'aws:SourceAccount': ACCOUNT_ID },
+    ArnLike: { 'aws:SourceArn': arn('fis', region, 'experiment/*') },
+  });
+  const { roleArn } = createRole(scope, 'Role', fis, getExperimentGrants(deployment));
+  return isolated.map(({ name, home, alarms, subnets, for_minutes }) => {
+    const resourceArns = subnets.map((id) => arn('ec2', region, `subnet/${id}`));
+    const template = new CfnExperimentTemplate(scope, name, {
+      description: `Cuts ${name} in ${region} off from ${home} during a live drill`,
+      roleArn,
+      tags: { Name: `${prefix}-isolate-${name}` },
+      targets: { subnets: { resourceType: 'aws:ec2:subnet', resourceArns, selectionMode: 'ALL' } },
+      actions: {
+        isolate: {
+          actionId: 'aws:network:route-table-disrupt-cross-region-connectivity',
+          parameters: { region: home, duration: `PT${for_minutes}M` },
+          targets: { Subnets: 'subnets' },
+        },
+      },
+      stopConditions: alarms.map((alarm) => ({
+        source: 'aws:cloudwatch:alarm',
+        value: arn('cloudwatch', region, `alarm:${alarm}`),
+      })),
+    });
+    return [name, template.ref];
+  });
+}

@@ -1,0 +1,132 @@
+import type { Experiment } from '@aws-sdk/client-fis';
+import type { Result } from '../../../core/base/result.ts';
+import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { Note } from '../../../core/engine/notes.ts';
+import { isolate as definition, type IsolateData } from '../../../core/steps/isolate/definition.ts';
+import { findExperimentId, findIsolationFailure } from '../../../core/steps/isolate/result.ts';
+import { readAlarms } from '../../aws/alarms.ts';
+import { observeExperiment, startExperiment, stopExperiment } from '../../aws/experiments.ts';
+import { sleep } from '../../aws/web.ts';
+import { getClientOptions } from '../../base/client-options.ts';
+import { STANDARD_RETRY } from '../../base/clients.ts';
+import { tryCallWithin } from '../../base/deadline.ts';
+import { type Failure, tryCall } from '../../base/errors.ts';
+import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
+import { checkHealthOnce, checkWrite } from '../verify/step.ts';
+
+/** Alarms about users need some minutes of data after a move. */
+const START_WITHIN_S = 300;
+/** The time for an answer to the start, and for users to recover after the end. */
+const GRACE_S = 120;
+const CHECK_INTERVAL_S = 5;
+
+export interface IsolationObservation {
+  /** Why two checks in a row failed. Undefined if one passed. */
+  readonly usersProblem: string | undefined;
+  /** Before the start: why the alarms do not allow it. */
+  readonly alarmsProblem?: string | undefined;
+  /** After the start. */
+  readonly experiment?: Result<Experiment | undefined, Failure>;
+}
+type Action = { readonly startTemplate: string } | { readonly stopExperiment: string };
+type IsolationDecision = Decision<Action, IsolateData>;
+
+/** Runs the application's FIS experiment, and checks the users as `verify` does until FIS reports its end. */
+export const isolate: Step<IsolationObservation, Action, IsolateData> = {
+  definition,
+  // FIS has ten minutes to change the routes and to restore them.
+  limit_s: (app) => START_WITHIN_S + GRACE_S + 60 * (app.drill?.isolate?.for_minutes ?? 0) + 600,
+  atLimit: 'go-on',
+  needsDecisionAtLimit: (operation) => findExperimentId(operation) !== undefined,
+  pollInterval_s: CHECK_INTERVAL_S,
+  pollsWhilePaused: true,
+  observe: async (context) => {
+    const id = findExperimentId(context.operation);
+    const usersProblem = (await checkUsers(context)) && (await sleep(2_000).then(() => checkUsers(context)));
+    if (id === undefined) return { usersProblem, alarmsProblem: await checkAlarms(context) };
+    return { usersProblem, experiment: await tryCall(observeExperiment(context.operation.plan.to, id)) };
+  },
+  eventsToRecord: (observation, context) => {
+    const note = toNote(observation, context);
+    return note === undefined || hasNote(context, note.kind) ? [] : [toEvent(note)];
+  },
+  decide: (observation, context) => {
+    const id = findExperimentId(context.operation);
+    return id === undefined ? decideStart(observation, context) : decideExperiment(id, observation, context);
+  },
+  perform: async (action, { ledger, operation }) => {
+    const region = operation.plan.to;
+    if ('stopExperiment' in action) return stopExperiment(region, action.stopExperiment);
+    const experiment = await startExperiment(region, action.startTemplate, operation.id);
+    const commands = [`aws fis stop-experiment --region ${region} --id ${experiment}`];
+    await ledger.append(ledger.op(operation.id), () => toEvent({ kind: 'experiment-started', experiment, commands }));
+  },
+};
+
+async function checkUsers(context: StepContext): Promise<string | undefined> {
+  const [health, write] = await Promise.all([checkHealthOnce(context), checkWrite(context.app)]);
+  return health.wrong ?? write.wrong;
+}
+
+/** An alarm that is missing or has no data would stop nothing. */
+async function checkAlarms({ app, operation }: StepContext): Promise<string | undefined> {
+  const reading = readAlarms(operation.plan.to, getClientOptions(app, STANDARD_RETRY), app.verify.alarms);
+  const alarms = await tryCallWithin(5_000, 'CloudWatch', reading);
+  if (!alarms.ok) return `Muster cannot read the alarms (${alarms.failure.text})`;
+  const getState = (name: string) => alarms.value.find(({ AlarmName }) => AlarmName === name)?.StateValue ?? 'missing';
+  const name = app.verify.alarms.find((alarm) => getState(alarm) !== 'OK');
+  return name && `the alarm ${name} is not OK (${getState(name)})`;
+}
+
+const toEvent = (note: Note): NewEvent => ({ type: 'step-noted', by: 'step:isolate', data: { step: 'isolate', note } });
+const hasNote = ({ operation }: StepContext, kind: Note['kind']): boolean =>
+  operation.notes.some(({ step, note }) => step === 'isolate' && note.kind === kind);
+
+function toNote({ usersProblem, experiment }: IsolationObservation, { now_ms }: StepContext): Note | undefined {
+  const status = experiment?.ok ? experiment.value?.state?.status : undefined;
+  if (experiment === undefined || status === 'pending' || status === 'cancelled') return undefined;
+  if (usersProblem !== undefined) return { kind: 'isolation-failed', says: usersProblem };
+  return status === 'running' ? { kind: 'checks-pass', since: new Date(now_ms).toISOString() } : undefined;
+}
+
+/** A start without a recorded answer is repeated, which finds the same experiment. */
+function decideStart({ usersProblem, alarmsProblem }: IsolationObservation, context: StepContext): IsolationDecision {
+  const { operation, environment, elapsed_s, state } = context;
+  const { application, lostRegion, plan, steps } = operation;
+  const wasCalled = (state?.acted.length ?? 0) > 0;
+  const effect = wasCalled ? 'If FIS started an experiment, it ends by itself' : 'Nothing was cut off';
+  const giveUp = (why: string) => ({ do: 'done', outcome: 'unconfirmed', detail: `${why}. ${effect}` }) as const;
+  const startTemplate = environment.experimentTemplates?.[application];
+  if (startTemplate === undefined) return giveUp(`the stack has no experiment template for ${application}`);
+  if (steps.get('verify')?.outcome !== 'done') return giveUp('the move was not verified');
+  const blocker = lostRegion === undefined ? (usersProblem ?? alarmsProblem) : `${lostRegion.region} does not answer`;
+  if (elapsed_s >= START_WITHIN_S + (wasCalled ? GRACE_S : 0) && (wasCalled || blocker !== undefined))
+    return giveUp(blocker ?? 'FIS did not answer the start');
+  if (blocker !== undefined) return { do: 'wait', why: `the experiment does not start while ${blocker}` };
+  const act = { kind: 'start-experiment', template: startTemplate, region: plan.to, cutFrom: plan.from } as const;
+  return { do: 'change', changes: [{ action: { startTemplate }, act }] };
+}
+
+function decideExperiment(id: string, observation: IsolationObservation, context: StepContext): IsolationDecision {
+  const { usersProblem, experiment } = observation;
+  const { state, endTime } = (experiment?.ok && experiment.value) || {};
+  const { status = 'in an unknown state', reason = experiment?.ok === false ? experiment.failure.text : '' } =
+    state ?? {};
+  const summary = `the experiment ${id} is ${status} (FIS: ${reason.replace(/\.$/, '') || 'no reason'})`;
+  const failure = findIsolationFailure(context.operation) ?? usersProblem;
+  if (!['completed', 'stopped', 'failed', 'cancelled'].includes(status)) {
+    if (failure === undefined || status === 'stopping') return { do: 'wait', why: summary };
+    return { do: 'change', changes: [{ action: { stopExperiment: id }, act: { kind: 'stop-experiment', id } }] };
+  }
+  if (usersProblem !== undefined) {
+    const why = `users still fail, although ${summary}: ${usersProblem}`;
+    return context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000 ? { do: 'wait', why } : { do: 'pause', why };
+  }
+  const finish = (result: IsolateData['result'], detail: string) =>
+    ({ do: 'done', outcome: result === 'passed' ? 'done' : 'unconfirmed', detail, data: { result } }) as const;
+  if (failure !== undefined) return finish('stopped', `users failed, and ${summary}. They met this: ${failure}`);
+  if (status !== 'completed') return finish(status === 'stopped' ? 'stopped' : 'not-measured', summary);
+  return hasNote(context, 'checks-pass')
+    ? finish('passed', `users were served, and ${summary}`)
+    : finish('not-measured', `Muster did not see it run, and ${summary}`);
+}

@@ -1,0 +1,28 @@
+import { getHost } from '../../core/aws/alias.ts';
+import type { Operation } from '../../core/engine/operation.ts';
+import type { IsolateData } from '../../core/steps/isolate/definition.ts';
+import { findIsolation } from '../../core/steps/isolate/result.ts';
+import { outage } from '../application/user.ts';
+import type { RunningApplication } from '../world/applications.ts';
+import type { World } from '../world/world.ts';
+import { round } from './measure.ts';
+
+export interface IsolationResult extends IsolateData {
+  /** How long users' writes truly failed from the start of the step on. Muster cannot measure it. */
+  readonly failed_s: number;
+}
+
+/** Returns undefined if the plan cuts nothing off. */
+export function measureIsolation(
+  world: World,
+  { application, config }: RunningApplication,
+  operation: Operation | undefined,
+): IsolationResult | undefined {
+  const result = operation && findIsolation(operation)?.result;
+  if (result === undefined) return undefined;
+  const until_ms = world.clock.now_ms();
+  const after_ms = Date.parse(operation?.steps.get('isolate')?.startedAt ?? '') || until_ms;
+  const user = { application, host: getHost(config), resolve: world.route53.resolverAnswer };
+  const failed_s = config.verify.resolvers.map((resolver) => outage(user, { resolver, after_ms, until_ms }).total_s);
+  return { result, failed_s: round(Math.max(...failed_s)) };
+}
