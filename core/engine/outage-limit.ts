@@ -5,7 +5,7 @@ import { listUsersObserved } from './users.ts';
 import { secondsSince } from './waiting.ts';
 
 /** The limits of the steps add up, so an outage has a limit of its own. */
-const MAX_OUTAGE_S = 10 * 60;
+export const MAX_OUTAGE_S = 10 * 60;
 /** A step that follows a slow one still gets so long for a change. Resolvers need up to 100 s. */
 const MIN_STEP_TIME_S = 120;
 

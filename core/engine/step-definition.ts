@@ -33,6 +33,7 @@ export type Permission =
   | 'read-switch'
   | 'read-pin'
   | 'read-records'
+  | 'read-ahead:from'
   | 'route-away'
   | 'route-home'
   | 'switch-traffic'

@@ -1,4 +1,5 @@
 import type { ArcTraffic } from '../../core/traffic/arc/rules.ts';
+import { getControlPanel } from '../../core/traffic/arc/safety-rules.ts';
 import { type Grant, grantIfAny, unique } from './grant.ts';
 import type { TrafficGrants } from './traffic.ts';
 
@@ -19,11 +20,29 @@ const allowSetControls = allowOnControls('RoutingControls', [
   'route53-recovery-cluster:UpdateRoutingControlStates',
 ]);
 
+function allowReadSafetyRules(configs: readonly ArcTraffic[]): readonly Grant[] {
+  const panels = unique(configs.flatMap(({ controls }) => [controls.home, controls.standby].map(getControlPanel)));
+  return [
+    ...grantIfAny({
+      sid: 'SeeSafetyRules',
+      actions: ['route53-recovery-control-config:ListSafetyRules'],
+      resources: panels,
+    }),
+    ...grantIfAny({
+      sid: 'SeePanelControls',
+      actions: [READ_CONTROL_ACTION],
+      resources: panels.map((panel) => `${panel}/routingcontrol/*`),
+      pattern: 'a safety rule may depend on any control of its panel',
+    }),
+  ];
+}
+
 export const ARC_GRANTS: TrafficGrants<ArcTraffic> = {
   readSwitch: null,
   readPin: null,
   readStatus: null,
   check: allowOnControls('SeeRoutingControls', [READ_CONTROL_ACTION]),
+  checkAhead: allowReadSafetyRules,
   routeAway: allowSetControls,
   routeHome: allowSetControls,
   pin: null,

@@ -6,6 +6,7 @@ import type { StepId } from '../../core/engine/steps.ts';
 import { getStepDefinition, listSteps } from '../../core/operations/registry.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { allowPlanInfrastructureCode } from './builds.ts';
+import { allowCheckAhead } from './check-ahead.ts';
 import {
   allowReadCapacity,
   allowReadRunning,
@@ -87,6 +88,7 @@ const STATEMENTS: Readonly<
   'read-switch': allowTraffic(['readSwitch']),
   'read-pin': allowTraffic(['readPin']),
   'read-records': allowReadRecords,
+  'read-ahead': allowCheckAhead,
   'read-database': allowReadDatabase,
   'read-clusters': allowDatabases('readParts'),
   'read-global-cluster': allowDatabases('readMembers'),

@@ -30,6 +30,7 @@ export const RECORD_GRANTS: TrafficGrants<RecordTraffic> = {
   readPin: null,
   readStatus: null,
   check: null,
+  checkAhead: null,
   routeAway: allowChangeRecords,
   routeHome: allowChangeRecords,
   pin: null,

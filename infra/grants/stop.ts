@@ -31,6 +31,7 @@ export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
   readPin: (stops) => allowOnChecks(stops, 'SeeHealthChecks', 'route53:GetHealthCheck'),
   readStatus: (stops) => allowOnChecks(stops, 'SeeCheckers', 'route53:GetHealthCheckStatus'),
   check: null,
+  checkAhead: (stops) => allowListBuckets(stops, 'SeeFlagBuckets'),
   routeAway: (stops) => [
     ...allowOnFlags(stops, 'Flags', ['s3:GetObject', 's3:PutObject']),
     ...allowListBuckets(stops, 'FlagsAbsent'),

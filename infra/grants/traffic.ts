@@ -15,6 +15,8 @@ export interface TrafficGrants<Config> {
   readonly readStatus: Allow<Config>;
   /** The calls of its readiness checks on resources that muster.yaml names. */
   readonly check: Allow<Config>;
+  /** The calls of its `SwitchCheck`. */
+  readonly checkAhead: Allow<Config>;
   readonly routeAway: Allow<Config>;
   readonly routeHome: Allow<Config>;
   readonly pin: Allow<Config>;

@@ -1,4 +1,8 @@
-import { DescribeTargetHealthCommand, ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balancing-v2';
+import {
+  DescribeTargetGroupAttributesCommand,
+  DescribeTargetHealthCommand,
+  ElasticLoadBalancingV2Client,
+} from '@aws-sdk/client-elastic-load-balancing-v2';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../base/clients.ts';
 
 interface Target {
@@ -40,6 +44,18 @@ export const observeTargets = (
       };
     }),
   );
+
+/** Returns for how long a target of the group keeps running after it was told to stop. */
+export async function readDeregistrationDelay_s(
+  region: string,
+  clientOptions: ClientOptions,
+  group: string,
+): Promise<number> {
+  const { Attributes = [] } = await getElbClient(region, clientOptions).send(
+    new DescribeTargetGroupAttributesCommand({ TargetGroupArn: group }),
+  );
+  return Number(Attributes.find(({ Key }) => Key === 'deregistration_delay.timeout_seconds')?.Value ?? 0);
+}
 
 /** A target that is healthy in two groups is one target. */
 export const countHealthy = (observation: readonly TargetsObserved[]): number =>

@@ -1,11 +1,15 @@
-import { isAtHome, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import { isAtHome, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { getTrafficMove } from '../../core/traffic/kinds.ts';
+import { listHealthCheckIds } from '../../core/traffic/record-health.ts';
+import { readHealthCheck } from '../aws/health-check.ts';
 import { getRoute53Retry, readRecordSets } from '../aws/records.ts';
 import { resolveFirstAddress } from '../aws/web.ts';
 import { tryCall } from '../base/errors.ts';
 import type { Decision, PauseOptions, StepContext } from '../engine/runner/step.ts';
-import { getTrafficClient } from '../traffic/kinds.ts';
+import { getSwitchCheck, getTrafficClient } from '../traffic/kinds.ts';
+import { createRoute53Client } from '../traffic/stop/pin.ts';
+import { findLongDrain } from './stop-writes/drains.ts';
 import { listTablesBehind, observeTables } from './stop-writes/tables.ts';
 import { getUserMove } from './switch-traffic/move.ts';
 
@@ -15,7 +19,7 @@ export interface Blocker {
   readonly isTransient?: true;
 }
 
-const RESOLVE_TIMEOUT_MS = 3_000;
+const CALL_MS = 3_000;
 /** Below the limit of `preflight`. */
 const TRANSIENT_WAIT_S = 180;
 
@@ -27,8 +31,32 @@ export async function findBlocker(context: StepContext): Promise<Blocker | undef
   const { noReturn, plan, steps } = context.operation;
   const isAccepted = steps.get('preflight')?.outcome === 'skipped';
   if (plan.forced || !isMove(plan) || noReturn !== undefined || isAccepted) return undefined;
-  const found = await Promise.all([findTrafficBlocker(context), findTableBlocker(context)]);
+  const found = await Promise.all([
+    findTrafficBlocker(context),
+    findTableBlocker(context),
+    ...(isInPreflight(context) ? [findSwitchBlocker(context), findLongDrain(context).then(toBlocker)] : []),
+  ]);
   return found.find((blocker) => blocker !== undefined);
+}
+
+/** What seldom changes is read once, so that the step that moves the writer needs no right to it. */
+const isInPreflight = ({ operation }: StepContext): boolean => operation.steps.get('preflight')?.status !== 'done';
+
+const toBlocker = (why: string | undefined): Blocker | undefined => (why === undefined ? undefined : { why });
+
+async function findSwitchBlocker(context: StepContext): Promise<Blocker | undefined> {
+  const blocker = await getSwitchCheck(context.app)(getUserMove(context));
+  return blocker && { ...blocker, why: `Users could not follow the move. ${blocker.why}` };
+}
+
+/** Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. */
+async function findDeletedHealthCheck({ app }: StepContext, sets: readonly RecordSet[]): Promise<string | undefined> {
+  for (const id of listHealthCheckIds(sets.map(summarizeRecordSet))) {
+    const check = await tryCall(readHealthCheck(createRoute53Client(app, CALL_MS), id));
+    if (!check.ok && check.failure.kind === 'refused' && check.failure.code === 'NoSuchHealthCheck')
+      return `Users could not follow the move. The health check ${id} does not exist. Correct its record set in Route 53`;
+  }
+  return undefined;
 }
 
 /** Waits a while for a blocker that may pass, and then asks people. */
@@ -59,12 +87,12 @@ async function findTrafficBlocker(context: StepContext): Promise<Blocker | undef
   }
   const targets = leading.map((set) => summarizeRecordSet(set).target);
   for (const target of new Set(targets.filter((candidate) => isAtHome(candidate, { home: app.traffic.standby })))) {
-    const address = await tryCall(resolveFirstAddress(app.verify.resolvers, target, RESOLVE_TIMEOUT_MS));
+    const address = await tryCall(resolveFirstAddress(app.verify.resolvers, target, CALL_MS));
     if (address.ok && address.value === undefined) {
       return { why: `Users would be sent to ${target}, which does not exist. Correct Route 53 or muster.yaml` };
     }
   }
-  return undefined;
+  return isInPreflight(context) ? toBlocker(await findDeletedHealthCheck(context, leading)) : undefined;
 }
 
 /** Without a switchover, users are served while `stop-writes` waits for the tables. */

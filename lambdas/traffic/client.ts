@@ -66,6 +66,11 @@ export interface SwitchPreview {
   readonly failsOverEarly: boolean;
 }
 
+/** Returns why the strategy's own switch could not be moved. `isTransient`: it may end without people. */
+export type SwitchCheck = (
+  move: UserMove,
+) => Promise<{ readonly why: string; readonly isTransient?: true } | undefined>;
+
 /** Moves the users of one application. Every change is absolute, so a repeated one has no effect. */
 export interface TrafficClient {
   /** Returns what is left to change, in either direction. */

@@ -1,8 +1,10 @@
 import { type ByKind, bindKind } from '../../core/base/by-kind.ts';
 import type { ApplicationConfig, TrafficConfig } from '../../core/base/config/schema.ts';
+import { createArcCheck } from './arc/check-ahead.ts';
 import { createArcClient } from './arc/client.ts';
-import type { TrafficClient, TrafficReader } from './client.ts';
+import type { SwitchCheck, TrafficClient, TrafficReader } from './client.ts';
 import { createRecordClient } from './record/client.ts';
+import { createStopCheck } from './stop/check-ahead.ts';
 import { createStopClient, createStopReader } from './stop/client.ts';
 
 type ByStrategy<Row> = ByKind<TrafficConfig, 'strategy', Row, [app: ApplicationConfig]>;
@@ -15,6 +17,12 @@ const READERS: ByStrategy<TrafficReader> = {
   record: createEmptyReader,
   arc: createEmptyReader,
 };
+
+/** The switch of `record` is its record sets, which `preview` judges. */
+const createEmptyCheck = (): SwitchCheck => async () => undefined;
+const CHECKS: ByStrategy<SwitchCheck> = { stop: createStopCheck, record: createEmptyCheck, arc: createArcCheck };
+
+export const getSwitchCheck = (app: ApplicationConfig): SwitchCheck => bindKind(CHECKS, 'strategy', app.traffic, app);
 
 export const getTrafficClient = (app: ApplicationConfig): TrafficClient =>
   bindKind(CLIENTS, 'strategy', app.traffic, app);

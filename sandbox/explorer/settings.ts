@@ -198,6 +198,12 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   /** A member of the group whom `people` does not list presses Approve before each approver. */
   onCall: define({ values: oneIn(8), configure: withOnCallGroup }),
   drains: define({ values: oneIn(3), isOfAws: true, seed: () => ({ drains: true }) }),
+  /** Users of a planned move would wait for it. */
+  longDrain: define({
+    values: oneIn(4),
+    fits: (_, { drains, store }) => drains === true && (store === 'one-region' || store === 'both'),
+    seed: () => ({ deregistrationDelay_s: 480 }),
+  }),
   scalingPolicies: define({ values: oneIn(4), isOfAws: true, seed: () => ({ scalingPolicies: true }) }),
   /** Home runs more of `web` than muster.yaml says. Muster has a sample of it or none, and the standby's quota may be short. */
   load: define({

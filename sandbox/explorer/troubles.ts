@@ -1,5 +1,6 @@
 import { CHANGES_BY_HAND } from './changes-by-hand.ts';
+import { DELETIONS } from './deletions.ts';
 import { FAULTS } from './faults.ts';
 import type { Trouble } from './stage.ts';
 
-export const TROUBLES: Readonly<Record<string, Trouble>> = { ...FAULTS, ...CHANGES_BY_HAND };
+export const TROUBLES: Readonly<Record<string, Trouble>> = { ...FAULTS, ...DELETIONS, ...CHANGES_BY_HAND };

@@ -76,6 +76,7 @@ export const servicesOf = ({ services, route53, recoveryCluster, lambda }: Accou
   services.s3.batch,
   route53.service,
   recoveryCluster.service,
+  recoveryCluster.configuration,
   lambda.service,
 ];
 

@@ -243,6 +243,9 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   'rds:DescribeDBParameterGroups': (input, { region }) => [
     ask('rds:DescribeDBParameterGroups', arn('rds', region, `pg:${text(input['DBParameterGroupName'])}`)),
   ],
+  'elastic-load-balancing-v2:DescribeTargetGroupAttributes': anywhere(
+    'elasticloadbalancing:DescribeTargetGroupAttributes',
+  ),
   'elastic-load-balancing-v2:DescribeTargetHealth': anywhere('elasticloadbalancing:DescribeTargetHealth'),
   'elastic-load-balancing-v2:DescribeListeners': anywhere('elasticloadbalancing:DescribeListeners'),
   'elastic-load-balancing-v2:ModifyListener': (input) => [
@@ -360,6 +363,7 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
       arn('logs', region, `log-group:${text(input['logGroupName'])}:log-stream:${text(input['logStreamName'])}`),
     ),
   ],
+  's3:HeadBucket': (input) => [ask('s3:ListBucket', `arn:aws:s3:::${text(input['Bucket'])}`)],
   's3:HeadObject': (input, call, known) => [
     ...object('s3:GetObject')(input, call, known),
     // To tell a flag that is absent (404) from one that may not be seen (403).

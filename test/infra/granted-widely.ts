@@ -81,6 +81,8 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   ReadLaunches: ['*'],
   ReplaceTasks: ['ecs:us-east-1:111122223333:task/shop/*', 'ecs:us-west-2:111122223333:task/shop/*'],
   SeeCopyJobs: ['*'],
+  SeeDrains: ['*'],
+  SeePanelControls: ['route53-recovery-control::111122223333:controlpanel/0123456789abcdef/routingcontrol/*'],
   SeeStoreLags: ['*'],
   SeeGroupActivities: ['*'],
   SeeGroupSchedules: ['*'],

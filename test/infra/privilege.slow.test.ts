@@ -344,6 +344,7 @@ const WITHOUT_RESOURCES = [
   'ecs:ListTasks',
   'elasticloadbalancing:DescribeListeners',
   'elasticloadbalancing:DescribeRules',
+  'elasticloadbalancing:DescribeTargetGroupAttributes',
   'elasticloadbalancing:DescribeTargetGroups',
   'elasticloadbalancing:DescribeTargetHealth',
   'lambda:GetAccountSettings',

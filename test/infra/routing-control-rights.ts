@@ -4,6 +4,9 @@ const SERVICE = 'route53-recovery-cluster';
 
 /** What calls of the routing controls need. */
 export const ROUTING_CONTROL_RIGHTS: Readonly<Record<string, Rights>> = {
+  'route53-recovery-control-config:ListSafetyRules': (input) => [
+    ask('route53-recovery-control-config:ListSafetyRules', text(input['ControlPanelArn'])),
+  ],
   [`${SERVICE}:GetRoutingControlState`]: (input) => [
     ask(`${SERVICE}:GetRoutingControlState`, text(input['RoutingControlArn'])),
   ],

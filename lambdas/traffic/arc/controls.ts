@@ -5,6 +5,7 @@ import {
 } from '@aws-sdk/client-route53-recovery-cluster';
 import { parseArcEndpointRegion } from '../../../core/base/config/regions.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { SIDES } from '../../../core/base/side.ts';
 import type { ArcTraffic } from '../../../core/traffic/arc/rules.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffort, createClientConfig } from '../../base/clients.ts';
@@ -46,14 +47,21 @@ async function callAnyEndpoint<T>(
   throw lastError;
 }
 
+export const readControlState = (
+  app: Owner,
+  traffic: ArcTraffic,
+  RoutingControlArn: string,
+): Promise<string | undefined> =>
+  callAnyEndpoint(app, traffic, async (client) => {
+    const answer = await client.send(new GetRoutingControlStateCommand({ RoutingControlArn }));
+    return answer.RoutingControlState;
+  });
+
 /** Returns whether users are led to the standby: its control is On, and home's is Off. */
 export async function isRoutedToStandby(app: Owner, traffic: ArcTraffic): Promise<boolean> {
-  const readState = (RoutingControlArn: string): Promise<string | undefined> =>
-    callAnyEndpoint(app, traffic, async (client) => {
-      const answer = await client.send(new GetRoutingControlStateCommand({ RoutingControlArn }));
-      return answer.RoutingControlState;
-    });
-  const [home, standby] = await Promise.all([readState(traffic.controls.home), readState(traffic.controls.standby)]);
+  const [home, standby] = await Promise.all(
+    SIDES.map((side) => readControlState(app, traffic, traffic.controls[side])),
+  );
   return home === 'Off' && standby === 'On';
 }
 

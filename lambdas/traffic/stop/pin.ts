@@ -13,7 +13,7 @@ type Owner = Pick<ApplicationConfig, 'account'>;
 
 /** Always best effort, because Route 53's control plane is in us-east-1. */
 const ROUTE53_TIMEOUT_MS = 3_000;
-const createRoute53Client = (app: Owner, limit_ms: number): Route53Client =>
+export const createRoute53Client = (app: Owner, limit_ms: number): Route53Client =>
   new Route53Client(createClientConfig('us-east-1', getClientOptions(app, bestEffort(limit_ms))));
 
 /**

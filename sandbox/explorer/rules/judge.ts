@@ -4,6 +4,7 @@ import type { Setup } from '../settings.ts';
 import { MINUTE_MS, type Stage } from '../stage.ts';
 import { readTruth, type Truth } from '../truth.ts';
 import { type Posted, readPost } from './claims.ts';
+import { FORESIGHT } from './foresight.ts';
 import { HONESTY } from './honesty.ts';
 import { LIVENESS } from './liveness.ts';
 import { type Rule, SAMPLE_EVERY_MS } from './rule.ts';
@@ -15,7 +16,7 @@ export interface Failure {
   readonly detail: string;
 }
 
-export const RULES: Readonly<Record<string, Rule>> = { ...SAFETY, ...LIVENESS, ...HONESTY };
+export const RULES: Readonly<Record<string, Rule>> = { ...SAFETY, ...LIVENESS, ...HONESTY, ...FORESIGHT };
 
 const formatTruth = ({ users, writer, workers }: Truth): string =>
   [

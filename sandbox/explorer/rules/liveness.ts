@@ -96,7 +96,8 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       if (paused.pause?.isQuestion || (call !== undefined && call.answer !== 'done')) return;
       // A health check that moves users defeats a table with one writing region, and only people can accept that.
       const mayFailOver = /check|failover|weighted/.test(`${setup['traffic']}`) && app.config.listener === undefined;
-      if (paused.step === 'preflight' && operation.plan.oneRegion !== undefined && mayFailOver) return;
+      const isForeseen = mayFailOver || setup['longDrain'] === true;
+      if (paused.step === 'preflight' && operation.plan.oneRegion !== undefined && isForeseen) return;
       fail(`nothing is broken, and ${paused.step} is paused: ${paused.pause?.why}`);
     },
   }),

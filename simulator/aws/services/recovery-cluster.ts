@@ -1,4 +1,5 @@
 import * as schemas from '@aws-sdk/client-route53-recovery-cluster';
+import * as configSchemas from '@aws-sdk/client-route53-recovery-control-config';
 import type { Clock } from '../../clock.ts';
 import { AwsError, type Operation, type Service } from '../service.ts';
 import type { RoutingControls } from './route-53/links.ts';
@@ -6,8 +7,10 @@ import type { RoutingControls } from './route-53/links.ts';
 /** The routing controls of Application Recovery Controller. Every endpoint of the cluster answers from the same state. */
 export interface RecoveryCluster extends RoutingControls {
   readonly service: Service;
+  /** ARC's configuration API, which shows the safety rules. */
+  readonly configuration: Service;
   seedControl(arn: string, isOn: boolean): void;
-  /** Refuses every change with this message, as a safety rule does. With undefined, changes are accepted again. */
+  /** Closes the gate of each panel's gating rule, which then refuses every change with this message. With undefined, changes are accepted again. */
   setSafetyRule(message: string | undefined): void;
   /** Refuses the next change, and all changes for this long after it, as if another caller's were in progress. */
   conflictFor(duration_ms: number): void;
@@ -19,6 +22,9 @@ interface Change {
 }
 
 type Entry = Partial<schemas.UpdateRoutingControlStateEntry>;
+
+/** Every panel has this control, and a gating rule that allows changes while it is On. */
+const GATE = '/routingcontrol/0000000000006a7e';
 
 export function createRecoveryCluster(clock: Clock): RecoveryCluster {
   const controls = new Map<string, Change[]>();
@@ -50,10 +56,28 @@ export function createRecoveryCluster(clock: Clock): RecoveryCluster {
     }
     return {};
   };
+  const isOnNow = (arn = ''): boolean =>
+    arn.endsWith(GATE) ? safetyRule === undefined : historyOf(arn).at(-1)?.isOn === true;
+  const ListSafetyRules = ({ ControlPanelArn }: configSchemas.ListSafetyRulesRequest) => ({
+    SafetyRules: [
+      {
+        GATING: {
+          Name: 'changes-allowed',
+          ControlPanelArn,
+          SafetyRuleArn: `${ControlPanelArn}/safetyrule/0000000000000001`,
+          GatingControls: [`${ControlPanelArn}${GATE}`],
+          TargetControls: [...controls.keys()].filter((arn) => arn.startsWith(`${ControlPanelArn}/`)),
+          RuleConfig: { Type: 'OR', Threshold: 1, Inverted: false },
+          Status: 'DEPLOYED',
+          WaitPeriodMs: 5_000,
+        },
+      },
+    ],
+  });
   const operations: Record<string, Operation> = {
     GetRoutingControlState: ({ RoutingControlArn }: schemas.GetRoutingControlStateRequest) => ({
       RoutingControlArn,
-      RoutingControlState: historyOf(RoutingControlArn).at(-1)?.isOn === true ? 'On' : 'Off',
+      RoutingControlState: isOnNow(RoutingControlArn) ? 'On' : 'Off',
     }),
     UpdateRoutingControlState: (input: schemas.UpdateRoutingControlStateRequest) => update([input]),
     UpdateRoutingControlStates: (input: schemas.UpdateRoutingControlStatesRequest) =>
@@ -61,6 +85,7 @@ export function createRecoveryCluster(clock: Clock): RecoveryCluster {
   };
   return {
     service: { id: 'route53-recovery-cluster', schemas, operations },
+    configuration: { id: 'route53-recovery-control-config', schemas: configSchemas, operations: { ListSafetyRules } },
     seedControl: (arn, isOn) => void controls.set(arn, [{ at_ms: clock.now_ms(), isOn }]),
     setSafetyRule: (message) => {
       safetyRule = message;

@@ -4,9 +4,10 @@ import type { Plan } from '../../../core/plan/plan.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
 import { decideBlocked, findBlocker } from '../../../lambdas/steps/blockers.ts';
 import { promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
+import { byControls } from '../../../sandbox/rehearsal/scenarios/arc.ts';
 import { FAILOVER } from '../../core/acts.ts';
 import { config, database, HOME, ID, opening, planned, STANDBY, shop, termsWith } from '../../core/fixture.ts';
-import { fakeAws, silence } from '../aws.ts';
+import { fakeAws, inTurn, no, silence } from '../aws.ts';
 import { connect, net } from '../web.ts';
 import { acted, ended } from './fixture.ts';
 import { looking } from './observe/context.ts';
@@ -164,4 +165,101 @@ describe('a table with one writing region', () => {
     hasSets(...sets);
     expect((await findBlocker(promote(configured)))?.why.includes('carts') ?? false).toBe(isBlocked);
   });
+});
+
+describe('what a move needs was deleted', () => {
+  const sets = {
+    ResourceRecordSets: [alias(home.target, { Failover: 'PRIMARY', SetIdentifier: 'a', HealthCheckId: 'hc' })],
+  };
+  test.each([
+    [no('NotFound'), 'bucket muster-flag-usw2 does not exist'],
+    [no('Forbidden'), undefined],
+    [silence(), undefined],
+  ])('the flag’s bucket answers %s', async (HeadBucket, why) => {
+    fakeAws({ HeadBucket });
+    expect(await findBlocker(promote(shop()))).toEqual(why && { why: expect.stringContaining(why) });
+  });
+  test('it is read once, in preflight', async () => {
+    const calls = fakeAws({ ListResourceRecordSets: sets, HeadBucket: no('NotFound') });
+    await findBlocker(promote(shop(), [ended('preflight', 110)]));
+    expect(calls.map(({ name }) => name)).toEqual(['ListResourceRecordSets']);
+  });
+  test.each([
+    [no('NoSuchHealthCheck'), 'health check hc does not exist'],
+    [no('AccessDenied'), undefined],
+  ])('the health check of the pair answers %s', async (GetHealthCheck, why) => {
+    const { traffic } = shop();
+    const app = { ...shop(), traffic: { ...traffic, healthCheckId: 'hc', record, home, standby } };
+    const secondary = alias(standby.target, { Failover: 'SECONDARY', SetIdentifier: 'b' });
+    fakeAws({
+      ListResourceRecordSets: { ResourceRecordSets: [...sets.ResourceRecordSets, secondary] },
+      GetHealthCheck,
+    });
+    expect(await findBlocker(promote(app))).toEqual(why && { why: expect.stringContaining(why) });
+  });
+});
+
+describe('routing controls', () => {
+  const app = byControls(config()).applications['shop'];
+  if (app?.traffic.strategy !== 'arc') throw new Error('the shop has no routing controls');
+  const { controls } = app.traffic;
+  const both = [controls.home, controls.standby];
+  const [on, off, unreadable] = ['on', 'off', 'unreadable'].map((id) => controls.home.replace(/\w+$/, id));
+  const GetRoutingControlState = ({ RoutingControlArn: arn }: { RoutingControlArn: string }) =>
+    arn === unreadable
+      ? no('AccessDeniedException')
+      : { RoutingControlState: arn === controls.home || arn === on ? 'On' : 'Off' };
+  const asserts = (
+    AssertedControls: unknown[],
+    Type: string,
+    Threshold = 0,
+    Inverted = false,
+    Status = 'DEPLOYED',
+  ) => ({
+    ASSERTION: { Name: 'r1', AssertedControls, RuleConfig: { Type, Threshold, Inverted }, Status },
+  });
+  const gates = (GatingControls: unknown[], TargetControls: unknown[] = both, Inverted = false) => ({
+    GATING: { Name: 'r1', GatingControls, TargetControls, RuleConfig: { Type: 'OR', Threshold: 0, Inverted } },
+  });
+  test.each([
+    ['one of both must be On', asserts(both, 'ATLEAST', 1), false],
+    ['never both', asserts(both, 'ATLEAST', 2, true), false],
+    ['two must be On', asserts([...both, off], 'ATLEAST', 2), true],
+    ['two must be On, and a third region is', asserts([...both, on], 'ATLEAST', 2), false],
+    ['home must be On', asserts([controls.home], 'AND'), true],
+    ['the standby must be Off', asserts([controls.standby], 'OR', 0, true), true],
+    ['a rule that is being deleted', asserts([controls.home], 'AND', 0, false, 'PENDING_DELETION'), false],
+    ['a broken rule of other controls', asserts([off], 'AND'), false],
+    ['an open gate', gates([on]), false],
+    ['a closed gate', gates([off]), true],
+    ['a switch that blocks while it is On', gates([on], [controls.standby], true), true],
+    ['a closed gate of other controls', gates([off], [on]), false],
+    ['a gate that cannot be read', gates([unreadable]), false],
+  ])('%s', async (_, rule, refuses) => {
+    fakeAws({ GetRoutingControlState, ListSafetyRules: inTurn({ NextToken: 'next' }, { SafetyRules: [rule] }) });
+    expect((await findBlocker(promote(app)))?.why.includes('safety rule r1') ?? false).toBe(refuses);
+  });
+  test.each([
+    [no('ResourceNotFoundException'), { why: expect.stringContaining(controls.home) }],
+    [silence(), { why: expect.stringContaining('No endpoint'), isTransient: true }],
+    [no('AccessDeniedException'), undefined],
+  ])('a control answers %s', async (answer, blocker) => {
+    fakeAws({ GetRoutingControlState: answer });
+    expect(await findBlocker(promote(app))).toEqual(blocker);
+  });
+});
+
+test.each([
+  ['420', true, undefined],
+  ['900', true, expect.stringContaining('wait 15 min while web drains in us-east-1')],
+  ['900', false, undefined],
+])('a drain of %s s, with a one-region table: %s', async (Value, isOneRegion, why) => {
+  fakeAws({
+    ListResourceRecordSets: { ResourceRecordSets: [alias(home.target)] },
+    DescribeTargetGroupAttributes: { Attributes: [{ Key: 'deregistration_delay.timeout_seconds', Value }] },
+  });
+  const data = isOneRegion ? [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] : [];
+  const services = byRecord.services.map((one) => ({ ...one, home: { ...one.home, targetGroupArn: 'arn:group' } }));
+  const app = { ...byRecord, database: { kind: 'none' }, data, services } as typeof byRecord;
+  expect((await findBlocker(promote(app)))?.why).toEqual(why);
 });

@@ -136,7 +136,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'read-tables:to',
     'read-replication:to',
   ],
-  preflight: [...SEE_BOTH, 'read-listener', 'read-lock'],
+  preflight: [...SEE_BOTH, 'read-listener', 'read-ahead:from', 'read-lock'],
   fence: FENCE,
   'snapshot-stale': ['read-clusters:to', 'read-clusters:from', 'snapshot-home', 'read-lock'],
   'delete-stale': ['read-database:to', 'read-database:from', 'read-home-snapshot', 'delete-home', 'verify-votes'],

@@ -13,6 +13,8 @@ export interface Check {
   applied: HealthCheckConfig;
   appliedVersion: number;
   history: CheckHistory;
+  /** When it was deleted, and when a scenario brought it back. */
+  readonly absences: { readonly from_ms: number; to_ms: number }[];
 }
 
 /** Checkers report from eight regions by default, more than one in each (Developer Guide, HealthCheckRegion). */
@@ -34,6 +36,9 @@ const PROBING_TYPES = ['HTTP', 'HTTPS'];
 const DERIVED_TYPES = ['CALCULATED', 'RECOVERY_CONTROL'];
 const isDerived = ({ Type }: HealthCheckConfig): boolean => DERIVED_TYPES.includes(Type ?? '');
 
+const isAbsent = ({ absences }: Check, at_ms: number): boolean =>
+  absences.some(({ from_ms, to_ms }) => from_ms <= at_ms && at_ms < to_ms);
+
 /** The health checks of the account. */
 export class Checks {
   readonly #links: Route53Links;
@@ -46,15 +51,25 @@ export class Checks {
   }
 
   all(): Check[] {
-    return [...this.#checks.values()];
+    return [...this.#checks.values()].filter((check) => !isAbsent(check, this.#links.clock.now_ms()));
   }
 
   find(id: string): Check | undefined {
-    return this.#checks.get(id);
+    const check = this.#checks.get(id);
+    return check === undefined || isAbsent(check, this.#links.clock.now_ms()) ? undefined : check;
+  }
+
+  /** Route 53 deletes a check that record sets still use (API reference, DeleteHealthCheck). Returns what brings it back. */
+  delete(id: string): () => void {
+    const absence = { from_ms: this.#links.clock.now_ms(), to_ms: Number.POSITIVE_INFINITY };
+    this.get(id).absences.push(absence);
+    return () => {
+      absence.to_ms = this.#links.clock.now_ms();
+    };
   }
 
   get(id: string | undefined): Check {
-    const check = this.#checks.get(id ?? '');
+    const check = this.find(id ?? '');
     if (check !== undefined) return check;
     throw new AwsError('NoSuchHealthCheck', `A health check with id ${id} does not exist.`);
   }
@@ -75,6 +90,7 @@ export class Checks {
       version: 1,
       applied: config,
       appliedVersion: 1,
+      absences: [],
       history: {
         initial: established ? observation.ok : true,
         interval_ms,
@@ -114,7 +130,7 @@ export class Checks {
 
   healthy(id: string, at_ms: number): boolean {
     const check = this.#checks.get(id);
-    if (check === undefined) return true;
+    if (check === undefined || isAbsent(check, at_ms)) return true;
     return isDerived(check.applied) ? this.#derived(check.applied, at_ms) : healthyAt(check.history, at_ms);
   }
 
@@ -129,7 +145,10 @@ export class Checks {
   }
 
   instants(): number[] {
-    const probed = this.all().flatMap((check) => timeline(check.history).map((change) => change.at_ms));
+    const probed = [...this.#checks.values()].flatMap(({ history, absences }) => [
+      ...timeline(history).map((change) => change.at_ms),
+      ...absences.flatMap(({ from_ms, to_ms }) => [from_ms, to_ms].filter(Number.isFinite)),
+    ]);
     return [...probed, ...(this.#links.routingControls?.instants() ?? [])];
   }
 

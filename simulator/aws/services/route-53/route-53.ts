@@ -31,6 +31,8 @@ export interface Route53 {
   touch(): void;
   /** Changes reach the name servers although us-east-1 is lost. Whether the API answers is up to the endpoint's faults. */
   recover(): void;
+  /** Record sets that use it then count as healthy. Returns what brings it back with the same id. */
+  deleteCheck(healthCheckId: string): () => void;
   hasCheck(healthCheckId: string): boolean;
   healthy(healthCheckId: string, at_ms: number): boolean;
   nameServers(): readonly NameServer[];
@@ -81,6 +83,7 @@ export function createRoute53(links: Route53Links): Route53 {
     seedHealthCheck: (config, id) => checks.add(random.uuid(), config, true, id).id,
     touch,
     recover: () => propagation.recover(),
+    deleteCheck: (id) => checks.delete(id),
     hasCheck: (id) => checks.find(id) !== undefined,
     healthy: (id, at_ms) => checks.healthy(id, at_ms),
     nameServers: () => zones.all().flatMap((zone) => (zone.isPrivate ? [] : zone.nameServers)),

@@ -37,8 +37,10 @@ interface S3 {
   /** S3 Batch Operations, which is a service of its own. */
   readonly batch: Service;
   seedBucket(seed: BucketSeed): void;
+  /** Returns what creates it again, empty. */
+  deleteBucket(name: string): () => void;
   seedObject(bucket: string, key: string, body: string): void;
-  /** Returns the body of the newest version, or undefined if the object does not exist or is deleted. */
+  /** Returns the body of the newest version, or undefined if the object or its bucket does not exist. */
   read(bucket: string, key: string): Uint8Array | undefined;
   /** Returns the keys of the objects that can be read now. */
   keys(bucket: string): readonly string[];
@@ -100,6 +102,12 @@ export function createS3(links: S3Links): S3 {
       // A rule may name a bucket that did not exist before.
       for (const one of buckets.values()) replication.publish(one);
     },
+    deleteBucket: (name) => {
+      const bucket = known(name);
+      bucket.objects.clear();
+      buckets.delete(name);
+      return () => void buckets.set(name, bucket);
+    },
     seedObject: (name, key, text) => {
       const body = new TextEncoder().encode(text);
       const bucket = known(name);
@@ -116,7 +124,7 @@ export function createS3(links: S3Links): S3 {
       });
       onChange({ bucket: name, region: bucket.region, key, kind: 'put', at_ms: clock.now_ms() });
     },
-    read: (name, key) => current(known(name), key)?.body,
+    read: (name, key) => (buckets.has(name) ? current(known(name), key)?.body : undefined),
     keys: (name) =>
       [...known(name).objects.keys()].filter((key) => {
         const version = current(known(name), key);

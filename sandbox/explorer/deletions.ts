@@ -1,0 +1,33 @@
+import type { Stage, Trouble } from './stage.ts';
+import { readTruth } from './truth.ts';
+
+/** Later, the loss of the switch would itself send users to a region that cannot serve them. */
+function requireNotMoved(stage: Stage): void {
+  const { world, app } = stage;
+  const isMoving = stage.findOpenOperation()?.steps.has('preflight') === true;
+  if (stage.isMovedAway(app) || isMoving || readTruth(world, app).routedTo !== app.config.home)
+    throw new Error('it is in use');
+}
+
+/** Someone deletes what a move needs, and creates it again after a while. */
+export const DELETIONS: Readonly<Record<string, Trouble>> = {
+  'health-check-deleted': {
+    fits: ({ traffic }) => traffic.strategy !== 'record',
+    hinders: ['routing'],
+    begin: (stage) => {
+      requireNotMoved(stage);
+      const sets = stage.firstRecords as readonly { Failover?: string; HealthCheckId?: string }[];
+      const id = sets.find(({ Failover }) => Failover === 'PRIMARY')?.HealthCheckId;
+      return stage.world.accounts.of(stage.app.config).route53.deleteCheck(id ?? '');
+    },
+  },
+  'flag-bucket-deleted': {
+    fits: ({ traffic }) => traffic.strategy === 'stop',
+    hinders: ['routing'],
+    begin: (stage) => {
+      requireNotMoved(stage);
+      const { services, config } = stage.app;
+      return services.s3.deleteBucket(config.traffic.strategy === 'stop' ? config.traffic.flag.bucket : '');
+    },
+  },
+};
