@@ -1,6 +1,7 @@
 import { listOtherAccounts, roleArn } from '../core/base/access.ts';
 import { SIDES } from '../core/base/side.ts';
 import { STREAM_KINDS, type StreamKind } from '../core/base/streams.ts';
+import { hasArmedApplication } from '../core/engine/armed.ts';
 import { isStepId, type StepId } from '../core/engine/steps.ts';
 import { needsLease } from '../core/operations/concurrency.ts';
 import { AWAIT_CHECK, FUNCTIONS, type FunctionSpec } from '../core/operations/functions.ts';
@@ -21,6 +22,7 @@ import {
   allowDescribeExecutions,
   allowExportRunbooks,
   allowInvoke,
+  allowInvokeIfArmed,
   allowLease,
   allowLedger,
   allowListExecutions,
@@ -77,6 +79,10 @@ const allowObserve: ApplicationGrantBuilder = (deployment) => [
 
 /** An operation is computed from these. */
 const OPERATION_STREAMS: readonly StreamKind[] = ['op', 'vote', 'abort'];
+
+/** The facts behind the vote `armed`. */
+const listArmedStreams = ({ config }: DeploymentTarget): readonly StreamKind[] =>
+  hasArmedApplication(config) ? ['lock', 'ready', 'placement'] : [];
 
 /**
  * Every step reads its operation, appends to it, and takes its place before or after an abort; the rest are the rights
@@ -169,7 +175,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
   approve: (deployment, own) => [
     ...allowReadSecrets(own, 'signing', 'botToken', 'selfTest'),
     // The lock tells which operation `/dr abort <application>` means.
-    ...allowLedger(deployment, own, ['app', ...OPERATION_STREAMS], ['vote', 'abort']),
+    ...allowLedger(deployment, own, ['app', ...listArmedStreams(deployment), ...OPERATION_STREAMS], ['vote', 'abort']),
     ...allowSendTaskSuccess(),
   ],
   // It posts to Slack, and cannot pose as Slack: it may not read what proves that a request is Slack's.
@@ -197,10 +203,11 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowDescribeExecutions(deployment),
     ...allowInvoke(deployment, 'notify', 'readiness'),
   ],
-  // The watch checks applications from outside, records news and notifies people. It cannot start an operation.
+  // The watch checks applications from outside, records news and notifies people. It cannot start an operation or vote.
   watch: (deployment, own) => [
     ...allowReadSecrets(own, 'botToken'),
     ...allowLedger(deployment, own, ['app', 'watch', 'placement', ...OPERATION_STREAMS], ['watch', 'placement']),
+    ...allowInvokeIfArmed(deployment, 'command'),
     ...allowPage(deployment),
   ],
   // Readiness checks everything that an application needs, records the result, and notifies people of changes.

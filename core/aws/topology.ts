@@ -106,6 +106,7 @@ export interface TrafficObserved {
   readonly isPartlyElsewhere?: true;
   /** A resolver is silent, and Route 53 answers by a resolver's place. So the others do not speak for its users. */
   readonly isIncomplete?: true;
+  readonly hasSilentResolver?: true;
   readonly addresses: readonly string[];
 }
 

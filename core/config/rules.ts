@@ -10,6 +10,7 @@ import { formatCount } from '../base/units.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { checkAccounts } from './accounts.ts';
+import { checkArmed } from './armed.ts';
 import { checkGroups } from './groups.ts';
 import { checkIsolation } from './isolation.ts';
 import { checkOverlaps } from './overlaps.ts';
@@ -20,6 +21,7 @@ export function findContradictions(config: Config): readonly Contradiction[] {
   return [
     ...checkQuorums(config),
     ...checkSoloApproval(config),
+    ...checkArmed(config),
     ...checkPeople(config),
     ...checkPagingTopic(config),
     ...checkDrillSchedule(config),

@@ -14,6 +14,7 @@ import { getDeletion } from '../data/rebuild.ts';
 import type { TypedConfirmation } from '../plan/approval.ts';
 import { getRepeatCommand } from '../plan/live-drill.ts';
 import { isSafeUnfence } from '../plan/two-writers.ts';
+import { findArmedVote } from './armed.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from './extension.ts';
 import { type ApprovalRound, isApproval, type Vote } from './folds/rounds.ts';
 import { getRetryLabel, type StepState } from './folds/steps.ts';
@@ -127,6 +128,8 @@ export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string
   const no = round.votes.find((vote) => vote.choice === 'decline');
   if (no !== undefined && round.decision?.what !== 'approved')
     return { state: 'declined', by: [no.identity], reason: no.reason ?? '' };
+  const armed = findArmedVote(operation, round);
+  if (armed !== undefined) return { state: 'approved', by: [armed.identity], at: armed.at };
   const by = new Set<string>();
   if (isRequestCountedAsVote(ballot, round) && isEligible(getRequester(operation))) by.add(operation.request.requester);
   if (by.size >= rule.people) return { state: 'approved', by: [...by], at: round.askedAt };

@@ -16,6 +16,7 @@ const APPROVAL_EVENT_TYPES: readonly LedgerEvent['type'][] = [
   'operation-requested',
   'region-observed',
   'approval-asked',
+  'armed-announced',
   'approval-decided',
 ];
 

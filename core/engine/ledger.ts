@@ -106,6 +106,8 @@ export interface EventData {
   /** Written before people are paged out of band, so that no stage is paged twice. Stages count from 1. */
   'approval-paged': { readonly round: number; readonly stage: number; readonly stages: number; readonly why: string };
   'approval-page-failed': { readonly round: number; readonly stage: number; readonly error: string };
+  /** Slack or the paging topic accepted Muster's announcement at `at`, which starts the veto window (armed.ts). */
+  'armed-announced': { readonly via: 'slack' | 'page'; readonly at: string };
   'step-started': { readonly step: StepId; readonly region: string };
   /** Written before the change, with what was there before it. */
   'step-acting': {
@@ -302,7 +304,7 @@ export interface PlanChoice {
   readonly facts: PlanFacts;
 }
 
-export type VoteChoice = 'approve' | 'approve-alone' | 'decline' | 'abort' | 'retry' | 'skip' | 'extend';
+export type VoteChoice = 'approve' | 'approve-alone' | 'decline' | 'abort' | 'retry' | 'skip' | 'extend' | 'armed';
 export type EventType = keyof EventData;
 
 /**

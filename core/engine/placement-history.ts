@@ -14,6 +14,8 @@ export interface RecordedPlacement {
   };
   /** For each lost region, since when it was silent in every observation. */
   readonly lostSince: Readonly<Record<string, string>>;
+  /** The regions to which a resolver led when they last served. Left out unless the application is armed. */
+  readonly routedWhileUp?: readonly string[];
 }
 
 declare module './ledger.ts' {
@@ -52,6 +54,17 @@ export function continueHistory(last: RecordedPlacement | undefined, placement: 
   const outage = before?.outage ?? { since: at, ...(wasObserved ? {} : { isUnobservedBefore: true as const }) };
   return { placement, lostSince, outage };
 }
+
+/** A resolver that never led to a healthy region says nothing by leading elsewhere now. */
+export const listRoutedWhileUp = (
+  last: RecordedPlacement | undefined,
+  { dns, regions }: Placement,
+): readonly string[] =>
+  Object.entries(regions).flatMap(([region, { frontDoor }]) => {
+    if (dns.known && dns.value.includes(region)) return [region];
+    const isPassedBy = dns.known && frontDoor.known && frontDoor.value.result === 'ok';
+    return !isPassedBy && last?.routedWhileUp?.includes(region) === true ? [region] : [];
+  });
 
 export function isWorthRecording(last: RecordedPlacement | undefined, placement: Placement): boolean {
   if (last === undefined) return true;

@@ -48,6 +48,7 @@ export type Permission =
   | 'plan-infrastructure-code'
   | 'wake-execution'
   | 'page-people'
+  | 'ask-approve'
   | 'verify-votes'
   | 'read-lock'
   | 'read-shape'

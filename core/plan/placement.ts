@@ -49,6 +49,8 @@ export interface Placement {
   readonly writer?: Timed<Writer>;
   /** The regions to which the resolvers lead. Empty if the addresses belong to neither, or do not tell. */
   readonly dns: Timed<readonly string[]>;
+  /** `dns` speaks only for the resolvers that answered. */
+  readonly hasSilentResolver?: true;
   /** The health page under the name that users type, wherever that leads. */
   readonly users: Timed<HealthAnswer>;
   readonly regions: Readonly<Record<string, RegionPlacement>>;

@@ -15,11 +15,14 @@ export function toRouting(
   traffic: Timed<TrafficObserved>,
   users: Placement['users'],
   app: ApplicationConfig,
-): Pick<Placement, 'dns' | 'users'> {
-  const { isIncomplete, isPartlyElsewhere } = traffic.known ? traffic.value : ({} as Partial<TrafficObserved>);
+): Pick<Placement, 'dns' | 'users' | 'hasSilentResolver'> {
+  const { isIncomplete, isPartlyElsewhere, hasSilentResolver } = traffic.known
+    ? traffic.value
+    : ({} as Partial<TrafficObserved>);
   const toUnknown = (why: string) => ({ ...unknown(why), at: traffic.at });
   const isServedInPart = isPartlyElsewhere && users.known && users.value.result === 'ok';
   return {
+    ...(hasSilentResolver && { hasSilentResolver }),
     dns: isIncomplete
       ? toUnknown('a resolver is silent, and Route 53 may send its users elsewhere')
       : mapKnown(traffic, (observed) => toRegions(observed, app)),

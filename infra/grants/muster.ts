@@ -2,6 +2,7 @@ import { KINDS, MOVING_KINDS } from '../../core/base/kinds.ts';
 import { functionName, leaseTableName, runbookBucketName } from '../../core/base/names.ts';
 import type { Secret } from '../../core/base/secrets.ts';
 import type { StreamKind } from '../../core/base/streams.ts';
+import { hasArmedApplication } from '../../core/engine/armed.ts';
 import {
   ACCOUNT_ID,
   arn,
@@ -124,6 +125,10 @@ export const allowReadSecrets = (own: OwnArns, ...secrets: readonly Secret[]): r
 export const allowInvoke = (deployment: DeploymentTarget, ...names: readonly string[]): readonly Grant[] => [
   { sid: 'Invoke', actions: ['lambda:InvokeFunction'], resources: names.map((name) => functionArn(deployment, name)) },
 ];
+
+/** The call carries only a name. The function that gets it reads every fact from the ledger. */
+export const allowInvokeIfArmed = (deployment: DeploymentTarget, name: string): readonly Grant[] =>
+  hasArmedApplication(deployment.config) ? allowInvoke(deployment, name) : [];
 
 const machineArns = (deployment: DeploymentTarget): readonly string[] =>
   KINDS.map((kind) => machineArn(deployment, kind));

@@ -21,7 +21,7 @@ import { allowDatabases, allowReadDatabase, allowReadLag } from './database-kind
 import { allowRunSmokeTests } from './drill.ts';
 import type { Grant } from './grant.ts';
 import { allowRunExperiments } from './isolation.ts';
-import { allowPage, allowSendTaskSuccess, type OwnArns } from './muster.ts';
+import { allowInvokeIfArmed, allowPage, allowSendTaskSuccess, type OwnArns } from './muster.ts';
 import { allowRunOwnStep, allowUndoOwnCapacity } from './own-steps.ts';
 import { allowReadPlacement } from './placement.ts';
 import {
@@ -57,6 +57,7 @@ const OWN_PERMISSIONS = {
   'wake-execution': allowSendTaskSuccess,
   'page-people': allowPage,
   'run-experiment': allowRunExperiments,
+  'ask-approve': (deployment: DeploymentTarget) => allowInvokeIfArmed(deployment, 'approve'),
 } as const;
 /** Rights to the ledger. Their statements are in infra/grants.ts. */
 const LEDGER_PERMISSIONS = [

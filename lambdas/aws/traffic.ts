@@ -17,9 +17,15 @@ export async function observeTraffic(app: ApplicationConfig): Promise<Observed<T
   const kinds = new Set(answers.map((answer) => answer.kind));
   const addresses = [...new Set(answers.flatMap((answer) => answer.addresses))].sort();
   const [only] = kinds;
-  const isIncomplete = answers.length < perResolver.length && isRoutedByLocation(app.traffic);
+  const hasSilentResolver = answers.length < perResolver.length;
+  const isIncomplete = hasSilentResolver && isRoutedByLocation(app.traffic);
   if (kinds.size === 1 && only !== undefined)
-    return known({ answer: only, addresses, ...(isIncomplete && { isIncomplete }) });
+    return known({
+      answer: only,
+      addresses,
+      ...(isIncomplete && { isIncomplete }),
+      ...(hasSilentResolver && { hasSilentResolver }),
+    });
   return known({ answer: 'mixed', addresses, ...(kinds.has('neither') && { isPartlyElsewhere: true }) });
 }
 

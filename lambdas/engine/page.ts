@@ -2,7 +2,9 @@ import type { ApprovalConfig, Config } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { getApprovalRule } from '../../core/engine/approvals.ts';
+import { findVetoWindow, formatHold, getVetoEnd, isApprovedByMuster } from '../../core/engine/armed.ts';
 import type { ApprovalRound, Vote } from '../../core/engine/folds/rounds.ts';
+import type { EventData } from '../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import { findSoloVote, listUnansweredRounds } from '../../core/engine/solo-approval.ts';
 import { publishPage } from '../aws/pages.ts';
@@ -46,7 +48,8 @@ export function findDuePage(
   const round = getCurrentRound(operation);
   if (round === undefined || round.decision !== undefined || operation.ended !== undefined) return undefined;
   const isUrgent = postingProblem !== undefined || shouldPageAtOnce(operation, round);
-  const stageMinutes = isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes;
+  const armed = planArmedPages(operation, round, rule);
+  const stageMinutes = armed?.minutes ?? (isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes);
   const elapsed_minutes = (now_ms - Date.parse(round.askedAt)) / 60_000;
   const stage = stageMinutes.filter((after) => elapsed_minutes >= after).length;
   if (stage <= round.paged) return undefined;
@@ -55,7 +58,30 @@ export function findDuePage(
     after === 0
       ? (postingProblem ?? 'the request before this one was not answered at all')
       : `the approval was not completed for ${after} ${after === 1 ? 'minute' : 'minutes'}`;
-  return { round: round.round, stage, stages: stageMinutes.length, why };
+  return { round: round.round, stage, stages: stageMinutes.length, why: armed?.why ?? why };
+}
+
+/** Muster pages for its own request at once. If it then holds, it pages again, and the usual stages begin. */
+function planArmedPages(operation: Operation, round: ApprovalRound, rule: ApprovalConfig) {
+  const endsAt = getVetoEnd(operation, round);
+  if (endsAt === undefined) return undefined;
+  const { hold, askedAt } = round;
+  const start_minutes = (Date.parse(hold?.at ?? endsAt) - Date.parse(askedAt)) / 60_000;
+  const later = [...(hold ? [0] : []), ...rule.page_minutes].map((minutes) => start_minutes + minutes);
+  return { minutes: [0, ...later], why: hold ? formatHold(hold.says) : 'Muster has requested the promote by itself' };
+}
+
+/** Starts the veto window of Muster's own request. The first announcement counts. */
+export async function recordAnnouncement(
+  { ledger }: StepDependencies,
+  id: string,
+  data: EventData['armed-announced'],
+): Promise<void> {
+  await ledger.append(ledger.op(id), (records) =>
+    records.some(({ event }) => event.type === 'armed-announced')
+      ? undefined
+      : { type: 'armed-announced', by: 'muster', data },
+  );
 }
 
 const shouldPageAtOnce = (operation: Operation, round: ApprovalRound): boolean =>
@@ -111,7 +137,10 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
       by: 'step:read-approval',
       data,
     }));
+    return;
   }
+  if (findVetoWindow(operation) !== undefined)
+    await recordAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.now_ms()).toISOString() });
 }
 
 /** An approved operation must not wait for SNS. */
@@ -146,10 +175,11 @@ export async function pageSoloApproval(
   }
 }
 
-/** Closes the incident that a page opened, once no approval is open. A repeated call has no effect. */
+/** Closes the incident that a page opened, once no approval is open. If Muster moves by itself, people close it. */
 export async function clearPage(operation: Operation, { config, pageFormatter }: PagingDependencies): Promise<void> {
   const topicArn = config.paging?.topicArn;
-  if (topicArn === undefined || !wasPaged(operation)) return;
+  const isUnattended = isApprovedByMuster(operation) && operation.rounds.length === 1;
+  if (topicArn === undefined || !wasPaged(operation) || isUnattended) return;
   try {
     await publishPage(
       topicArn,

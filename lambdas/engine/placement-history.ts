@@ -4,6 +4,7 @@ import {
   isPlacementCurrent,
   isWorthRecording,
   listPlacements,
+  listRoutedWhileUp,
   type RecordedPlacement,
 } from '../../core/engine/placement-history.ts';
 import type { Placement } from '../../core/plan/placement.ts';
@@ -33,11 +34,15 @@ export async function readOutageStart(ledger: Ledger, application: string, home:
   return recorded?.outage && { outage: recorded.outage.since, homeLost: recorded.lostSince[home] };
 }
 
-/** Records a placement unless it says nothing new, and returns it with its history. */
+/**
+ * Records a placement unless it says nothing new, and returns it with its history. Of an armed application it records
+ * every check that finds a region lost, also while users are served.
+ */
 export async function recordPlacement(
   ledger: Ledger,
   application: string,
   placement: Placement,
+  isArmed = false,
 ): Promise<RecordedPlacement> {
   let data = continueHistory(undefined, placement);
   await ledger.append(
@@ -45,7 +50,11 @@ export async function recordPlacement(
     (records) => {
       const last = listPlacements(toEvents(records)).at(-1);
       data = continueHistory(last, placement);
-      return isWorthRecording(last, placement) ? { type: 'placement-observed', by: 'muster', data } : undefined;
+      if (isArmed) data = { ...data, routedWhileUp: listRoutedWhileUp(last, placement) };
+      const isEvidence = isArmed && Object.keys(data.lostSince).length > 0 && placement.at > (last?.placement.at ?? '');
+      return isEvidence || isWorthRecording(last, placement)
+        ? { type: 'placement-observed', by: 'muster', data }
+        : undefined;
     },
     'newest-only',
   );

@@ -3,6 +3,7 @@ import { findIdentity, formatApproverNames } from '../../core/base/people.ts';
 import { findOverlongField } from '../../core/base/reason-length.ts';
 import { formatRefusal, isRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
+import type { VetoPoll } from '../../core/engine/armed.ts';
 import { escapeProse } from '../../core/engine/format/block-kit.ts';
 import { prefixIfDrill } from '../../core/engine/format/text.ts';
 import { CONFIRMATION_FIELDS } from '../../core/plan/approval.ts';
@@ -19,7 +20,8 @@ import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
-import { loadOperation } from '../engine/ledger.ts';
+import { createLedger, loadOperation } from '../engine/ledger.ts';
+import { castArmedVote } from '../features/armed/vote.ts';
 import { showConfirmation } from '../slack/approve/confirmation.ts';
 import { type IncomingVote, parseVote } from '../slack/approve/incoming.ts';
 import { recordVote, type VerifyVoter } from '../slack/approve/vote.ts';
@@ -35,10 +37,15 @@ import {
 } from '../slack/context.ts';
 import type { SlackPayload } from '../slack/slack-payloads.ts';
 
-/** Takes the votes of people and of the self-test, from buttons, dialogs and commands. */
-export async function handler(inbound: InboundRequest): Promise<SubmissionResponse | CliResponse> {
+/** Takes the votes of people and of the self-test, from buttons, dialogs and commands. `armed` names Muster's own request. */
+export async function handler(inbound: InboundRequest | VetoPoll): Promise<SubmissionResponse | CliResponse> {
   setUserAgentTag('approve');
-  const verified = await verifyRequest(config, readEnvironment(), inbound.signed, Date.now());
+  const environment = readEnvironment();
+  if ('armed' in inbound) {
+    await castArmedVote({ config, environment, ledger: createLedger(environment) }, inbound);
+    return null;
+  }
+  const verified = await verifyRequest(config, environment, inbound.signed, Date.now());
   const response = await dispatch(verified, inbound);
   return withSlashCommand(verified.context.terminal?.shown(response) ?? response, config.slack.command);
 }

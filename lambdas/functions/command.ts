@@ -5,6 +5,7 @@ import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { checkCanStop } from '../../core/engine/approvals.ts';
 import { escapeEntities, type ModalView } from '../../core/engine/format/block-kit.ts';
 import type { Operation } from '../../core/engine/operation.ts';
+import type { ArmedDecision } from '../../core/features/armed/decide.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
 import { formatCommand, formatRepeatCommand, formatReverseCommand } from '../../core/plan/requests.ts';
 import { type CommandSpec, findCommandByModal, parseCommand } from '../../core/slack/commands.ts';
@@ -20,7 +21,8 @@ import { renderRefusalModal } from '../../core/slack/messages/view.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
-import { loadOperation } from '../engine/ledger.ts';
+import { createLedger, loadOperation } from '../engine/ledger.ts';
+import { requestArmedPromote } from '../features/armed/request.ts';
 import { awaitPickedCommand, showPicker } from '../features/picker/picker.ts';
 import { startSelfTest } from '../features/self-test/start.ts';
 import type { CommandRequest } from '../slack/commands/handler.ts';
@@ -36,12 +38,18 @@ import { findFeatureModal } from './modals.ts';
 
 /**
  * Handles commands, submitted dialogs, and the buttons that need words. It passes votes on to `approve`, the only
- * function that may write them. All other buttons are votes, and the receiver sends them to `approve` directly.
+ * function that may write them. All other buttons are votes, and the receiver sends them to `approve` directly. The
+ * watch names an `armed` application, and nothing else.
  */
-export async function handler(inbound: InboundRequest): Promise<SubmissionResponse | CliResponse> {
+export async function handler(
+  inbound: InboundRequest | { readonly armed: string },
+): Promise<SubmissionResponse | CliResponse | ArmedDecision> {
   setUserAgentTag('command');
+  const environment = readEnvironment();
+  if ('armed' in inbound)
+    return requestArmedPromote({ config, environment, ledger: createLedger(environment) }, inbound.armed);
   const now_ms = Date.now();
-  const verified = await verifyRequest(config, readEnvironment(), inbound.signed, now_ms);
+  const verified = await verifyRequest(config, environment, inbound.signed, now_ms);
   const answer = await dispatch(verified, inbound, now_ms);
   return withSlashCommand(verified.context.terminal?.shown(answer) ?? answer, config.slack.command);
 }

@@ -1,3 +1,5 @@
+import { ARMED_SECTION } from './armed.ts';
+import { REMINDERS_SECTION } from './descriptions-reminders.ts';
 import { FIGURES } from './figures.ts';
 
 /** A mapping of `muster.yaml`. `{home,standby}` in a key stands for both. */
@@ -114,21 +116,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
         'As for a promote. If you write `approvals.delete`, write `false` here: a deletion is never urgent.',
     },
   },
-  drills: {
-    says: 'When Muster reminds people to rehearse: before the day, on it, and weekly afterwards.',
-    keys: {
-      every_days: 'Days from a rehearsal that passed to the next one. At most 1000. 0: no reminders.',
-      remind_days: 'Days before the date on which reminders are sent. At most 5 values.',
-      rota: 'Keys of `people` who take turns. Default: the approvers. Muster skips people who have left Slack, and says so.',
-      timeZone: 'An IANA time zone for days and quiet hours, such as `Europe/Lisbon`.',
-      'quietHours.from': 'Start of the hours without reminders.',
-      'quietHours.to':
-        'End of the hours without reminders. The same time as `from` means no quiet hours. At least two hours of the day must remain.',
-    },
-    holders: {
-      quietHours: 'The hours without reminders.',
-    },
-  },
+  drills: REMINDERS_SECTION,
   'applications.<name>': {
     says: 'An application that Muster moves. All applications share one standby region, because Muster runs there.',
     keys: {
@@ -201,6 +189,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
         'Only the objects whose keys begin with this text matter, such as `orders/`. Muster then asks no replication rule to copy the others, and its statements of loss leave them out. Left out: the whole bucket.',
     },
   },
+  'applications.<name>.armed': ARMED_SECTION,
   'applications.<name>.targets': {
     says: 'What a recovery may take and lose. Reports compare the measured values with them. They decide nothing.',
     keys: {

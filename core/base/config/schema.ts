@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import type { OperationKind } from '../kinds.ts';
 import { CHECK_IDS } from '../readiness-ids.ts';
+import { Armed } from './armed.ts';
 import { awsNameSchema } from './aws-names.ts';
 import { Cache } from './cache.ts';
 import { Cost } from './cost.ts';
@@ -124,6 +125,7 @@ const ApplicationSchema = v.strictObject({
   followLoad: v.optional(booleanSchema, true),
   /** Checks every minute whether users are served, and tells people if they are not (docs/configuration.md). */
   watch: v.optional(booleanSchema, true),
+  armed: v.optional(Armed),
   /** CloudWatch alarms in the standby region that tell people, and offer them a promote, as the watch does. */
   alarms: v.optional(v.pipe(v.array(awsNameSchema('alarm')), v.maxLength(20, 'name at most 20 alarms')), []),
   /** Brings the standby's services to their active capacity while people are asked. */

@@ -38,6 +38,9 @@ export interface ApprovalRound {
   /** The newest stage of paging. 0 if people were not paged. */
   readonly paged: number;
   readonly votes: readonly Vote[];
+  /** When Muster's own request was announced, and why Muster did not vote for it (core/engine/armed.ts). */
+  readonly announcedAt?: string;
+  readonly hold?: { readonly says: string; readonly at: string };
   /** `not-needed`: the step that asked came to its end without an answer, or the lost region is back. */
   readonly decision:
     | {
@@ -51,8 +54,8 @@ export interface ApprovalRound {
 
 type Rounds = readonly ApprovalRound[];
 
-/** By an approval people say yes to one plan. */
-export const isApproval = (choice: string): boolean => choice === 'approve' || choice === 'approve-alone';
+/** An approval says yes to one plan. */
+export const isApproval = (choice: string): boolean => ['approve', 'approve-alone', 'armed'].includes(choice);
 
 /** An approval that was judged in time but written after the deadline does not count. A decline does. */
 export const isVoteTooLate = (choice: VoteChoice, at: string, { deadline }: Pick<ApprovalRound, 'deadline'>): boolean =>
@@ -76,6 +79,8 @@ export function foldRounds(
       return updateRound(rounds, event.data.round, { token: event.data.token });
     case 'approval-paged':
       return updateRound(rounds, event.data.round, { paged: event.data.stage });
+    case 'armed-announced':
+      return updateRound(rounds, 1, { announcedAt: event.data.at });
     case 'approval-decided': {
       const { round, decision: what, by, intent } = event.data;
       const decision = { what, by, at: event.at, ...(intent && { intent }) };
@@ -98,6 +103,8 @@ export function foldRounds(
 
 /** Adds a vote of the stream `vote#` to its round, if it counts there. */
 export function foldVote(event: LedgerEvent, rounds: Rounds): Rounds {
+  if (event.type === 'vote' && event.data.choice === 'armed' && !event.data.accepted)
+    return updateRound(rounds, event.data.round, { hold: { says: event.data.reason ?? '', at: event.at } });
   if (event.type !== 'vote' || !event.data.accepted || event.data.identity === null) return rounds;
   const { identity, slackUser, choice, reason, step, pausedAt, round, planHash } = event.data;
   const vote: Vote = { identity, slackUser, choice, at: event.at, reason, step, pausedAt };

@@ -37,6 +37,10 @@ export function formatSlackTime(at: string): string {
   return Number.isFinite(unix_s) ? `<!date^${unix_s}^{time}|${formatUtcTime(at)}>` : quoteText(at, 40);
 }
 
+/** Returns the time to the second, for what happens within a minute. */
+export const formatSlackSeconds = (at: string): string =>
+  `<!date^${Math.floor(Date.parse(at) / 1000)}^{time_secs}|${formatUtc(at).slice(11)}>`;
+
 /** For a notification and for a terminal, which render no dates. */
 export const replaceSlackDates = (text: string): string => text.replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
 

@@ -7,6 +7,7 @@ import { AURORA_CHECKS } from '../../data/aurora-global/checks.ts';
 import { ARC_CHECKS } from '../../traffic/arc/checks.ts';
 import { RECORD_CHECKS } from '../../traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../traffic/stop/checks.ts';
+import { armedLimit } from './checks/armed.ts';
 import { buckets } from './checks/buckets.ts';
 import { certificates } from './checks/certificates.ts';
 import { isolation } from './checks/isolation.ts';
@@ -31,6 +32,7 @@ const GENERAL_CHECKS = [
   loadBalancedGroups,
   ipv6,
   regionHeader,
+  armedLimit,
   lambdaConcurrency,
   ownSteps,
   tables,

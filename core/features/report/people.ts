@@ -75,6 +75,7 @@ export function listParticipants(
 const ROLE_BY_CHOICE = {
   approve: 'approver',
   'approve-alone': 'decided alone',
+  armed: 'decided by itself (armed)',
   decline: 'declined it',
   abort: 'aborted it',
   retry: 'decided in a pause',

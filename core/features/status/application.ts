@@ -109,6 +109,7 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
     readiness:
       recorded === undefined ? null : buildReadinessStatus(recorded, recent.find(findApprovedRound)?.ended?.at),
     watch: recorded === undefined ? null : buildWatchStatus(recorded),
+    ...(app.armed && { armed: app.armed }),
     measured: measureMoveDurations(recent, app.standby),
   };
   const state = getState(partial);

@@ -96,6 +96,8 @@ export interface ApplicationStatus {
   /** Null in the list of all applications, like the two that follow. */
   readonly drills: DrillsStatus | null;
   readonly readiness: ReadinessStatus | null;
+  /** Left out unless Muster may promote it by itself. */
+  readonly armed?: { readonly veto_s: number; readonly maxLoss_s: number };
   /** What people were last told about the service for users. Also null if they were told nothing yet. */
   readonly watch: WatchStatus | null;
   /**

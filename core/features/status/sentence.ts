@@ -106,3 +106,9 @@ function formatRouting(status: StatusFacts): string | undefined {
     ? `${to} serves users and is healthy`
     : `users are sent to ${to}`;
 }
+
+/** Returns what an armed application lets Muster do now. */
+export function formatArmed(status: ApplicationStatus): string {
+  if (status.locks.length > 0) return '*Armed,* but the lock keeps Muster from promoting it.';
+  return isAway(status) ? '*Armed* once it is home again.' : '*Armed:* Muster may promote it by itself.';
+}

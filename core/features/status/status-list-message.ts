@@ -39,10 +39,10 @@ function formatSummary(all: readonly ApplicationStatus[]): string {
   return `${formatCount(all.length, 'application')}: ${[need, ...fine].join(', ')}`;
 }
 
-function formatLine({ application, operation, says, state, users }: ApplicationStatus): string {
+function formatLine({ application, armed, operation, says, state, users }: ApplicationStatus): string {
   const link = operation?.url == null ? '' : ` <${operation.url}|message>`;
   if (state === 'ready')
-    return `• ${application}: ready${users.regions.length === 0 ? '' : `; ${users.regions.join(' and ')} serves users`}`;
+    return `• ${application}: ready${armed ? ', armed' : ''}${users.regions.length === 0 ? '' : `; ${users.regions.join(' and ')} serves users`}`;
   return `• *${application}*: ${NO_ACTION_STATES.includes(state) ? '' : ':warning: '}${quoteText(says, MAX_LINE_LENGTH)}${link}`;
 }
 

@@ -5,7 +5,7 @@ import { formatDuration, formatSlackDateTime } from '../../engine/format/text.ts
 import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatHomeLines, formatStayAdvice } from '../../slack/messages/home.ts';
 import type { ApplicationStatus, DnsAnswer, FenceStatus, ServiceStatus } from './data.ts';
-import { formatStatusSentence } from './sentence.ts';
+import { formatArmed, formatStatusSentence } from './sentence.ts';
 import { formatRecordedLines } from './status-recorded-message.ts';
 
 /** Returns `/dr status` of one application: the answer first, then the facts behind it, each with its age. Pure. */
@@ -16,6 +16,11 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
       (followUp) =>
         `• *To do:* ${formatFollowUp(followUp, runbookUrl)} \`/dr dismiss ${status.application} ${followUp.kind}\``,
     ),
+    ...(status.armed
+      ? [
+          `• ${formatArmed(status)} Veto window: ${formatDuration(status.armed.veto_s)}. Loss: at most ${formatDuration(status.armed.maxLoss_s)}.`,
+        ]
+      : []),
     ...formatPromote(status),
     ...formatHome(status),
     // If Muster could not access the account, everything is unknown, and an earlier line already says why.

@@ -15,7 +15,7 @@ import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 import { SELF_TEST_RUNBOOK } from '../self-test/self-test-message.ts';
 import type { ApplicationStatus, OperationStatus, SelfTestStatus } from './data.ts';
-import { formatOutage, formatStatusSentence, isAway } from './sentence.ts';
+import { formatArmed, formatOutage, formatStatusSentence, isAway } from './sentence.ts';
 
 /**
  * Returns `/dr status` of one application in at most five lines: the answer, the cost of a move, both regions, and what
@@ -24,7 +24,7 @@ import { formatOutage, formatStatusSentence, isAway } from './sentence.ts';
 export function formatShortStatus(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): string {
   const { home, standby } = status;
   const lines = [
-    `${formatHeadline(status)}${formatLocks(config, status.locks)}`,
+    `${formatHeadline(status)}${formatLocks(config, status.locks)}${status.armed ? ` ${formatArmed(status)}` : ''}`,
     ...formatCost(status),
     // If Muster could not access the account, everything is unknown, and the first line already says why.
     ...(home.verdict === null ? [] : [formatRegion(status, home.region), formatRegion(status, standby.region)]),

@@ -25,7 +25,7 @@ const listApproverMentions = (config: Config): readonly string[] =>
 
 /**
  * Returns the message when the service for users has changed, with what people can do. It replaces the alert of `worst`,
- * so it keeps when that began and what failed.
+ * so it keeps when that began and what failed. `armedLine` says what Muster does by itself.
  */
 export function renderWatchMessage(
   config: Config,
@@ -33,6 +33,7 @@ export function renderWatchMessage(
   app: ApplicationConfig,
   event: AvailabilityChange | ReceivedAlert,
   worst?: AvailabilityChange,
+  armedLine?: string,
 ): Message {
   const isChange = 'service' in event;
   const head = isChange
@@ -44,7 +45,7 @@ export function renderWatchMessage(
   const isOver = isChange && event.service === 'served';
   const next = event.isAway
     ? `\`/dr status ${name}\` shows both regions. \`/dr failback ${name}\` moves it to ${app.home}.`
-    : `To move ${name} to ${app.standby}, open the plan. Nothing moves before people approve it.`;
+    : `To move ${name} to ${app.standby}, open the plan. ${formatWhoDecides(app)}`;
   const isBetter =
     isChange && worst !== undefined && AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worst.service);
   const lines = [
@@ -53,6 +54,7 @@ export function renderWatchMessage(
     ...(event.works.length === 0 ? [] : [`*Works:* ${formatList(event.works.map(formatProbeName), 8)}`]),
     ...(isBetter ? [formatBefore(name, worst)] : []),
     ...(isOver ? [] : [next]),
+    ...(armedLine === undefined ? [] : [armedLine]),
   ];
   const blocks: readonly Block[] = [
     withClaims(
@@ -63,8 +65,13 @@ export function renderWatchMessage(
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
   ];
   const text = `${mentions}${head} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
-  return { text: truncateMrkdwn(text, SLACK_LIMITS.text), blocks };
+  return { text: truncateMrkdwn(armedLine === undefined ? text : `${text}\n${armedLine}`, SLACK_LIMITS.text), blocks };
 }
+
+const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>): string =>
+  armed === undefined
+    ? 'Nothing moves before people approve it.'
+    : 'It is armed: Muster checks every minute whether it may promote by itself.';
 
 /** Returns the name of a check without its address and region. Its result follows the colon. */
 const formatProbeName = (description: string): string =>
@@ -112,12 +119,13 @@ function formatHeadline(name: string, app: ApplicationConfig, changed: Availabil
 export const formatOutagePage = (
   name: string,
   { since, fails, works, isPartial, isAway }: AvailabilityChange,
+  app: Pick<ApplicationConfig, 'armed'> = {},
 ): string =>
   [
     `${name} ${isPartial ? 'fails for some users' : 'is down'} since ${formatUtcTime(since)}.`,
     `Failed: ${fails.join('; ')}`,
     `Works: ${works.join('; ') || 'nothing that Muster checked'}`,
-    `To move ${name}: /dr ${isAway ? 'failback' : 'promote'} ${name} in Slack, or npx muster ${isAway ? 'failback' : 'promote'} ${name} in a terminal. Nothing moves before people approve it.`,
+    `To move ${name}: /dr ${isAway ? 'failback' : 'promote'} ${name} in Slack, or npx muster ${isAway ? 'failback' : 'promote'} ${name} in a terminal. ${formatWhoDecides(isAway ? {} : app)}`,
   ].join('\n');
 
 /** The button opens the same dialog as `/dr promote`. */

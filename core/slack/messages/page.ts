@@ -1,9 +1,10 @@
 import type { Config } from '../../base/config/schema.ts';
 import { formatNamesById } from '../../base/people.ts';
 import type { Vote } from '../../engine/folds/rounds.ts';
-import { formatUtcTime, prefixIfDrill } from '../../engine/format/text.ts';
+import { formatUtcTime, prefixIfDrill, replaceSlackDates } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
+import { formatAnnouncement } from './armed.ts';
 import { formatPlainSummary } from './root.ts';
 import { formatSoloOption, listPendingApprovers } from './state.ts';
 
@@ -20,6 +21,14 @@ export function formatApprovalPage(
   const round = getCurrentRound(operation);
   const wanted = round === undefined ? [] : listPendingApprovers(operation, config, round).map((person) => person.name);
   const channel = `https://slack.com/app_redirect?team=${config.slack.team_id}&channel=${config.slack.channel}`;
+  const announcement = formatAnnouncement(operation);
+  if (announcement !== undefined) {
+    const stop = `To prevent it, press Decline in Slack: ${channel}\nWithout Slack, in a terminal: npx muster abort ${operation.id}`;
+    return {
+      subject: replaceSlackDates(announcement),
+      text: `${summary}\n${stop}\nWithout an answer, Muster moves it.`,
+    };
+  }
   return {
     subject: `${prefixIfDrill(withPendingPlan(operation).plan, 'Muster')}: ${operation.application} needs your approval by ${formatUtcTime(round?.deadline ?? operation.request.draftedAt)}`,
     text: [

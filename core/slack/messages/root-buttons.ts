@@ -1,3 +1,4 @@
+import { findVetoWindow } from '../../engine/armed.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../../engine/extension.ts';
 import { getRetryLabel, type StepState } from '../../engine/folds/steps.ts';
 import { actions, type Block, type Button, plainText } from '../../engine/format/block-kit.ts';
@@ -34,7 +35,7 @@ export function renderDecisionButtons(operation: Operation, phase: Phase): reado
   if (phase.phase === 'decided' && phase.what !== 'approved') return [];
   return actions([
     ...(asking !== undefined ? [approveButton(operation), declineButton(operation)] : []),
-    ...(asking !== undefined && countExtensions(asking.round) < MAX_EXTENSIONS
+    ...(asking !== undefined && countExtensions(asking.round) < MAX_EXTENSIONS && !findVetoWindow(operation)
       ? [button(operation, 'extend', `Extend ${EXTENSION_MINUTES} minutes`)]
       : []),
     ...(operation.noReturn === undefined ? [abortButton(operation)] : []),

@@ -1,5 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { assertNever } from '../../base/refusals.ts';
+import { formatHold, isApprovedByMuster } from '../../engine/armed.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { firstSentences, formatSlackTime, quoteStepTitle, withFullStop } from '../../engine/format/text.ts';
@@ -8,6 +9,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { findSoloVote } from '../../engine/solo-approval.ts';
 import { getStepRules } from '../../engine/steps.ts';
 import { isMove } from '../../plan/plan.ts';
+import { formatAnnouncement } from './armed.ts';
 import { CONFIRM_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { countPhoneRows, fitDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { formatProgressLines } from './progress.ts';
@@ -60,7 +62,12 @@ function formatApprovalLines(
   const by = formatSlackTime(round.deadline);
   const approvalCount = missing === 1 ? 'One approval is' : `${missing} approvals are`;
   const force = operation.plan.forced ? ' *By force.*' : '';
-  const why = formatWhy(operation, round.why);
+  const why = round.hold ? [`${formatHold(quoteText(round.hold.says, 80))}.`] : formatWhy(operation, round.why);
+  const announcement = formatAnnouncement(operation);
+  if (announcement !== undefined) {
+    const lines = [...why, ...fitDecisionLines(operation, config, PHONE_ROWS - 1 - countPhoneRows(why))];
+    return [`*${announcement}. Press Decline to prevent it.*`, ...lines];
+  }
   return [
     `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${by}.` : `${approvalCount} needed by ${by}.`}${force}`,
     ...why,
@@ -98,6 +105,7 @@ function formatDecision(config: Config, phase: Extract<Phase, { phase: 'decided'
 
 /** Every approver must see it while an abort can still stop it. */
 function formatSoloWarning({ rounds }: Operation, config: Config): readonly string[] {
+  if (isApprovedByMuster({ rounds })) return [':warning: *Muster approved this by itself.* No one declined.'];
   const vote = rounds.map(findSoloVote).findLast((soloVote) => soloVote !== undefined);
   return vote == null
     ? []

@@ -9,6 +9,7 @@ import {
   listRemainingApprovers,
   type QuorumState,
 } from '../../engine/approvals.ts';
+import { isArmedRequest } from '../../engine/armed.ts';
 import type { ApprovalRound } from '../../engine/folds/rounds.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
@@ -127,6 +128,7 @@ export function listPeopleToNotify(operation: Operation, config: Config, phase: 
   if (phase.phase === 'paused') return listEligibleApprovers(config, operation);
   if (asking !== undefined) return listPendingApprovers(operation, config, asking.round);
   if (phase.phase !== 'ended') return [];
+  if (isArmedRequest(operation)) return listEligibleApprovers(config, operation);
   const involved = [
     operation.request.requester,
     ...operation.rounds.flatMap(({ votes }) => votes.map((vote) => vote.identity)),

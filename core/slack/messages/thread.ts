@@ -3,6 +3,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { isSameData } from '../../base/same.ts';
 import { listEligibleApprovers } from '../../engine/approvals.ts';
+import { formatHold } from '../../engine/armed.ts';
 import { EXTENSION_MINUTES } from '../../engine/extension.ts';
 import type { FenceState } from '../../engine/fence/observation.ts';
 import { isVoteTooLate } from '../../engine/folds/rounds.ts';
@@ -296,6 +297,10 @@ function formatVote(data: EventData['vote'], at: string, operation: Operation, c
   const round = operation.rounds.find((r) => r.round === data.round);
   if (data.accepted && round !== undefined && isVoteTooLate(data.choice, at, round))
     return `${who}: ${what} was not counted: it came too late`;
+  if (data.choice === 'armed') {
+    const held = `*${formatHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
+    return `${formatMentions(listEligibleApprovers(config, operation))} ${data.accepted ? '*Muster approved it by itself*, because no one declined' : held}`;
+  }
   if (data.accepted && data.choice === 'extend') {
     return `${who} *extended* round ${data.round} by ${EXTENSION_MINUTES} minutes; its deadline is now ${formatSlackDateTime(round?.deadline ?? '')}`;
   }

@@ -3,6 +3,7 @@ import type { VoteChoice } from '../../engine/ledger.ts';
 const VOTE_LABELS = {
   approve: 'approval',
   'approve-alone': 'decision to go on alone',
+  armed: 'vote',
   decline: 'decline',
   extend: 'extension',
   retry: 'retry',

@@ -6,5 +6,5 @@ export const requestApproval: StepDefinition<'request-approval'> = {
   ...STEP_RULES['request-approval'],
   id: 'request-approval',
   comment: 'Puts the request before people and sleeps until they have decided.',
-  permissions: ['wake-execution', 'page-people', 'read-view'],
+  permissions: ['wake-execution', 'page-people', 'ask-approve', 'read-view'],
 };

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { listSetsOf, type RecordSetSummary } from '../../aws/record-sets.ts';
+import { isAtHome, listSetsOf, type RecordSetSummary } from '../../aws/record-sets.ts';
 import { findRouting } from '../../aws/routing.ts';
-import { type CheckOutcome, PASS, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
+import { type CheckOutcome, fail, PASS, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { formatMissingZone, readTrafficRecords } from '../read-records.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
 import type { RecordTraffic } from './rules.ts';
@@ -52,8 +52,29 @@ const acceleratedRecovery: ReadinessCheck = {
 
 const recordSets: ReadinessCheck = {
   ...RECORD_SETS_CHECK,
-  run: async (context) => (context.app.traffic.strategy === 'record' ? checkRecordSets(context, {}) : []),
+  run: async (context) => {
+    const { traffic, armed } = context.app;
+    if (traffic.strategy !== 'record') return [];
+    const isArmed = armed !== undefined && context.isAway !== true;
+    return checkRecordSets(context, { checkMore: async (sets) => (isArmed ? checkWitness(traffic, sets) : []) });
+  },
 };
+
+/** An armed application needs Route 53 to move its users because home is lost, and for no other reason. */
+export function checkWitness(traffic: RecordTraffic, sets: readonly RecordSetSummary[]): readonly CheckOutcome[] {
+  return sets.flatMap(({ name, type, target, routing, healthCheckId }) => {
+    const id = `armed ${name} ${type} ${target}`;
+    if (!isAtHome(target, traffic)) {
+      const what = `${name} (${type}) sends users to ${target} by chance, so an armed Muster learns nothing from the resolvers`;
+      return /^weight [1-9]/.test(routing ?? '')
+        ? [fail(id, what, "give that set the weight 0, or remove 'armed'")]
+        : [];
+    }
+    const what = `${name} (${type}) has no health check that takes users from home, so Muster never moves it by itself`;
+    const fix = "make it a failover pair with a health check on home's set, or remove 'armed'";
+    return healthCheckId === undefined || routing === undefined ? [fail(id, what, fix)] : [];
+  });
+}
 
 const routing: ReadinessCheck = {
   id: null,

@@ -6,9 +6,11 @@ import { getCurrentRound, type Operation } from '../../../core/engine/operation.
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { countRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
 import { deriveIntent } from '../../../core/plan/intent.ts';
 import { hashPlan, isMove } from '../../../core/plan/plan.ts';
 import { digest } from '../../base/digest.ts';
+import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { ASK, finishStep, pauseStep, repeatIn, requireOperation, toIsoTime } from './entries.ts';
 import { withdrawIneffectiveCall } from './no-return.ts';
@@ -61,9 +63,12 @@ export async function requestNewApproval(
   return id === 'preflight' ? ASK : repeatIn(2);
 }
 
+/** For so long, what `preflight` saw of home also stands for a call on Muster's own approval. */
+const RECENT_CHECK_S = 10;
+
 /**
- * Asks for a new approval before an irreversible call if the approval or its facts are too old. Returns undefined if
- * both are still valid.
+ * Asks for a new approval before an irreversible call if the approval or its facts are too old, or if Muster's own no
+ * longer holds. Returns undefined if it is still valid.
  */
 export async function renewStaleApproval<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
@@ -73,7 +78,11 @@ export async function renewStaleApproval<Observation, Action, Data>(
 ): Promise<StepResult | undefined> {
   const { operation, state, now_ms } = context;
   const { id } = step.definition;
-  const why = findApprovalStaleness(operation, getApprovalRule(operation).valid_minutes, now_ms);
+  const { outcome, endedAt } = operation.steps.get('preflight') ?? {};
+  const isRecent = outcome === 'done' && secondsSince(endedAt, deps.now_ms()) <= RECENT_CHECK_S;
+  const why =
+    findApprovalStaleness(operation, getApprovalRule(operation).valid_minutes, now_ms) ??
+    (await findArmedObjection(context, isRecent))?.why;
   if (why === undefined) return undefined;
   // People are still deciding another question. Wait for that first.
   if (getCurrentRound(operation)?.decision === undefined) return repeatIn(2);

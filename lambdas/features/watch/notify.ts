@@ -20,7 +20,7 @@ import type { WatchTarget } from './watch-target.ts';
 
 /** Pages people once, in addition to Slack. People who were just paged are already looking. */
 export async function pageOutage(
-  { config, name }: WatchTarget,
+  { config, name, app }: WatchTarget,
   changed: AvailabilityChange,
   before: readonly LedgerEvent[],
 ): Promise<void> {
@@ -30,7 +30,7 @@ export async function pageOutage(
   await publishPage(topicArn, {
     name: `watch-${name}-${changed.since}`,
     subject: `Muster: users of ${name} are not served`,
-    text: withSlashCommand(formatOutagePage(name, changed), config.slack.command),
+    text: withSlashCommand(formatOutagePage(name, changed, app), config.slack.command),
   });
 }
 

@@ -22,6 +22,7 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
 import { observePlacement } from '../../plan/observe-placement.ts';
+import { checkArmed, showArmedDecision } from './armed.ts';
 import { notifySlack, pageOutage } from './notify.ts';
 import { isReplicationCheckDue, watchReplication } from './watch-replication.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
@@ -56,11 +57,32 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
 const readHistory = async ({ ledger, name }: WatchTarget): Promise<readonly LedgerEvent[]> =>
   toEvents(await ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH));
 
+/** Returns a check of this run by its place, and makes it once it is due. */
+type GetSample = (index: number) => Promise<RecordedPlacement>;
+
+function createSampler({ ledger, name, app }: WatchTarget, clients: ObservationClients): GetSample {
+  const samples: Promise<RecordedPlacement>[] = [];
+  const observe: GetSample = async (index) => {
+    const first = index === 0 ? undefined : await samples[0];
+    if (first) await sleep(Math.max(0, Date.parse(first.placement.at) + index * WATCH_INTERVAL_S * 1000 - Date.now()));
+    return recordPlacement(ledger, name, await observePlacement(app, clients), app.armed !== undefined);
+  };
+  return (index) => (samples[index] ??= observe(index));
+}
+
 async function watchApplication(target: WatchTarget, clients: ObservationClients): Promise<void> {
-  const { ledger, name, app } = target;
-  const observe = async (): Promise<RecordedPlacement> =>
-    recordPlacement(ledger, name, await observePlacement(app, clients));
-  const [history, first] = await Promise.all([readHistory(target), observe()]);
+  const getSample = createSampler(target, clients);
+  const [reported, armed] = await Promise.allSettled([
+    reportAvailability(target, getSample),
+    target.app.armed && checkArmed(target, getSample),
+  ]);
+  if (armed.status === 'fulfilled' && armed.value !== undefined) await showArmedDecision(target, armed.value);
+  for (const result of [reported, armed]) if (result.status === 'rejected') throw result.reason;
+}
+
+async function reportAvailability(target: WatchTarget, getSample: GetSample): Promise<void> {
+  const { app } = target;
+  const [history, first] = await Promise.all([readHistory(target), getSample(0)]);
   const unposted = findUnnotifiedEvent(history, Date.now());
   // Most runs end here and read nothing else.
   if (
@@ -78,7 +100,7 @@ async function watchApplication(target: WatchTarget, clients: ObservationClients
   }
   const service = evaluateAvailability(first.placement, app, region);
   const reported = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, service);
-  const changed = await confirmChange(target, region, reported, first, observe);
+  const changed = await confirmChange(target, region, reported, first, getSample);
   if (changed !== undefined)
     return recordAndNotify(target, { ...changed, ...(isAfterMove && { isAfterMove }) }, history);
   // The page was sent before the message to Slack, so only the message is missing.
@@ -106,7 +128,7 @@ async function confirmChange(
   region: string,
   reported: Availability,
   first: RecordedPlacement,
-  observe: () => Promise<RecordedPlacement>,
+  getSample: GetSample,
 ): Promise<AvailabilityChange | undefined> {
   const samples = [first];
   for (;;) {
@@ -115,8 +137,7 @@ async function confirmChange(
     const service = availabilities[0] === reported ? reported : debounceAvailability(reported, availabilities);
     if (service === reported) return undefined;
     if (service !== 'again') return describeAvailabilityChange(app, region, { was: reported, service }, samples);
-    await sleep(Math.max(0, Date.parse(first.placement.at) + samples.length * WATCH_INTERVAL_S * 1000 - Date.now()));
-    samples.push(await observe());
+    samples.push(await getSample(samples.length));
   }
 }
 

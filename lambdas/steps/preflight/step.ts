@@ -2,6 +2,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { unknown } from '../../../core/base/observed.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
+import { formatHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ReadinessNotice } from '../../../core/engine/readiness.ts';
 import { findApprovalInvalidation } from '../../../core/plan/approval.ts';
@@ -9,6 +10,7 @@ import { isServedByWorkers } from '../../../core/plan/capacity-calls.ts';
 import { findHomeSilentSince, type HomeResponse } from '../../../core/plan/loss.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { preflight as definition, type PreflightData } from '../../../core/steps/preflight/definition.ts';
+import { findArmedObjection } from '../../engine/runner/armed-approval.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { observeAppDatabase, observeForNewRound, sampleHome } from '../../plan/observe.ts';
@@ -21,6 +23,8 @@ import { renewPromotion } from '../promote-database/renew.ts';
 type PreflightResult =
   | { readonly why: undefined; readonly data: PreflightData }
   | { readonly why: undefined; readonly blocker: Blocker }
+  /** Muster alone approved, and home is back. */
+  | { readonly why: undefined; readonly stop: string }
   /** The approval holds only if what cannot be seen is well. */
   | { readonly why: undefined; readonly unseen: string }
   /** `isNext` means that the plan is still right, and that its second half needs its own approval. */
@@ -42,6 +46,13 @@ async function recheckHome(
   const wasResampled = (facts.home?.lookedAt.length ?? 0) > 1;
   const { verdict } = await sampleHome(app, wasResampled ? INTERACTIVE_LIMITS : PLAN_LIMITS);
   return verdict === 'lost' ? 'silent' : 'answered';
+}
+
+/** Muster accepts no more loss by itself than `armed.maxLoss_s`, whatever the plan would let people accept. */
+function withArmedLimit(operation: Operation): Operation['plan'] {
+  const { plan, request } = operation;
+  const limit_s = isApprovedByMuster(operation) ? request.terms.app?.armed?.maxLoss_s : undefined;
+  return limit_s === undefined ? plan : { ...plan, maxLoss_s: Math.min(limit_s, plan.maxLoss_s ?? limit_s) };
 }
 
 /** Home's tasks have just started. Their load balancer may need some checks before it sends users to them. */
@@ -97,9 +108,15 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
       if (why !== undefined) return { why, topology: await reobserve(), isNext: true };
     }
     // The standby's answer and home's silence are enough to check the approval.
-    const [database, home] = await Promise.all([observeAppDatabase(app, now_ms), recheckHome(operation, app)]);
+    const [database, home, objection] = await Promise.all([
+      observeAppDatabase(app, now_ms),
+      recheckHome(operation, app),
+      findArmedObjection(context),
+    ]);
+    if (objection?.isHomeBack) return { why: undefined, stop: objection.why };
+    if (objection !== undefined) return { why: objection.why, topology: await reobserve() };
     const at = new Date(now_ms).toISOString();
-    const why = findApprovalInvalidation(operation.plan, operation.facts, { database, at, home });
+    const why = findApprovalInvalidation(withArmedLimit(operation), operation.facts, { database, at, home });
     if (why !== undefined && database?.known === false) {
       return { why: undefined, unseen: `the database cannot be seen (${database.why}), and without it ${why}` };
     }
@@ -112,6 +129,7 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
   },
   decide: (observation, { configured, operation, elapsed_s }) => {
     if ('blocker' in observation) return decideBlocked(observation.blocker, elapsed_s, { canSkip: true });
+    if ('stop' in observation) return { do: 'done', outcome: 'failed', detail: formatHold(observation.stop) };
     if ('unseen' in observation) return { do: 'wait', why: observation.unseen, blind: true };
     if (observation.why === undefined) {
       const detail = `the approved plan still fits what is there${formatReadinessReminder(operation.request.readiness)}`;

@@ -2,6 +2,7 @@ import { planRaise, withHeldMinimum } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { isRequesterEligible } from '../../../core/engine/approvals.ts';
+import { isArmedRequest } from '../../../core/engine/armed.ts';
 import { isWorker } from '../../../core/plan/capacity-calls.ts';
 import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
@@ -22,9 +23,9 @@ export const prewarm: Step<readonly Observed<ServiceObserved>[], CapacityAction>
   atLimit: 'go-on',
   observe: observeStandbyServices,
   decide: (observation, context) => {
-    // Every listed person may request a move, but capacity costs money. So only an approver's request starts it before
-    // the approval.
-    if (!isRequesterEligible(context.config, context.operation)) {
+    // Every listed person may request a move, but capacity costs money. So only an approver's request, or Muster's
+    // own, starts it before the approval.
+    if (!isRequesterEligible(context.config, context.operation) && !isArmedRequest(context.operation)) {
       return {
         do: 'done',
         outcome: 'not-needed',

@@ -3,6 +3,7 @@ import type { Observed } from '../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { findWriterRegion, getMovement, getWriterKind, isInstanceServing } from '../../../core/data/database-state.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
+import { isApprovedByMuster } from '../../../core/engine/armed.ts';
 import type { FenceAction } from '../../../core/engine/fence/decide.ts';
 import type { FenceObservation, FenceState } from '../../../core/engine/fence/observation.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
@@ -54,6 +55,8 @@ type PromotionDecision = Decision<PromoteAction, PromoteDatabaseData>;
 
 /** All other steps wait for this call. So a throttled one gets more tries, within the function's own limit. */
 const PROMOTE_RETRY = { timeout_ms: 8_000, attempts: 6, throttledAttempts: 24, bestEffort: false };
+/** Without people, the runner checks home again between tries (lambdas/engine/runner/armed-approval.ts). */
+const ARMED_RETRY = { ...PROMOTE_RETRY, attempts: 1, throttledAttempts: 4 };
 
 /**
  * Makes the standby cluster the writer, with the plan's method. A switchover loses nothing, and is called in the
@@ -90,7 +93,10 @@ export const promoteDatabase: Step<PromotionObservation, PromoteAction | FenceAc
     'plan' in action ? handlePromotionRefusal(action, failure, context) : handleFenceRefusal(failure),
   perform: async (action, context) =>
     'plan' in action
-      ? getDatabaseClient(context.app).promote(action.plan, getClientOptions(context.app, PROMOTE_RETRY))
+      ? getDatabaseClient(context.app).promote(
+          action.plan,
+          getClientOptions(context.app, isApprovedByMuster(context.operation) ? ARMED_RETRY : PROMOTE_RETRY),
+        )
       : applyFallbackFence(action, context),
 };
 

@@ -1,4 +1,5 @@
 import { createBallot, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
+import { MUSTER } from '../../../core/engine/armed.ts';
 import { readDraft } from '../../../core/engine/drafts.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
@@ -6,6 +7,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { wakeExecution } from '../../aws/executions.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { type PagingDependencies, pageIfDue } from '../../engine/page.ts';
+import { pollVetoWindow } from './veto-window.ts';
 
 /**
  * Asks people, once a round. Each time the state machine calls it, it records a task token. The vote that completes the
@@ -14,6 +16,7 @@ import { type PagingDependencies, pageIfDue } from '../../engine/page.ts';
  */
 export async function requestApproval(input: StepInput, deps: PagingDependencies): Promise<StepResult> {
   const { config, environment, ledger } = deps;
+  const started_ms = deps.now_ms();
   await ledger.append(ledger.op(input.operation), (records) => {
     const wasRequested = records.some((record) => record.event.type === 'approval-asked');
     const drafted = readDraft(toEvents(records));
@@ -22,7 +25,9 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     const choice = request?.type === 'operation-requested' ? request.data.choice : 'proposed';
     const chosen = drafted.choices.find((candidate) => candidate.choice === choice) ?? drafted.choices[0];
     const rule = getApprovalRule({ plan: chosen.plan, request: drafted });
-    const deadline = new Date(deps.now_ms() + rule.expires_minutes * 60_000).toISOString();
+    // If Muster holds after its veto window, people still have their whole time.
+    const veto_s = request?.by === MUSTER ? (drafted.terms.app?.armed?.veto_s ?? 0) : 0;
+    const deadline = new Date(deps.now_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
     return {
       type: 'approval-asked',
       by: 'step:request-approval',
@@ -52,7 +57,10 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     const decided =
       round.decision !== undefined || evaluateQuorum(createBallot(config, operation), round, now).state !== 'pending';
     if (decided || operation.ended !== undefined) await wakeExecution(environment, token);
-    else await pageIfDue(operation, deps);
+    else {
+      await pageIfDue(operation, deps);
+      if (operation.request.requester === MUSTER) await pollVetoWindow(deps, operation.id, started_ms);
+    }
   }
   return { status: 'again', wait_s: 1 };
 }

@@ -122,7 +122,7 @@ const SEE_BOTH: readonly Permission[] = [
 ];
 const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
   prewarm: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
-  'request-approval': ['wake-execution', 'page-people', 'read-view'],
+  'request-approval': ['wake-execution', 'page-people', 'ask-approve', 'read-view'],
   'read-approval': [
     'page-people',
     'read-view',
@@ -264,6 +264,8 @@ describe('the rights of a step', () => {
     ).flatMap(({ permissions }) => permissions);
     const changing = early.filter((right) => !/^(see|read)-/.test(right));
     expect([...new Set(changing)].sort()).toEqual([
+      // `approve` reads every fact from the ledger itself.
+      'ask-approve',
       // A name that no user resolves.
       'make-test-record',
       'page-people',

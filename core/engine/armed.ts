@@ -1,0 +1,65 @@
+import type { Config } from '../base/config/schema.ts';
+import { getMoveRules } from '../data/kinds.ts';
+import { addSeconds } from '../plan/loss.ts';
+import type { Plan } from '../plan/plan.ts';
+import type { ApprovalRound, Vote } from './folds/rounds.ts';
+import type { Operation } from './operation.ts';
+
+/** Muster as requester and voter. The ids of people are in lower case, so no person has this one. */
+export const MUSTER = 'Muster';
+
+export const hasArmedApplication = ({ applications }: Config): boolean =>
+  Object.values(applications).some(({ armed }) => armed !== undefined);
+
+export const isArmedRequest = ({ request }: Pick<Operation, 'request'>): boolean => request.requester === MUSTER;
+
+/** Returns whether the plan is a managed failover, or has no database. A detach leaves two writers, so people decide it. */
+export function canRunUnattended(plan: Plan): boolean {
+  if (plan.kind !== 'promote' || !plan.forced || plan.without !== undefined) return false;
+  const { call, oldSide } = getMoveRules(plan);
+  return plan.database.method === 'none' || (call !== null && oldSide === 'follows');
+}
+
+/** The announcement names a time before anyone has accepted it. This margin usually keeps that time true. */
+const ANNOUNCEMENT_MARGIN_S = 4;
+
+/** Returns when the veto window of a round ends, or undefined if it has none. Only Muster's first question has one. */
+export function getVetoEnd({ request }: Pick<Operation, 'request'>, round: ApprovalRound): string | undefined {
+  const armed = request.terms.app?.armed;
+  if (armed === undefined || !isArmedRequest({ request }) || round.round !== 1) return undefined;
+  const [planned, { announcedAt = '' }] = [addSeconds(round.askedAt, ANNOUNCEMENT_MARGIN_S), round];
+  return addSeconds(announcedAt > planned ? announcedAt : planned, armed.veto_s);
+}
+
+/** Returns the vote `armed` if it approves the round: after an announcement, and after the whole veto window. */
+export function findArmedVote(operation: Pick<Operation, 'request'>, round: ApprovalRound): Vote | undefined {
+  const endsAt = getVetoEnd(operation, round);
+  if (endsAt === undefined || round.announcedAt === undefined || !canRunUnattended(round.plan)) return undefined;
+  return round.votes.find(({ choice, identity, at }) => choice === 'armed' && identity === MUSTER && at >= endsAt);
+}
+
+/** Returns whether the approval in force is Muster's own. */
+export const isApprovedByMuster = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
+  rounds.findLast(({ decision }) => decision?.what === 'approved')?.votes.some(({ choice }) => choice === 'armed') ===
+  true;
+
+export interface VetoWindow {
+  readonly round: ApprovalRound;
+  readonly endsAt: string;
+}
+
+/** What `approve` gets during a veto window. The caller can stop the operation `armed`, and never speaks for it. */
+export interface VetoPoll {
+  readonly armed: string;
+  readonly hasHomeAnswered: boolean;
+}
+
+/** Returns the veto window while Muster still means to move by itself. */
+export function findVetoWindow(operation: Operation): VetoWindow | undefined {
+  const round = operation.rounds.at(-1);
+  if (round === undefined || (round.decision ?? round.hold ?? operation.abort ?? operation.ended)) return undefined;
+  const endsAt = getVetoEnd(operation, round);
+  return endsAt === undefined ? undefined : { round, endsAt };
+}
+
+export const formatHold = (says: string): string => `Muster does not move it by itself: ${says}`;

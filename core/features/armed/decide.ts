@@ -1,0 +1,142 @@
+import type { ApplicationConfig } from '../../base/config/schema.ts';
+import { formatDuration } from '../../base/units.ts';
+import { canRunUnattended, isArmedRequest } from '../../engine/armed.ts';
+import { formatStoreName } from '../../engine/format/stores.ts';
+import { secondsBetween } from '../../engine/format/text.ts';
+import type { PersonLock } from '../../engine/ledger.ts';
+import type { Operation } from '../../engine/operation.ts';
+import type { RecordedPlacement } from '../../engine/placement-history.ts';
+import type { Readiness } from '../../engine/readiness.ts';
+import { getRegion, isRegionLost, type Placement } from '../../plan/placement.ts';
+import { WATCH_INTERVAL_S, WATCH_SAMPLES } from '../watch/availability.ts';
+
+/** In the order in which Muster checks them. */
+export const HOLD_REASONS = [
+  'home-answers',
+  'checkers-disagree',
+  'busy',
+  'locked',
+  'not-ready',
+  'used',
+  'needs-people',
+  'loss-unknown',
+  'loss-too-high',
+  'not-announced',
+] as const;
+
+export interface Hold {
+  readonly does: 'hold';
+  readonly why: (typeof HOLD_REASONS)[number];
+  readonly says: string;
+}
+export type ArmedDecision = { readonly does: 'move' } | Hold;
+
+export const hold = (why: Hold['why'], says: string): Hold => ({ does: 'hold', why, says });
+
+declare module '../../engine/ledger.ts' {
+  interface EventData {
+    /** watch#: what Muster does about an open alert. `alertSeq` is the `watch-told` whose message shows it. */
+    'armed-decided': { readonly decision: ArmedDecision; readonly alertSeq: number | null };
+  }
+}
+
+export interface ArmedFacts {
+  readonly app: ApplicationConfig;
+  readonly now: string;
+  /** The watch's newest checks, oldest first. */
+  readonly placements: readonly RecordedPlacement[];
+  /** The other operations of the last 24 hours, at least. */
+  readonly operations: readonly Operation[];
+  readonly locks: readonly PersonLock[];
+  readonly readiness: Readiness;
+  readonly readinessCheckedAt: string | undefined;
+}
+
+/** Decides whether Muster moves an application without people. A fact that is unknown means `hold`. Pure. */
+export const decideArmed = (facts: ArmedFacts, planned: Pick<Operation, 'plan' | 'facts'>): ArmedDecision =>
+  findHoldBeforePlan(facts) ?? findPlanHold(facts.app, planned) ?? { does: 'move' };
+
+export const findHoldBeforePlan = (facts: ArmedFacts): Hold | undefined =>
+  findWitnessHold(facts) ?? findLedgerHold(facts);
+
+/** The checks of a run are 10 s apart. The schedule starts the next run at any second of its minute. */
+const MAX_CHECK_GAP_S = 120;
+
+/** Without a resolver, the load balancer was not asked at all. */
+const isSilent = (placement: Placement, region: string): boolean =>
+  isRegionLost(placement, region) && (getRegion(placement, region).frontDoor.known || placement.dns.known);
+
+/** Returns why the two witnesses, the watch and Route 53's checkers, do not both say that home is lost. */
+export function findWitnessHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): Hold | undefined {
+  const { home, standby } = facts.app;
+  const checks = facts.placements.slice(-WATCH_SAMPLES);
+  const [first, newest] = [checks[0], checks.at(-1)];
+  const isRow = checks.every(({ placement }, index) => {
+    const gap_s = secondsBetween(placement.at, checks[index + 1]?.placement.at ?? facts.now);
+    return isSilent(placement, home) && gap_s <= MAX_CHECK_GAP_S;
+  });
+  const span_s = first && newest ? secondsBetween(first.placement.at, newest.placement.at) : 0;
+  if (!newest || !isRow || checks.length < WATCH_SAMPLES || span_s < (WATCH_SAMPLES - 2) * WATCH_INTERVAL_S)
+    return hold('home-answers', `${home} was not silent in all of the last ${WATCH_SAMPLES} checks`);
+  const { dns, hasSilentResolver } = newest.placement;
+  if (!dns.known || hasSilentResolver) return hold('checkers-disagree', 'a resolver does not answer');
+  if (dns.value.join() !== standby)
+    return hold('checkers-disagree', `Route 53 has not sent all users to ${standby} yet`);
+  // With latency records, or a health check that has failed for long, the answer is the same whether home is lost or not.
+  return newest.routedWhileUp?.includes(home) === true
+    ? undefined
+    : hold('checkers-disagree', `the resolvers did not lead to ${home} while it answered, so they prove nothing`);
+}
+
+const MAX_READINESS_AGE_S = 2 * 3_600;
+export const USED_FOR_S = 24 * 3_600;
+
+function findLedgerHold(facts: ArmedFacts): Hold | undefined {
+  const { app, now, operations, readiness, readinessCheckedAt: checkedAt } = facts;
+  const running = operations.find(({ ended }) => ended === undefined);
+  if (running !== undefined) return hold('busy', `a ${running.plan.kind} is under way`);
+  if (facts.locks.length > 0) return hold('locked', 'a person has locked it');
+  const isChecked = checkedAt !== undefined && readiness.passed.length > 0;
+  if (!isChecked || secondsBetween(checkedAt, now) >= MAX_READINESS_AGE_S)
+    return hold('not-ready', 'the standby was not checked in the last 2 hours');
+  if (readiness.findings.some(({ verdict }) => verdict === 'fail'))
+    return hold('not-ready', 'the last readiness check of the standby failed');
+  if (
+    operations.some(
+      (other) => isArmedRequest(other) && secondsBetween(other.request.requestedAt ?? now, now) < USED_FOR_S,
+    )
+  )
+    return hold('used', 'it has already requested a promote in the last 24 hours');
+  const lostSince = facts.placements.at(-1)?.lostSince[app.home] ?? '';
+  const isRejected = operations.some(
+    ({ plan, ended }) =>
+      plan.kind === 'promote' &&
+      (ended?.outcome === 'declined' || ended?.outcome === 'aborted') &&
+      ended.at > lostSince,
+  );
+  return isRejected ? hold('needs-people', 'people have stopped a promote during this outage') : undefined;
+}
+
+function findPlanHold(
+  { armed, home }: ApplicationConfig,
+  { plan, facts }: Pick<Operation, 'plan' | 'facts'>,
+): Hold | undefined {
+  if (facts.verdict !== 'lost') return hold('home-answers', `a part of ${home} answers`);
+  if (armed === undefined) return hold('needs-people', 'it is not armed');
+  if (facts.stay !== undefined || !canRunUnattended(plan))
+    return hold('needs-people', 'the plan is no managed failover of the whole application');
+  const { expectedLoss_s: loss, data = [] } = facts;
+  const hasDatabase = plan.database.method !== 'none';
+  if (hasDatabase && facts.lostSince === undefined)
+    return hold('loss-unknown', `the database in ${home} may still take writes`);
+  const losses = [
+    ...(hasDatabase ? [{ name: 'the database', loss_s: loss.known ? loss.value : null }] : []),
+    ...data.map((store) => ({ name: formatStoreName(store), loss_s: store.rpo_s })),
+  ];
+  const unmeasured = losses.find(({ loss_s }) => loss_s === null);
+  if (unmeasured !== undefined) return hold('loss-unknown', `the loss of ${unmeasured.name} is not measured`);
+  const worst = losses.find(({ loss_s }) => (loss_s ?? 0) > armed.maxLoss_s);
+  return (
+    worst && hold('loss-too-high', `${worst.name} may lose more than ${formatDuration(armed.maxLoss_s)} of writes`)
+  );
+}

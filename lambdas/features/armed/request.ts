@@ -1,0 +1,42 @@
+import { isRefusal, type Refusal } from '../../../core/base/refusals.ts';
+import { MUSTER } from '../../../core/engine/armed.ts';
+import { type ArmedDecision, decideArmed, findHoldBeforePlan, hold } from '../../../core/features/armed/decide.ts';
+import type { Dependencies } from '../../engine/dependencies.ts';
+import { loadOperation } from '../../engine/ledger.ts';
+import { createOperationId } from '../../engine/operation-id.ts';
+import { planOperation, recordDraft } from '../../operations/draft.ts';
+import { requestOperation } from '../../operations/request.ts';
+import { readArmedFacts } from './facts.ts';
+
+const holdFor = ({ sentence }: Refusal): ArmedDecision => hold('needs-people', sentence.replace(/\.$/, ''));
+
+/** Requests an ordinary promote in Muster's own name, if every condition holds. It writes no vote. */
+export async function requestArmedPromote(deps: Dependencies, application: string): Promise<ArmedDecision> {
+  const { config, ledger } = deps;
+  const app = config.applications[application];
+  if (app?.armed === undefined) return hold('needs-people', 'it is not armed');
+  const earlyHold = findHoldBeforePlan(await readArmedFacts(ledger, application, app));
+  if (earlyHold !== undefined) return earlyHold;
+  const id = createOperationId(`promote-${application}`, Date.now() / 1000, MUSTER);
+  const planned = await planOperation(deps, {
+    id,
+    kind: 'promote',
+    application,
+    requester: MUSTER,
+    isLiveDrill: false,
+  });
+  if (isRefusal(planned)) return holdFor(planned);
+  await recordDraft(deps, id, { ...planned.draft, requester: MUSTER, requesterSlack: MUSTER, viewId: null });
+  const refusal = await planned.recheck(() => Promise.resolve());
+  if (refusal !== undefined) return holdFor(refusal);
+  const [operation, facts] = await Promise.all([loadOperation(ledger, id), readArmedFacts(ledger, application, app)]);
+  if (operation === undefined) return hold('needs-people', 'it could make no plan');
+  const decision = decideArmed(facts, operation);
+  if (decision.does === 'hold') return decision;
+  const reason = `${app.home} is silent, and Route 53 sends users to ${app.standby}`;
+  const input = { requester: MUSTER, shown: operation.request.replaced, region: app.standby, reason };
+  const result = await requestOperation(deps, operation, input, Date.now());
+  if (result.how === 'started') return decision;
+  if (result.how === 'unread') return hold('locked', 'a person has locked it');
+  return result.holder === undefined ? holdFor(result.refusal) : hold('busy', 'another operation is under way');
+}

@@ -1,0 +1,51 @@
+import { foldAbort } from '../../../core/engine/abort.ts';
+import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
+import { findVetoWindow, MUSTER, type VetoPoll } from '../../../core/engine/armed.ts';
+import { toEvents } from '../../../core/engine/ledger.ts';
+import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
+import { wakeExecution } from '../../aws/executions.ts';
+import type { Dependencies } from '../../engine/dependencies.ts';
+import { loadOperation } from '../../engine/ledger.ts';
+import { readArmedFacts } from './facts.ts';
+
+const VOTER = { identity: MUSTER, slackUser: MUSTER, click: 'armed' };
+
+/**
+ * Writes the vote `armed` once the veto window is over, or aborts Muster's request if home answers. A hold is a refused
+ * vote. It decides inside the append, so a decline that came first wins.
+ */
+export async function castArmedVote(deps: Dependencies, poll: VetoPoll): Promise<void> {
+  const [{ ledger }, id] = [deps, poll.armed];
+  let decided: Awaited<ReturnType<typeof decide>>;
+  await ledger.append(ledger.vote(id), async () => {
+    decided = await decide(deps, poll);
+    if (decided === undefined) return undefined;
+    const { decision, round } = decided;
+    if (decision.does === 'wait' || decision.does === 'stop') return undefined;
+    const verdict =
+      decision.does === 'move' ? { accepted: true } : { accepted: false, refusal: decision.why, reason: decision.says };
+    const data = { ...VOTER, round: round.round, planHash: round.planHash, choice: 'armed', ...verdict } as const;
+    return { type: 'vote', by: MUSTER, data };
+  });
+  if (decided === undefined || decided.decision.does === 'wait') return;
+  const { decision, round } = decided;
+  if (decision.does === 'stop') {
+    await ledger.append(ledger.abort(id), (records) => {
+      const { open, isOver, abort } = foldAbort(toEvents(records));
+      const data = { ...VOTER, reason: decision.says };
+      return open.length > 0 || isOver || abort ? undefined : { type: 'abort-accepted', by: MUSTER, data };
+    });
+  }
+  if (round.token !== undefined) await wakeExecution(deps.environment, round.token);
+}
+
+/** Returns undefined if the operation has no open veto window, or if it is decided. */
+async function decide({ config, ledger }: Dependencies, { armed: id, hasHomeAnswered }: VetoPoll) {
+  const operation = await loadOperation(ledger, id);
+  const window = operation && findVetoWindow(operation);
+  const app = operation && config.applications[operation.application];
+  if (operation === undefined || window === undefined || app === undefined) return undefined;
+  const facts = await readArmedFacts(ledger, operation.application, app, id);
+  if (evaluateQuorum(createBallot(config, operation), window.round, facts.now).state !== 'pending') return undefined;
+  return { round: window.round, decision: decideVetoWindow(operation, window, facts, hasHomeAnswered) };
+}
