@@ -16,7 +16,7 @@ const USAGE = `usage: muster rehearse detect [--config FILE] [--app NAME] [--see
   --days N       days with short blips, to count false alarms (default 30, at most 365)
   --json         print one JSON object and nothing else
 
-exit status: 0 every outage was reported, and no blip; 1 anything else; 2 wrong usage`;
+exit status: 0 every outage was reported, no blip was, and none moved an armed application; 1 anything else; 2 wrong usage`;
 
 const MAX_SEEDS = 100;
 const MAX_DAYS = 365;
@@ -66,7 +66,7 @@ export const rehearseDetect = (args: readonly string[]): Promise<number> =>
       quiet,
     };
     console.log(values.json ? JSON.stringify(detected) : formatDetectionReport(detected));
-    return detections.every(({ told_s }) => told_s !== null) && quiet.falseAlarms.length === 0 ? 0 : 1;
+    return detections.every(({ told_s }) => told_s !== null) && quiet.falseAlarms.length + quiet.moves === 0 ? 0 : 1;
   });
 
 function parseCount(name: string, input: string, max: number): number {
@@ -107,5 +107,10 @@ function formatDetectionReport({ application, losses, detections, quiet }: Detec
     '',
     `${quiet.falseAlarms.length} false alarms in ${formatCount(quiet.days, 'day')} with ${quiet.blips} blips`,
     ...alarms,
+    ...(quiet.brokenPaths === undefined
+      ? []
+      : [
+          `${formatCount(quiet.moves, 'promote')} by Muster itself; ${quiet.brokenPaths.count} broken paths of 43 to 95 s caused ${formatCount(quiet.brokenPaths.alerts, 'alert')}`,
+        ]),
   ].join('\n');
 }

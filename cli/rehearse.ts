@@ -7,7 +7,7 @@ import { rehearse } from '../sandbox/rehearsal/rehearse.ts';
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
 import { listIsolationScenarios } from '../sandbox/rehearsal/scenarios/isolation.ts';
 import { LIVE_DRILL_SCENARIOS } from '../sandbox/rehearsal/scenarios/live-drill.ts';
-import { isExample, ownScenarios } from '../sandbox/rehearsal/scenarios/own.ts';
+import { isExample, ownArmedScenarios, ownScenarios } from '../sandbox/rehearsal/scenarios/own.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../sandbox/rehearsal/scenarios.ts';
 import { asSimulated } from '../sandbox/simulated-words.ts';
 import { loadScenario } from './artifacts.ts';
@@ -177,7 +177,7 @@ function listScenarios(config: Config, [kind, extra]: readonly string[], app: st
     throw new UsageError(`'${kind}' cannot be rehearsed, only ${Object.keys(SCENARIOS_BY_KIND).join(', ')}`);
   }
   const application = chooseApplication(config, app);
-  const own = ownScenarios(config, application).filter(
+  const own = [...ownScenarios(config, application), ...ownArmedScenarios(config, application)].filter(
     (scenario) => kind === undefined || (scenario.kind ?? 'promote') === kind,
   );
   const isolations = (kind ?? 'drill') === 'drill' ? listIsolationScenarios(application, config) : [];

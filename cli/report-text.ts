@@ -37,6 +37,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     ...(result.approvals.length > 0
       ? [`  approved by ${result.approvals.map((a) => `${a.by} at ${formatElapsedClock(a.at_s)}`).join(', ')}`]
       : ['  not approved']),
+    ...formatArmed(result),
     '',
     ...(result.steps.length === 0 ? [] : ['Steps (time from zero)', ...result.steps.map(formatStep), '']),
     'Measured',
@@ -60,6 +61,12 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     '',
     'Other scenarios: npx muster rehearse --list',
   ].join('\n');
+}
+
+function formatArmed({ armed }: RehearsalResult): readonly string[] {
+  if (armed === undefined) return [];
+  const announced = armed.announced_s === null ? '' : `announced at ${formatElapsedClock(armed.announced_s)}, `;
+  return [`  armed: ${announced}Muster ${armed.does}s${armed.why === null ? '' : ` (${armed.why})`}`];
 }
 
 /** Returns the changes of `muster.yaml` that the next run needs. */

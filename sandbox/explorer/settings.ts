@@ -1,7 +1,9 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { ROUTINGS } from '../../core/base/config/traffic.ts';
+import { hasArmedApplication } from '../../core/engine/armed.ts';
 import { inAnotherAccount } from '../rehearsal/scenarios/accounts.ts';
 import { byControls } from '../rehearsal/scenarios/arc.ts';
+import { checkReadinessSoon } from '../rehearsal/scenarios/armed.ts';
 import { asGroup, CACHES, changeShop } from '../rehearsal/scenarios/aws.ts';
 import { withListener } from '../rehearsal/scenarios/fence.ts';
 import { neighbourOf } from '../rehearsal/scenarios/neighbours.ts';
@@ -261,6 +263,14 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   ownReady: defineOwnAnswers('ready', 'fails', 'never-done'),
   ownServed: defineOwnAnswers('served', 'fails', 'never-done'),
   ownUndo: defineOwnAnswers('undo'),
+  /** After a disaster, people come during the veto window or after it (story.ts). */
+  armed: define({
+    values: ['no', 'people-late', 'people-asleep', 'people-asleep'],
+    fits: (_, { traffic }) => ['stop-and-check', 'failover', 'latency', 'failover-page'].includes(`${traffic}`),
+    configure: inShop((_, value) => ({ armed: { veto_s: value === 'people-late' ? 180 : 60, maxLoss_s: 300 } })),
+  }),
+  /** Before the first act, the standby cannot reach home for some minutes. */
+  pathBreaks: define({ values: oneIn(3), fits: (_, { armed }) => armed !== undefined }),
 };
 
 /** Returns whether a bucket's objects arrive late or never, so that a move may rightly pause for them. */
@@ -301,5 +311,6 @@ export function buildSeedChanges(setup: Setup): SeedChanges {
 
 export function prepareWorld(world: World, setup: Setup): void {
   world.environment.fix('rds.resync', 4 * MINUTE_MS);
+  if (hasArmedApplication(world.config)) checkReadinessSoon(world);
   for (const { setting, value } of listChosen(setup)) setting.prepare?.(world, value);
 }

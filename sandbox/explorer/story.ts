@@ -1,3 +1,4 @@
+import { breakPath } from '../watch/losses.ts';
 import { followDetach, People } from './people.ts';
 import type { Act, PlannedTrouble, Run } from './run.ts';
 import { MINUTE_MS, type Stage } from './stage.ts';
@@ -12,6 +13,21 @@ const SETTLING_MINUTES = 12;
 /** For so long after a move, the new region keeps the planned count as its minimum. */
 export const HELD_MINUTES = 15;
 
+/** People who rely on an armed Muster come so much later. */
+const LATER_MINUTES: Readonly<Record<string, number>> = { 'people-late': 2, 'people-asleep': 4 };
+
+/** Longer than Muster needs to move a lost home. People see that users are served, and do nothing. */
+async function playBrokenPath(stage: Stage): Promise<void> {
+  const from_ms = stage.now_ms();
+  const end = breakPath(stage.world, stage.app);
+  stage.note('the standby cannot reach home', 'trouble');
+  await stage.world.clock.sleep(6 * MINUTE_MS);
+  end();
+  stage.note('the standby reaches home again', 'trouble');
+  await stage.world.clock.sleep(2 * MINUTE_MS);
+  stage.faultSpans.push({ hinders: ['reaching-home'], from_ms, to_ms: stage.now_ms() });
+}
+
 /** Plays the acts of a run. Then everything heals, and the run goes on until the last of Muster's waits is over. */
 export async function playStory(stage: Stage, { setup, acts }: Run): Promise<void> {
   const { world, app } = stage;
@@ -20,12 +36,16 @@ export async function playStory(stage: Stage, { setup, acts }: Run): Promise<voi
   const troubles = new Troubles(stage, people);
   const moving = setup['neighbour'] === 'moves' ? world.applications : [app];
   followDetach(world, app);
+  if (setup['pathBreaks'] === true) await playBrokenPath(stage);
   for (const act of acts) {
     const isAway = people.isAway(app);
     if (isAway || act.isDisaster) stage.setHomeServes(isAway);
     troubles.plan(act);
-    await sleep(act.notice_min);
-    for (const one of moving) await people.request(one, act);
+    const known = stage.listOperations().length;
+    await sleep(act.notice_min + (act.isDisaster ? (LATER_MINUTES[`${setup['armed']}`] ?? 0) : 0));
+    // Muster may have requested the promote by itself.
+    const isRequested = stage.listOperations().length > known;
+    for (const one of moving) if (one !== app || !isRequested) await people.request(one, act);
     await people.attend(act.people, ACT_MINUTES);
     troubles.reachEnd();
     await sleep(act.rest_min);

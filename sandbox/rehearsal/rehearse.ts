@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Config } from '../../core/base/config/schema.ts';
 import { parseOperationKind } from '../../core/base/kinds.ts';
+import { isArmedRequest } from '../../core/engine/armed.ts';
 import type { OperationOutcome } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
@@ -51,6 +52,7 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
   const invariants = watchInvariants(world, scenario.allows);
   const running = world.applications.find((app) => app.name === scenario.application);
   if (running === undefined) throw new Error(`muster.yaml has no application ${scenario.application}`);
+  scenario.warmUp?.(world);
   await clock.run({ until: () => clock.now_ms() >= START_MS + WARM_UP_MS, limit_ms: START_MS + WARM_UP_MS });
   let zero_ms = scenario.disaster === undefined ? undefined : clock.now_ms();
   options.onStart?.(world, () => zero_ms);
@@ -161,7 +163,8 @@ function findOperation(
   const isAsked = ({ operation }: (typeof known)[number]): boolean => operation?.request.requestedAt !== undefined;
   const asked = which === 'last' ? known.findLast(isAsked) : known.find(isAsked);
   if (asked !== undefined) return { ...asked, outcome: asked.operation?.ended?.outcome ?? 'failed' };
-  const [only] = known;
+  // Muster drafts a plan also if it then holds.
+  const only = known.find(({ operation }) => operation === undefined || !isArmedRequest(operation));
   return { id: only?.id, operation: only?.operation, outcome: only?.operation === undefined ? 'refused' : 'declined' };
 }
 

@@ -14,6 +14,7 @@ import type { CallRecord } from '../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { StoreTruth } from '../world/store-writes.ts';
 import type { World } from '../world/world.ts';
+import { type ArmedResult, measureArmed } from './armed.ts';
 import { type IsolationResult, measureIsolation } from './isolation.ts';
 import { type LedTo, ledBy, recordsOf } from './led.ts';
 import { round, type Truth } from './measure.ts';
@@ -54,6 +55,8 @@ export interface RehearsalResult {
   readonly home?: HomeTruth;
   /** Whether the standby worked without home. Only in a live drill with `drill.isolate`. */
   readonly isolation?: IsolationResult;
+  /** Left out unless the application is armed and the watch runs. */
+  readonly armed?: ArmedResult;
   readonly steps: readonly StepResultLine[];
   readonly world: {
     readonly writerRegion: string | null;
@@ -148,6 +151,7 @@ export function makeResult(input: ResultInput): RehearsalResult {
     ...dataOf(input),
     ...(input.home === undefined ? {} : { home: input.home }),
     ...(isolation && { isolation }),
+    ...(running.config.armed && input.scenario.isWatched && { armed: measureArmed(world, running.name, at_s) }),
     steps: operation === undefined ? [] : stepsOf(operation, at_s),
     world: worldNow(world, running, operation),
     led,
@@ -201,7 +205,7 @@ function approvalsOf(operation: Operation, at_s: (iso: string) => number): { by:
   const round_ = operation.rounds.findLast((one) => one.decision?.what === 'approved');
   if (round_?.decision === undefined) return [];
   return round_.decision.by.map((by) => {
-    const vote = round_.votes.find((v) => v.identity === by && v.choice === 'approve');
+    const vote = round_.votes.find((v) => v.identity === by && (v.choice === 'approve' || v.choice === 'armed'));
     return { by, at_s: at_s(vote?.at ?? operation.request.requestedAt ?? round_.askedAt) };
   });
 }
@@ -210,7 +214,7 @@ function overhead_s(operation: Operation | undefined, truth: Truth): number | nu
   if (operation === undefined || truth.lowerBound_s === null) return null;
   const approved = operation.rounds.findLast((one) => one.decision?.what === 'approved');
   const completing = approved?.votes.findLast(
-    (v) => v.choice === 'approve' && approved.decision?.by.includes(v.identity),
+    (v) => (v.choice === 'approve' || v.choice === 'armed') && approved.decision?.by.includes(v.identity),
   );
   const ends = [...operation.steps.values()]
     .filter((step) => step.step !== 'report' && step.endedAt !== undefined)

@@ -26,6 +26,8 @@ export interface Scenario {
   readonly config?: (config: Config) => Config;
   /** The configuration that a person deploys during the run (`world.updates.deploy`). It must be valid like any other. */
   readonly redeploys?: (config: Config) => Config;
+  /** Changes the world in the minutes before the instant zero. */
+  readonly warmUp?: (world: World) => void;
   /** Breaks something at the instant zero. If left out, nothing breaks, and zero is the command. */
   readonly disaster?: (world: World) => void;
   /** Plays the people. It ends when they have nothing more to do, and the operation may still run then. */

@@ -1,6 +1,7 @@
 import type { Scenario } from './scenario.ts';
 import { anotherAccount } from './scenarios/accounts.ts';
 import { arcConflict, arcEndpointsSilent, arcHomeLost, arcSafetyRule } from './scenarios/arc.ts';
+import { listArmedScenarios } from './scenarios/armed.ts';
 import {
   ec2,
   flagEndpointLostAfterPromote,
@@ -265,4 +266,5 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   ...STORE_SCENARIOS,
   ...OWN_STEP_SCENARIOS,
   ...LOAD_SCENARIOS,
+  ...listArmedScenarios('shop'),
 ];

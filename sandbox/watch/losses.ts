@@ -164,6 +164,26 @@ export const BLIPS: readonly Blip[] = [
   },
 ];
 
+/** It lasts long enough for an alert. Only an armed application meets it, which must not move. */
+export const BROKEN_PATH: Blip = {
+  name: 'broken-path',
+  says: 'the standby cannot reach home, and users can',
+  low_s: 43,
+  high_s: 95,
+  begin: breakPath,
+};
+
+/** No packet of Muster's reaches home. Users and Route 53's checkers still do. Returns what ends it. */
+export function breakPath(world: World, { application, config: { home } }: RunningApplication): () => void {
+  const addresses = application.addressesOf(home);
+  for (const address of addresses) world.network.faults.setPathBroken(address, true);
+  const end = failCalls(world, { region: home, how: 'hang' }, 'path');
+  return () => {
+    end();
+    for (const address of addresses) world.network.faults.setPathBroken(address, false);
+  };
+}
+
 const USUAL_LAG_MS = 200;
 
 function setAddresses(world: World, { application, config }: RunningApplication, fault: 'hang' | undefined): void {

@@ -1,10 +1,12 @@
 import type { Config } from '../../core/base/config/schema.ts';
+import { isArmedRequest } from '../../core/engine/armed.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import type { RunningApplication } from '../world/applications.ts';
+import { sampleLoad } from '../world/capacity.ts';
 import type { Artifacts } from '../world/deployment.ts';
 import { leaveOnlySchedule, turnSchedule } from '../world/schedules.ts';
 import { createWorld, type World } from '../world/world.ts';
-import { BLIPS, type Loss, lossesOf } from './losses.ts';
+import { BLIPS, BROKEN_PATH, type Loss, lossesOf } from './losses.ts';
 
 interface WatchOptions {
   readonly config: Config;
@@ -27,6 +29,10 @@ export interface BlipsPlayed {
   readonly seed: string;
   readonly blips: number;
   readonly falseAlarms: readonly FalseAlarm[];
+  /** How many promotes Muster requested by itself. */
+  readonly moves: number;
+  /** One a day, for an armed application. They outlast a blip, so their alerts are not among the false alarms. */
+  readonly brokenPaths?: { readonly count: number; readonly alerts: number };
 }
 
 /** A message about something that was over by itself. */
@@ -76,14 +82,17 @@ export async function playBlips(options: WatchOptions, days: number): Promise<Bl
   const { world, running, clock, heard } = await still(options, 'blips');
   const random = world.random.split('blips');
   const falseAlarms: FalseAlarm[] = [];
-  const drawn = Array.from({ length: days * BLIPS_A_DAY }, () => BLIPS)
-    .flat()
+  let alerts = 0;
+  const paths = running.config.armed === undefined ? [] : Array.from({ length: days }, () => BROKEN_PATH);
+  const drawn = [...Array.from({ length: days * BLIPS_A_DAY }, () => BLIPS).flat(), ...paths]
     .map((blip) => ({ blip, at_ms: START_MS + random.next() * days * DAY_MS }))
     .toSorted((a, b) => a.at_ms - b.at_ms);
   for (const { blip, at_ms } of drawn) {
     await turnSchedule(world, 'watch', 'DISABLED');
     await wait(clock, Math.max(MINUTE_MS, at_ms - clock.now_ms()));
     await turnSchedule(world, 'watch', 'ENABLED');
+    // Without a recent readiness check Muster would hold in any case.
+    if (blip === BROKEN_PATH) await Promise.all([sampleLoad(world), wait(clock, 2 * MINUTE_MS)]);
     // A run may be under way when it begins.
     await wait(clock, random.between(0, 2 * MINUTE_MS));
     const told = heard.length;
@@ -92,11 +101,24 @@ export async function playBlips(options: WatchOptions, days: number): Promise<Bl
     await wait(clock, lasted_s * 1000);
     end();
     await wait(clock, 2 * MINUTE_MS);
+    if (blip === BROKEN_PATH) {
+      if (heard.length > told) alerts += 1;
+      continue;
+    }
     for (const { at_ms: told_ms, text } of heard.slice(told)) {
       falseAlarms.push({ at: new Date(told_ms).toISOString(), blip: blip.name, lasted_s, says: text });
     }
   }
-  return { days, seed: options.seed, blips: drawn.length, falseAlarms };
+  const operations = world.operationIds().flatMap((id) => world.operation(id) ?? []);
+  const moves = operations.filter((one) => isArmedRequest(one) && one.request.requestedAt !== undefined).length;
+  return {
+    days,
+    seed: options.seed,
+    blips: drawn.length - paths.length,
+    falseAlarms,
+    moves,
+    ...(paths.length > 0 && { brokenPaths: { count: paths.length, alerts } }),
+  };
 }
 
 async function wait(clock: VirtualClock, for_ms: number): Promise<void> {

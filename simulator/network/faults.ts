@@ -19,6 +19,7 @@ interface RegionNames {
 export class NetworkFaults {
   readonly #hosts = new Map<string, HostFault>();
   readonly #regions = new Map<string, RegionNames>();
+  readonly #brokenPaths = new Set<string>();
 
   /** Sets the fault of a host name, an address, or everything below `*.example.com`. With undefined it is fixed. */
   setHost(pattern: string, fault: HostFault | undefined): void {
@@ -38,7 +39,18 @@ export class NetworkFaults {
     else this.#regions.set(region, { fault, services });
   }
 
+  /** Breaks only the callers' path to an address. Route 53's checkers ask from many regions, and still reach it. */
+  setPathBroken(address: string, isBroken: boolean): void {
+    if (isBroken) this.#brokenPaths.add(address);
+    else this.#brokenPaths.delete(address);
+  }
+
   host(name: string): HostFault | undefined {
+    return this.#brokenPaths.has(name) ? 'hang' : this.hostForAll(name);
+  }
+
+  /** Returns the fault that Route 53's checkers meet too. */
+  hostForAll(name: string): HostFault | undefined {
     const exact = this.#hosts.get(name);
     if (exact !== undefined) return exact;
     for (const [pattern, fault] of this.#hosts) {

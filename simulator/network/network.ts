@@ -201,13 +201,14 @@ function toAddress(
 /** Without time passing: only hosts that answer at once can be probed. */
 function probe(links: NetworkLinks, faults: NetworkFaults, { url, address }: ProbeTarget): number | undefined {
   const name = url.hostname.toLowerCase();
-  if (faults.host(name) !== undefined) return undefined;
+  if (faults.hostForAll(name) !== undefined) return undefined;
   const named = links.hosts(name);
   if (named === undefined && address === undefined && isServiceHost(name)) {
     throw new AwsError('NotImplemented', `A health check of ${name} cannot be simulated: its answer takes time.`);
   }
   const reached = address ?? (ADDRESS.test(name) ? name : links.dns.lookup(name));
-  const byAddress = reached === undefined || faults.host(reached) !== undefined ? undefined : links.addresses(reached);
+  const byAddress =
+    reached === undefined || faults.hostForAll(reached) !== undefined ? undefined : links.addresses(reached);
   const host = named ?? byAddress;
   if (host === undefined || !links.environment.regionServes(host.region)) return undefined;
   const request = {

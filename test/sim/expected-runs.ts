@@ -231,6 +231,16 @@ export const ELSEWHERE: readonly string[] = [
   'locked-by-people',
   'one-region-table',
   'one-region-aborted',
+  // armed.test.ts
+  'users-moved-people-asleep',
+  'armed-home-lost',
+  'armed-slack-gone',
+  'armed-path-broken',
+  'armed-locked',
+  'armed-not-ready',
+  'armed-declined',
+  'armed-home-returns',
+  'armed-short-cut',
   // own-steps.test.ts
   'own-steps',
   'own-step-fails',

@@ -89,6 +89,12 @@ const slack = fc
   )
   .map((more) => ({ team_id: 'T0TEAM', app_id: 'A0APP', channel: 'C0OPS', ...more }));
 
+/** Arms an application whose own health check moves its users. */
+function armedIfPossible(app: unknown): object {
+  const { traffic, watch } = app as { traffic: object; watch?: boolean };
+  return 'homeCheckId' in traffic && watch !== false ? { armed: { veto_s: 120, maxLoss_s: 600 } } : {};
+}
+
 /** The text of a valid `muster.yaml`, with one to four applications. */
 export const validFile: fc.Arbitrary<string> = surroundings.chain((all) => {
   const applications = fc.tuple(...all.map((one) => validApplication(one)));
@@ -96,7 +102,11 @@ export const validFile: fc.Arbitrary<string> = surroundings.chain((all) => {
   return fc.tuple(deciders, slack, rest(standby), applications).map(([people, inSlack, more, drawn]) => {
     const named = all.map(({ name, isElsewhere }, index) => [
       name,
-      { ...drawn[index], ...(isElsewhere ? { account: { id: ELSEWHERE, externalId: 'muster' } } : {}) },
+      {
+        ...drawn[index],
+        ...(index === 0 && 'paging' in more ? armedIfPossible(drawn[index]) : {}),
+        ...(isElsewhere ? { account: { id: ELSEWHERE, externalId: 'muster' } } : {}),
+      },
     ]);
     const [first, ...later] = all.map(({ name }) => name);
     const groups = later.length < 2 ? {} : { groups: { all: [[first, ...later]] } };

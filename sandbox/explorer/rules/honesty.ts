@@ -78,7 +78,7 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
         const truths = [...beforeFences, ...history];
         for (const { at_ms, isNew, operation, hasEnded, claims } of posts) {
           const { users } = claims;
-          if (users === undefined) continue;
+          if (users === undefined || stage.wasHindered('reaching-home', users.at_s * 1000, users.at_s * 1000)) continue;
           // What has ended, is edited later, or was held up by Slack speaks of the time of its observation.
           const isLate = stage.wasHindered('slack', at_ms - 5 * MINUTE_MS, at_ms);
           const speaksOfNow = !hasEnded && !isLate && (isNew || operation !== undefined);

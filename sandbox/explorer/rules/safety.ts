@@ -1,5 +1,6 @@
 import { getSide } from '../../../core/base/side.ts';
 import { findOwnStep } from '../../../core/plan/own-steps.ts';
+import { LAST_LOOK_MS } from '../../rehearsal/invariants/armed-vote.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HELD_MINUTES } from '../story.ts';
 import { countRunning, isWorker, listResources, readDesiredCount, readTruth } from '../truth.ts';
@@ -39,6 +40,19 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
       },
     };
   },
+
+  /** Muster never moves a database by itself while users can write at home. Its last look is some seconds old. */
+  'armed-spares-home': ({ stage, app, history, fail }) => ({
+    onChange: ({ service, caller }) => {
+      const approved = stage.findOpenOperation(app)?.rounds.findLast(({ decision }) => decision?.what === 'approved');
+      const isOwnMove = approved?.votes.some(({ choice }) => choice === 'armed') === true;
+      if (!isOwnMove || service !== 'rds' || !caller.name.endsWith('-promote-database')) return undefined;
+      const recent = history.filter(({ at_ms }) => at_ms >= stage.now_ms() - LAST_LOOK_MS);
+      if (recent.every(({ committedIn }) => committedIn.includes(app.config.home)))
+        fail(`Muster moves the database by itself, and users meet ${recent.at(-1)?.users}`);
+      return undefined;
+    },
+  }),
 
   /** No worker runs in both regions for 5 minutes in which Muster could stop it. */
   'one-place-of-work': ({ stage, fail }) => {

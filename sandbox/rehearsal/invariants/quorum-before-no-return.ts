@@ -4,6 +4,7 @@ import type { Plan, PlanFacts } from '../../../core/plan/plan.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { countApprovals, wasAlone } from './approvals.ts';
+import { listArmedFaults, watchArmedHomes } from './armed-vote.ts';
 import { isDeletion } from './deletion-guarded.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 
@@ -24,19 +25,27 @@ const UNDER_WAY_MS = 60_000;
 export const quorumBeforeNoReturn: Rule = {
   name: 'quorum-before-no-return',
   says: 'no call that nothing brings back without the quorum, for this very plan, fresh, and with no abort before it',
-  begin: (scene) => (happened) => {
-    if (happened.what !== 'arrival' || !isMusters(happened.at)) return NOTHING;
-    const { at } = happened;
-    // The deletions of a failback have a rule of their own (deletion-guarded.ts).
-    if (isDeletion(at)) return NOTHING;
-    const action = `${at.service}:${at.action}`;
-    if (NEVER.test(action)) return [`${at.caller.name} called ${named(at)}, which Muster never does`];
-    const method = IRREVERSIBLE[action];
-    return method === undefined ? NOTHING : faultsOf(at, method, scene).map((why) => `${named(at)}: ${why}`);
+  begin: (scene) => {
+    const homes = watchArmedHomes(scene.world);
+    return (happened) => {
+      homes.sample();
+      if (happened.what !== 'arrival' || !isMusters(happened.at)) return NOTHING;
+      const { at } = happened;
+      // The deletions of a failback have a rule of their own (deletion-guarded.ts).
+      if (isDeletion(at)) return NOTHING;
+      const action = `${at.service}:${at.action}`;
+      if (NEVER.test(action)) return [`${at.caller.name} called ${named(at)}, which Muster never does`];
+      const method = IRREVERSIBLE[action];
+      return method === undefined
+        ? NOTHING
+        : faultsOf(at, method, { ...scene, homes }).map((why) => `${named(at)}: ${why}`);
+    };
   },
 };
 
-function faultsOf(at: FaultPoint, method: string, scene: Scene): readonly string[] {
+type CallScene = Scene & { readonly homes: ReturnType<typeof watchArmedHomes> };
+
+function faultsOf(at: FaultPoint, method: string, scene: CallScene): readonly string[] {
   const { world, book } = scene;
   if (at.caller.name !== 'muster-step-promote-database') return [`${at.caller.name} called it`];
   const id = String(at.input['GlobalClusterIdentifier']);
@@ -47,14 +56,20 @@ function faultsOf(at: FaultPoint, method: string, scene: Scene): readonly string
   const operation = book.holderOf(running.name);
   if (operation === undefined || book.hasEnded(operation)) return [`no operation of ${running.name} runs`];
   return [
-    ...approvalFaults(operation, at, method, scene),
+    ...approvalFaults(operation, at, method, running, scene),
     ...abortFaults(operation, scene),
     ...targetFaults(at, running, operation),
   ];
 }
 
 /** The newest round that was approved: its plan, its votes, its age. */
-function approvalFaults(operation: string, at: FaultPoint, method: string, scene: Scene): readonly string[] {
+function approvalFaults(
+  operation: string,
+  at: FaultPoint,
+  method: string,
+  running: RunningApplication,
+  scene: CallScene,
+): readonly string[] {
   const { world, book } = scene;
   const op = world.streams.op(operation);
   const approved = book.events(op, 'approval-decided').filter(({ event }) => event.data.decision === 'approved');
@@ -67,10 +82,16 @@ function approvalFaults(operation: string, at: FaultPoint, method: string, scene
   if (about === undefined) return [`${operation} has no plan in round ${round}`];
   const { people } = world.config.approvals.promote;
   const counted = countApprovals(operation, round, scene);
+  const homeServedFor_ms = scene.homes.servedFor_ms(running.name);
+  const armedFaults = listArmedFaults(
+    { operation, round, method, facts: about.facts, running, homeServedFor_ms },
+    scene,
+  );
   return [
+    ...(armedFaults ?? []),
     ...planFaults(about.plan, asked.event.data.planHash, at, method),
     ...failbackFaults(operation, method, approved.length),
-    ...(counted.length < people && !wasAlone(operation, round, scene)
+    ...(counted.length < people && armedFaults === undefined && !wasAlone(operation, round, scene)
       ? [`${operation}, round ${round}: approved by ${counted.join(' and ') || 'no one'}, and ${people} are needed`]
       : []),
     ...tooOld('approved', decided.event.at, scene),

@@ -1,8 +1,10 @@
 import type { Config } from '../../../core/base/config/schema.ts';
+import { checkArmed } from '../../../core/config/armed.ts';
 import { listStoresOfKind } from '../../../core/data/stores.ts';
 import type { World } from '../../world/world.ts';
 import { ANA, BO, CHEN, HOME, STANDBY } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
+import { armApplication, listArmedScenarios } from './armed.ts';
 import { teamOf } from './own-team.ts';
 import { copyBucketsHome } from './stores.ts';
 
@@ -99,3 +101,7 @@ export function ownScenarios(config: Config, application: string): readonly Scen
     },
   ];
 }
+
+/** Returns the scenarios that ask what arming the application would do. None if it cannot be armed. */
+export const ownArmedScenarios = (config: Config, application: string): readonly Scenario[] =>
+  checkArmed(armApplication(config, application)).length === 0 ? listArmedScenarios(application) : [];

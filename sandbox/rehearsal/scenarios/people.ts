@@ -167,7 +167,7 @@ export const forgedVote: Scenario = {
     await askForPromote(script, world.person(ANA), { reason: REASON });
     await world.person(BO).waitForMessage(offers('approve'), { timeout_s: 300 });
     await script.pause(30, 60);
-    await forgeApproval(world, 'bo', BO);
+    await forgeVote(world, { identity: 'bo', slackUser: BO, choice: 'approve' });
     const isPaused = (): boolean => runningOperation(world)?.steps.get('promote-database')?.status === 'paused';
     await watchFor(world, 'the database to be paused', isPaused);
     await script.pause(60, 90);
@@ -175,15 +175,20 @@ export const forgedVote: Scenario = {
   },
 };
 
-async function forgeApproval(world: World, identity: string, slackUser: string): Promise<void> {
+/** Writes a vote into the table without the ledger's key, dated so much later. */
+export async function forgeVote(
+  world: World,
+  vote: { readonly identity: string; readonly slackUser: string; readonly choice: 'approve' | 'armed' },
+  ahead_ms = 0,
+): Promise<void> {
   const operation = runningOperation(world);
   if (operation === undefined) throw new Error('no operation is running');
   const { id, planHash } = operation;
   const stream = world.streams.vote(id);
   const last = world.ledger().get(stream)?.at(-1);
-  const at = new Date(world.clock.now_ms()).toISOString();
-  const data = { round: 1, planHash, identity, slackUser, choice: 'approve', accepted: true, click: 'forged' } as const;
-  const event = createNextEvent(stream, last, { type: 'vote', by: identity, data }, 'forged', at);
+  const at = new Date(world.clock.now_ms() + ahead_ms).toISOString();
+  const data = { round: 1, planHash, ...vote, accepted: true, click: 'forged' } as const;
+  const event = createNextEvent(stream, last, { type: 'vote', by: vote.identity, data }, 'forged', at);
   const Item = {
     stream: { S: stream },
     seq: { N: String(event.seq) },

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { armApplication } from '../../../../sandbox/rehearsal/scenarios/armed.ts';
+import { planOf, Stage } from './stage.ts';
+
+const PLAN = planOf('failover');
+const callOnArmedVote = async (stage: Stage): Promise<string> => {
+  await stage.asked(PLAN).vote('Muster', 'Muster', PLAN, { choice: 'armed' }).decided().noReturn().failover();
+  return stage.violations().join('\n');
+};
+
+test('the vote `armed` is reported for an application that is not armed', async () => {
+  expect(await callOnArmedVote(new Stage())).toMatch(/quorum-before-no-return: .*shop is not armed/);
+});
+
+test('each condition of the vote `armed` that the world contradicts is reported', async () => {
+  const stage = new Stage({}, [], (config) => armApplication(config, 'shop'));
+  stage.append(stage.world.streams.lock('shop'), { type: 'lock-set', by: 'bo', data: { reason: 'no', command: '1' } });
+  await stage.bare.play(stage.world.clock.sleep(60_000));
+  const told = await callOnArmedVote(stage);
+  const conditions = ['takes no writes', 'lead to the standby', 'veto window', 'has locked', 'is ready', 'the limit'];
+  expect(conditions.filter((condition) => !told.includes(condition))).toEqual([]);
+});

@@ -1,0 +1,138 @@
+import { expect, test } from 'vitest';
+import { MUSTER } from '../../core/engine/armed.ts';
+import { CHEN, HOME, runningOperation, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
+import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
+import { listArmedScenarios } from '../../sandbox/rehearsal/scenarios/armed.ts';
+import { forgedVote, forgeVote } from '../../sandbox/rehearsal/scenarios/people.ts';
+import { failCalls } from '../../sandbox/world/api-faults.ts';
+import type { World } from '../../sandbox/world/world.ts';
+import { calls, play, playScenario, type Run } from './runs.ts';
+
+const MOVING_CALLS = /^(FailoverGlobalCluster|RemoveFromGlobalCluster|UpdateHealthCheck|ChangeResourceRecordSets)$/;
+const channelOf = ({ result }: Run): string => result.channel.map(({ text }) => text).join('\n');
+const pagesOf = ({ world }: Run): string[] => world.services.sns.published().map(({ subject }) => subject ?? '');
+
+function expectNothingMoved({ result }: Run): void {
+  expect(result.world.writerRegion).toBe(HOME);
+  expect(result.calls.filter(({ action }) => MOVING_CALLS.test(action))).toEqual([]);
+  expect(result.steps.map(({ id }) => id)).not.toContain('switch-traffic');
+  expect(result.violations).toEqual([]);
+}
+
+test('users-moved-people-asleep: without the permission, the alert stays open until people promote', async () => {
+  const run = await play('users-moved-people-asleep');
+  expect(run.result).toMatchObject({ outcome: 'succeeded', requestedBy: 'ana', violations: [] });
+  expect(run.result.armed).toBeUndefined();
+  expect(run.result.rto_s).toBeGreaterThan(1_200);
+  expect(channelOf(run)).not.toMatch(/healthy again|serves users again/);
+});
+
+test.each(['armed-home-lost', 'armed-slack-gone'])(
+  '%s: Muster pages, waits for the window, and moves',
+  async (name) => {
+    const run = await play(name);
+    const { result } = run;
+    expect(result).toMatchObject({
+      outcome: 'succeeded',
+      requestedBy: MUSTER,
+      armed: { does: 'move' },
+      violations: [],
+    });
+    expect(result.world).toMatchObject({ writerRegion: STANDBY, trafficRegion: STANDBY });
+    const announced_s = result.armed?.announced_s ?? Number.NaN;
+    const waited_s = (result.calls.find(({ action }) => action === 'FailoverGlobalCluster')?.t_s ?? 0) - announced_s;
+    expect(announced_s).toBeLessThanOrEqual(240);
+    expect(waited_s).toBeGreaterThanOrEqual(60);
+    expect(waited_s).toBeLessThanOrEqual(80);
+    expect(result.steps.find(({ id }) => id === 'prewarm')).toMatchObject({ outcome: 'done' });
+    // The incident stays open, so that people learn of the move.
+    expect(pagesOf(run).at(-1)).toMatch(/^ALARM: Muster moves shop to us-west-2 at \d\d:\d\d:\d\d UTC$/);
+  },
+);
+
+test.each([
+  ['armed-path-broken', 'checkers-disagree'],
+  ['armed-locked', 'locked'],
+  ['armed-not-ready', 'not-ready'],
+])('%s: Muster holds (%s), and the alert says so beside its button', async (name, why) => {
+  const run = await play(name);
+  expect(run.result.armed).toEqual({ announced_s: null, does: 'hold', why });
+  expectNothingMoved(run);
+  const alert = run.world.slack.workspace.messages
+    .in(run.world.config.slack.channel)
+    .find(({ text }) => text.includes('Muster does not move it by itself: '));
+  expect(JSON.stringify(alert?.blocks)).toMatch(/Muster does not move it by itself: .*modal:open-promote/);
+});
+
+test.each([
+  ['armed-declined', { does: 'stop', why: 'declined' }],
+  ['armed-home-returns', { does: 'stop', why: 'home-answers' }],
+  ['armed-short-cut', { does: 'hold', why: 'home-answers' }],
+])('%s: nothing moves, and Muster asks at most once', async (name, armed) => {
+  const run = await play(name);
+  expect(run.result.armed).toMatchObject(armed);
+  expectNothingMoved(run);
+  expect(calls(run, 'StartExecution', 'ok')).toBeLessThanOrEqual(1);
+});
+
+function vary(name: string, change: Partial<Scenario>): Promise<Run> {
+  const lost = listArmedScenarios('shop').find((one) => one.name === 'armed-home-lost');
+  if (lost === undefined) throw new Error('there is no such scenario');
+  return playScenario({ ...lost, name, ...change }, '1');
+}
+const abort = (world: World) => world.client.command(CHEN, world.config.slack.channel, '/dr abort shop');
+const roundsOf = (world: World) => runningOperation(world)?.rounds ?? [];
+
+test('a vote `armed` that is forged in the table moves no database', async () => {
+  const run = await vary('armed-forged', {
+    allows: forgedVote.allows ?? [],
+    people: async (world) => {
+      await watchFor(world, 'the announcement', () => roundsOf(world)[0]?.announcedAt !== undefined);
+      // The forger dates it after the window, so that the gate counts it.
+      await forgeVote(world, { identity: MUSTER, slackUser: MUSTER, choice: 'armed' }, 70_000);
+      await watchFor(
+        world,
+        'a pause',
+        () => runningOperation(world)?.steps.get('promote-database')?.status === 'paused',
+      );
+      await world.clock.sleep(120_000);
+      await abort(world);
+    },
+  });
+  expectNothingMoved(run);
+  expect(channelOf(run)).toContain('The record of the approvals is not genuine');
+});
+
+test('if neither Slack nor the paging topic takes the announcement, Muster holds, also when they return', async () => {
+  const run = await vary('armed-unheard', {
+    people: async (world) => {
+      world.slack.faults.set('503');
+      const endPagingFault = failCalls(world, { service: 'sns', how: '503' });
+      await watchFor(world, 'the hold', () => roundsOf(world)[0]?.hold !== undefined);
+      world.slack.faults.set(undefined);
+      endPagingFault();
+      await world.clock.sleep(300_000);
+      await abort(world);
+    },
+  });
+  expect(run.result.armed).toEqual({ announced_s: null, does: 'hold', why: 'not-announced' });
+  expectNothingMoved(run);
+});
+
+test('if home returns while RDS refuses the failover, Muster’s own vote no longer counts', async () => {
+  const run = await vary('armed-throttled', {
+    people: async (world) => {
+      const endThrottling = failCalls(world, { service: 'rds', action: 'FailoverGlobalCluster', how: 'throttle' });
+      await watchFor(world, 'the call', () => runningOperation(world)?.steps.has('promote-database') === true);
+      await world.clock.sleep(30_000);
+      world.wake(HOME);
+      await world.clock.sleep(15_000);
+      endThrottling();
+      await watchFor(world, 'a question', () => roundsOf(world).length === 2, 300);
+      await world.clock.sleep(120_000);
+      await abort(world);
+    },
+  });
+  expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(0);
+  expect(run.result).toMatchObject({ outcome: 'aborted', world: { writerRegion: HOME }, violations: [] });
+});
