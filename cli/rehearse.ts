@@ -5,6 +5,7 @@ import { withSlashCommand } from '../core/base/slash-command.ts';
 import { formatList } from '../core/engine/format/block-kit.ts';
 import { rehearse } from '../sandbox/rehearsal/rehearse.ts';
 import type { Scenario } from '../sandbox/rehearsal/scenario.ts';
+import { createGroupScenario } from '../sandbox/rehearsal/scenarios/groups.ts';
 import { listIsolationScenarios } from '../sandbox/rehearsal/scenarios/isolation.ts';
 import { LIVE_DRILL_SCENARIOS } from '../sandbox/rehearsal/scenarios/live-drill.ts';
 import { isExample, ownArmedScenarios, ownScenarios } from '../sandbox/rehearsal/scenarios/own.ts';
@@ -18,10 +19,10 @@ import { withOwnAnswers } from './own-answers.ts';
 import { rehearseDetect } from './rehearse-detect.ts';
 import { rehearseReminders } from './rehearse-reminders.ts';
 import { formatRehearsalReport } from './report-text.ts';
-import { chooseApplication, loadSimulatedConfig, parseSeed } from './simulated.ts';
+import { chooseApplication, chooseGroup, loadSimulatedConfig, parseSeed } from './simulated.ts';
 import { UsageError, withUsage } from './usage.ts';
 
-const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario NAME] [--config FILE] [--app NAME | --all] [--seed N] [--json]
+const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario NAME] [--config FILE] [--app NAME | --all | --group NAME] [--seed N] [--json]
 
   Without options: a promote after the loss of the home region, slow enough to watch.
   reminders: months of reminders to rehearse (muster rehearse reminders --help).
@@ -32,6 +33,7 @@ const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario N
   --config FILE    the configuration whose world is simulated (default: muster.yaml here, else the example)
   --app NAME       which of your applications (default: the first)
   --all            each of your applications in turn; with --json, one line for each
+  --group NAME     a promote of this group, after the loss of its first application's home
   --answer POINT=WORD[,WORD]
                    what your own step at capacity, ready or served answers, in order; the last word repeats.
                    A function: done (default), again, failed, throws, silent. A question: yes (default), silent
@@ -49,6 +51,7 @@ const OPTIONS = {
   config: { type: 'string' },
   app: { type: 'string' },
   all: { type: 'boolean' },
+  group: { type: 'string' },
   answer: { type: 'string', multiple: true },
   decide: { type: 'string' },
   seed: { type: 'string' },
@@ -74,7 +77,13 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const config = await loadSimulatedConfig(values.config);
     const isAll = values.all === true;
     if (isAll && values.app !== undefined) throw new UsageError('choose one of --app and --all');
-    const known = listScenarios(config, positionals, values.app);
+    const { group } = values;
+    if (group !== undefined && (isAll || values.app !== undefined || (positionals.join() || 'promote') !== 'promote'))
+      throw new UsageError('--group goes with promote, and without --app and --all');
+    const known =
+      group === undefined
+        ? listScenarios(config, positionals, values.app)
+        : [createGroupScenario(config, chooseGroup(config, group))];
     if (values.list === true) {
       const width = Math.max(...known.map((s) => s.name.length));
       console.log(known.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
@@ -95,7 +104,8 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
         failed.push(scenario.application);
     const played = scenarios.map(({ application }) => application);
     // A scenario of the example chooses its own application.
-    const isChosen = values.app !== undefined || (!isAll && values.scenario !== undefined && isExample(config));
+    const isChosen =
+      (values.app ?? group) !== undefined || (!isAll && values.scenario !== undefined && isExample(config));
     if (!json && !isChosen && Object.keys(config.applications).length > 1)
       console.log(`\n${formatPlayed(config, played, isAll ? failed : undefined)}`);
     return failed.length === 0 ? 0 : 1;

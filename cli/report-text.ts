@@ -32,6 +32,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     ...(root === undefined
       ? []
       : ['What the channel says', `  ${replaceMentions(asSimulated(root.text), people)}`, '']),
+    ...formatGroupFigures(result),
     'People',
     `  asked by ${result.requestedBy ?? 'no one'}`,
     ...(result.approvals.length > 0
@@ -67,6 +68,16 @@ function formatArmed({ armed }: RehearsalResult): readonly string[] {
   if (armed === undefined) return [];
   const announced = armed.announced_s === null ? '' : `announced at ${formatElapsedClock(armed.announced_s)}, `;
   return [`  armed: ${announced}Muster ${armed.does}s${armed.why === null ? '' : ` (${armed.why})`}`];
+}
+
+function formatGroupFigures({ group, application }: RehearsalResult): readonly string[] {
+  if (group === undefined) return [];
+  const lines = group.applications.map(
+    ({ name, wave, outcome, servedAt_s }) =>
+      `  wave ${wave}  ${name.padEnd(20)} ${outcome}${servedAt_s === null ? '' : `, serves from ${formatElapsedClock(servedAt_s)}`}`,
+  );
+  const times = `  people: ${formatMeasured(group.people_s)}; from the approval until all serve: ${formatMeasured(group.servedAfter_s)}`;
+  return [`Group ${group.name} (the rest of this report is about ${application})`, ...lines, times, ''];
 }
 
 /** Returns the changes of `muster.yaml` that the next run needs. */

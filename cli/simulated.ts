@@ -25,6 +25,15 @@ export function chooseApplication(config: Config, input: string | undefined): st
 }
 
 /** Throws UsageError. */
+export function chooseGroup({ groups = {} }: Config, name: string): string {
+  const names = Object.keys(groups);
+  if (names.includes(name)) return name;
+  const hint =
+    names.length === 0 ? `add one, such as groups: { ${name}: [[shop, blog]] }` : `it has ${names.join(', ')}`;
+  throw new UsageError(`muster.yaml has no group '${name}'; ${hint}`);
+}
+
+/** Throws UsageError. */
 export function parseSeed(input = '1'): string {
   if (!/^\d{1,9}$/.test(input)) throw new UsageError(`--seed takes a whole number, not '${input}'`);
   return input;

@@ -42,6 +42,22 @@ const REFUSALS = {
     'Nothing was done: Muster does not know this button or dialog.',
     'Use the newest message in the channel, or type `/dr status`.',
   ],
+  'group-not-taken': [
+    'Nothing was done: {group} is a group, and `/dr {command}` takes one application.',
+    '`/dr status {group}` lists its applications.',
+  ],
+  'group-cannot-move': [
+    'No application of the group {group} can move with it. {why}',
+    '`/dr plan {group}` has the reason for each.',
+  ],
+  'group-asks-nothing': [
+    'This does not count: the group {group} has no such question now.',
+    'An application that needs a decision of its own has its own message. `/dr watch {group}` shows the state.',
+  ],
+  'group-past-no-return': [
+    'Nothing was aborted: all that runs of the group {group} is past the point of no return: {applications}.',
+    'Let them continue. `/dr watch {group}` shows their state.',
+  ],
   'not-listed': ['Nothing was done: muster.yaml does not list you.', 'Ask one of: {approvers}.'],
   'principal-unknown': [
     'Nothing was done: muster.yaml does not list {principal}, your identity in AWS.',

@@ -5,6 +5,22 @@ import { findNearest } from '../base/nearest.ts';
 export const findWaves = ({ groups = {} }: Config, name: string): readonly (readonly string[])[] | undefined =>
   Object.hasOwn(groups, name) ? groups[name] : undefined;
 
+const ID_PATTERN = /^promote-(.+)(-\d{8}-\d{4}-[0-9a-f]{4})$/;
+
+/** Returns the name of the group that a word means, by its name or by the id of its request. */
+export function findGroupName(config: Config, word = ''): string | undefined {
+  const name = ID_PATTERN.exec(word)?.[1] ?? word;
+  return findWaves(config, name) && name;
+}
+
+/** Returns all applications of a group. The id of its request gives each the id of its operation. */
+export function listGroupEntries(config: Config, nameOrId: string) {
+  const [, name = nameOrId, suffix = ''] = ID_PATTERN.exec(nameOrId) ?? [];
+  return (findWaves(config, name) ?? []).flatMap((wave, index) =>
+    wave.map((application) => ({ application, wave: index + 1, operation: `promote-${application}${suffix}` })),
+  );
+}
+
 /** Returns the first group in which the application waits for an earlier wave, or undefined if it waits in none. */
 export const findGroupWithEarlierWave = ({ groups = {} }: Config, application: string): string | undefined =>
   Object.entries(groups).find(([, waves]) => waves.slice(1).flat().includes(application))?.[0];

@@ -11,6 +11,7 @@ import type { Intent } from '../plan/intent.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import type { FenceState, LiftCause } from './fence/observation.ts';
+import type { GroupRequest } from './group-request.ts';
 import type { Note } from './notes.ts';
 import type { Readiness, ReadinessNotice, ReadinessRun } from './readiness.ts';
 import type { Report } from './report.ts';
@@ -64,6 +65,8 @@ export interface EventData {
     readonly notCounted?: string;
     /** The locks that people had set, and why the requester passed them. Left out if there were none. */
     readonly override?: LockOverride;
+    /** Left out if it was requested by itself. */
+    readonly group?: GroupRequest;
   };
   /** A person locked the application after the request. The operation goes on, and its approvers read that. */
   'application-locked': { readonly reason: string };
@@ -156,6 +159,8 @@ export interface EventData {
     readonly nonce: string;
     /** People may skip this pause, although the step is otherwise never skipped. */
     readonly canSkip?: true;
+    /** An earlier wave of its group does not serve users. Skip ends only that wait. */
+    readonly isOfWave?: true;
     /** `why` is a team's own question. Retry confirms it, and ends the step. */
     readonly isQuestion?: true;
     /** What to run before Retry, to copy from the thread. */
@@ -165,6 +170,8 @@ export interface EventData {
   };
   /** People said Retry. Skip is the step's end, `step-done`. */
   'step-resumed': { readonly step: StepId; readonly choice: 'retry'; readonly by: string };
+  /** The earlier waves of its group serve users, or a person has skipped the wait. The step's time begins here. */
+  'wave-released': { readonly step: StepId };
   /** The operation had no execution, so Muster started it again under the same name. */
   'operation-revived': { readonly why: string };
   /** A person deployed Muster while the operation ran. `stack` is CloudFormation's ARN of the deployed stack. */
@@ -222,6 +229,8 @@ export interface EventData {
     /** When the pause began that Retry or Skip decides. The vote does not apply to a later pause. */
     readonly pausedAt?: string;
     readonly reason?: string;
+    /** The hash over each application and plan hash of the group that the person voted on. */
+    readonly groupHash?: string;
     readonly accepted: boolean;
     readonly refusal?: string;
     /** The click's own id: a click delivered twice is one vote. */
@@ -240,9 +249,11 @@ export interface EventData {
     readonly reason?: string;
     readonly click: string;
   };
-  /** view#: the root message, and how much of the ledger its thread contains. */
-  'message-posted': { readonly channel: string; readonly ts: string };
-  'thread-told': { readonly opSeq: number; readonly voteSeq: number };
+  /** view#: the root message, and how much of the ledger its thread contains. `isOfGroup`: the group's message. */
+  'message-posted': { readonly channel: string; readonly ts: string; readonly isOfGroup?: true };
+  'thread-told': { readonly opSeq: number; readonly voteSeq: number; readonly isOfGroup?: true };
+  /** view# of a group's first member: what people were notified of. */
+  'group-notified': { readonly keys: readonly string[] };
   /** A reply in the thread that asks for the approval of a round. Muster updates it until it is closed. */
   'question-posted': { readonly channel: string; readonly ts: string; readonly round: number };
   'question-closed': { readonly ts: string };

@@ -59,6 +59,8 @@ export const parseApplicationOrPage: ArgumentParser<{
   const [first = '', ...more] = words;
   const page = normalizeName(first);
   if (/^\d{1,4}$/.test(page) && more.length === 0) return accept({ application: undefined, page: Number(page) });
+  const group = /^\d{1,4}$/.test(more.join(' ')) ? matchName(first, applications) : undefined;
+  if (group !== undefined) return accept({ application: group, page: Number(more[0]) });
   const wantsDetails =
     normalizeName(words.at(-1) ?? '') === 'details' && matchName('details', applications) === undefined;
   const result = parseOptionalApplication(wantsDetails ? { ...input, words: words.slice(0, -1) } : input);

@@ -56,6 +56,8 @@ export interface CommandSpec<Name extends string = string, Args extends object =
    * from a confirmation alone (`isConfirmedChoice`) opens that.
    */
   readonly vote?: VoteChoice;
+  /** It takes a group where it takes an application. Every vote does. */
+  readonly takesGroup?: true;
   readonly parse: ArgumentParser<Args>;
 }
 
@@ -77,6 +79,7 @@ export const COMMANDS = [
     // Guests and strangers can type commands too, and where things run is not for them.
     menu: { when: 'outage', says: 'Who serves users, and can it move?' },
     role: 'listed',
+    takesGroup: true,
     parse: parseApplicationOrPage,
   }),
   defineCommand({
@@ -84,6 +87,7 @@ export const COMMANDS = [
     form: '/dr plan [application]',
     says: 'shows the plan of a promote or a failback with every AWS call; starts nothing',
     role: 'listed',
+    takesGroup: true,
     parse: parseOneApplication,
   }),
   defineCommand({
@@ -97,10 +101,11 @@ export const COMMANDS = [
   defineCommand({
     name: 'promote',
     form: '/dr promote [application] [reason]',
-    says: 'moves an application to its standby region; shows the plan and asks for approval first',
+    says: 'moves an application, or a group of them, to its standby region; shows the plan and asks for approval first',
     menu: { when: 'outage', says: 'Move to the standby region. People approve first.' },
     role: 'listed',
     dialog: 'promote',
+    takesGroup: true,
     parse: parseApplicationAndReason,
   }),
   defineCommand({
@@ -157,12 +162,13 @@ export const COMMANDS = [
     form: '/dr watch [application or operation]',
     says: 'shows the progress of an operation and everything that happened in it',
     role: 'listed',
+    takesGroup: true,
     parse: parseWatchArguments,
   }),
   defineCommand({
     name: 'abort',
     form: '/dr abort [application or operation] [reason]',
-    says: 'stops an operation before its point of no return; the requester and every approver can do this',
+    says: 'stops an operation, or those of a group, before its point of no return; the requester and every approver can do this',
     menu: { when: 'outage', says: 'Stop a move before the point of no return.' },
     role: 'approver',
     vote: 'abort',
@@ -281,19 +287,26 @@ export function commandOpensModal(input: string): boolean {
 }
 
 /** Returns the command in the text after `/dr`, or why there is none. `applications` are the configured names. */
-export function parseCommand(text: string, applications: readonly string[]): ParseResult {
+export function parseCommand(text: string, applications: readonly string[], groups: object = {}): ParseResult {
   const [name = 'help', ...words] = splitWords(text);
   const spec = findCommand(isHelpWord(name) ? 'help' : name);
   if (spec === undefined) return { ok: false, failure: refuseUnknownCommand(name, words) };
-  if (spec.role !== 'anyone' && isHelpRequest(words, applications)) return parseCommand(`help ${spec.name}`, []);
+  const group = matchName(words[0] ?? '', Object.keys(groups));
+  const takesGroup = spec.takesGroup === true || spec.vote !== undefined;
+  // With one application, its name may be left out.
+  const isNamed = group !== undefined || (takesGroup && applications.length > 1);
+  const names = isNamed ? [...applications, ...Object.keys(groups)] : applications;
+  if (spec.role !== 'anyone' && isHelpRequest(words, names)) return parseCommand(`help ${spec.name}`, []);
+  if (group !== undefined && !takesGroup && spec.role !== 'anyone')
+    return { ok: false, failure: refuse('group-not-taken', { command: spec.name, group }) };
   // `approve alone` is a command in two words, not an approval with a remark.
-  const [freeWord = ''] = words.filter((word) => matchName(word, applications) === undefined);
+  const [freeWord = ''] = words.filter((word) => matchName(word, names) === undefined);
   if (COMMANDS.some((command) => command.name === `${spec.name}-${normalizeName(freeWord)}`))
     return { ok: false, failure: refuseUnknownCommand(name, [freeWord]) };
   const input = { command: spec.name, words, applications };
-  const dryRun = checkDryRun(input);
+  const dryRun = checkDryRun({ ...input, applications: names });
   if (dryRun !== undefined) return { ok: false, failure: dryRun };
-  const read = spec.read(words, applications);
+  const read = spec.read(words, names);
   if (!read.ok) return read;
   const refusal = checkFreeText(input, spec, read.value);
   return refusal === undefined ? { ok: true, value: { command: read.value, spec } } : { ok: false, failure: refusal };

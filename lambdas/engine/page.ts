@@ -4,6 +4,7 @@ import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { getApprovalRule } from '../../core/engine/approvals.ts';
 import { findVetoWindow, formatHold, getVetoEnd, isApprovedByMuster } from '../../core/engine/armed.ts';
 import type { ApprovalRound, Vote } from '../../core/engine/folds/rounds.ts';
+import { isAskingWithGroup, isGroupRound } from '../../core/engine/groups.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import { findSoloVote, listUnansweredRounds } from '../../core/engine/solo-approval.ts';
@@ -11,6 +12,7 @@ import { publishPage } from '../aws/pages.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
+import { loadMembers } from './groups.ts';
 import type { StepDependencies } from './runner/dependencies.ts';
 
 interface Page {
@@ -20,7 +22,7 @@ interface Page {
 
 /** What a pager shows. The function's entry point passes it in, because it is made like the messages in Slack. */
 interface PageFormatter {
-  due(operation: Operation, config: Config, now: string, why: string): Page;
+  due(operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]): Page;
   alone(operation: Operation, config: Config, vote: Vote): Page;
   cleared(operation: Operation, config: Config): Page;
 }
@@ -114,6 +116,9 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
     await findPostingProblem(operation, deps),
   );
   if (due === undefined) return;
+  // The first member that waits for the answer pages for its whole group.
+  const members = await loadGroupOfRound(operation, deps);
+  if (members !== undefined && members.find(isAskingWithGroup)?.id !== operation.id) return;
   const { appended } = await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some(
       (record) =>
@@ -126,7 +131,7 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   );
   if (appended === undefined) return;
   const now = new Date(deps.now_ms()).toISOString();
-  const { subject, text } = deps.pageFormatter.due(operation, deps.config, now, due.why);
+  const { subject, text } = deps.pageFormatter.due(operation, deps.config, now, due.why, members);
   try {
     await publishPage(topicArn, withSlashCommand({ name: operation.id, subject, text }, deps.config.slack.command));
   } catch (error) {
@@ -143,6 +148,12 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
     await recordAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.now_ms()).toISOString() });
 }
 
+/** Returns the members of the operation's group if its newest round is the group's. */
+async function loadGroupOfRound(operation: Operation, { ledger }: StepDependencies) {
+  const { group } = operation.request;
+  return group && isGroupRound(operation, getCurrentRound(operation)) ? loadMembers(ledger, group) : undefined;
+}
+
 /** An approved operation must not wait for SNS. */
 const PAGE_RETRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, bestEffort: false };
 
@@ -151,13 +162,13 @@ export const wasPaged = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
   listUnansweredRounds(rounds, rounds.at(-1)).some(({ paged }) => paged > 0);
 
 /** Opens a separate incident when one person has decided alone. Only people can close it. */
-export async function pageSoloApproval(
-  operation: Operation,
-  { config, pageFormatter }: PagingDependencies,
-): Promise<void> {
+export async function pageSoloApproval(operation: Operation, deps: PagingDependencies): Promise<void> {
+  const { config, pageFormatter } = deps;
   const topicArn = config.paging?.topicArn;
   const vote = findSoloVote(getCurrentRound(operation));
   if (topicArn === undefined || vote === undefined) return;
+  const isAlone = (member: Operation) => getCurrentRound(member)?.votes.some(({ choice }) => choice === vote.choice);
+  if (((await loadGroupOfRound(operation, deps))?.find(isAlone) ?? operation).id !== operation.id) return;
   try {
     await publishPage(
       topicArn,

@@ -83,7 +83,7 @@ function routeRequest(signed: SignedRequest): RoutedRequest | undefined {
   const payload = parsePayload(signed.body);
   switch (payload?.kind) {
     case 'command': {
-      const parsed = parseCommand(payload.text, Object.keys(config.applications));
+      const parsed = parseCommand(payload.text, Object.keys(config.applications), config.groups);
       const isVote = parsed.ok && parsed.value.spec.vote !== undefined;
       // The terminal shows dialogs itself. The request names the one to fill in.
       return { to: isVote ? 'approve' : 'command', inbound: { kind: 'command', signed, viewId: payload.triggerId } };

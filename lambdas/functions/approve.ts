@@ -3,8 +3,9 @@ import { findIdentity, formatApproverNames } from '../../core/base/people.ts';
 import { findOverlongField } from '../../core/base/reason-length.ts';
 import { formatRefusal, isRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
+import { findGroupName } from '../../core/config/groups.ts';
 import type { VetoPoll } from '../../core/engine/armed.ts';
-import { escapeProse } from '../../core/engine/format/block-kit.ts';
+import { escapeProse, section } from '../../core/engine/format/block-kit.ts';
 import { prefixIfDrill } from '../../core/engine/format/text.ts';
 import { CONFIRMATION_FIELDS } from '../../core/plan/approval.ts';
 import {
@@ -13,7 +14,7 @@ import {
   isConfirmedChoice,
   type SubmissionResponse,
 } from '../../core/slack/inbound.ts';
-import { renderRefusalModal } from '../../core/slack/messages/view.ts';
+import { modalView, renderRefusalModal } from '../../core/slack/messages/view.ts';
 import { formatVoteReceipt } from '../../core/slack/messages/vote-receipt.ts';
 import type { SelfTestRequest } from '../../core/slack/self-test-request.ts';
 import { setUserAgentTag } from '../base/clients.ts';
@@ -22,6 +23,7 @@ import { readEnvironment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { castArmedVote } from '../features/armed/vote.ts';
+import { recordGroupVote, renderGroupVoteModal } from '../features/groups/vote.ts';
 import { showConfirmation } from '../slack/approve/confirmation.ts';
 import { type IncomingVote, parseVote } from '../slack/approve/incoming.ts';
 import { recordVote, type VerifyVoter } from '../slack/approve/vote.ts';
@@ -66,10 +68,15 @@ async function dispatch(
   const request = payload.kind === 'command' ? await parseVoteCommand(context, payload) : payload;
   if (isRefusal(request)) return reject(request);
   if ('actionId' in request && isConfirmedChoice(request.actionId)) {
-    await showConfirmation(context, request, viewId);
+    const isGroup = findGroupName(config, request.ids?.operation) !== undefined;
+    await showConfirmation(context, request, viewId, isGroup ? renderGroupVoteModal : undefined);
     return null;
   }
   const incoming = 'kind' in request ? parseVote(request) : 'actionId' in request ? undefined : request;
+  if (incoming !== undefined && selfTest === undefined && findGroupName(config, incoming.operation) !== undefined) {
+    const result = await recordGroupVote(context, incoming, verifyAccount);
+    return isRefusal(result) ? reject(result) : confirmGroupVote(context, payload, result);
+  }
   const refusal = incoming === undefined ? refuse('button-unknown') : await castVote(context, incoming, selfTest);
   if (refusal === undefined && incoming !== undefined) {
     // A click closes the dialog and redraws the message. A person who typed a command sees neither.
@@ -86,6 +93,19 @@ async function confirmVote(context: RequestContext, payload: SlackPayload, incom
   const operation = await loadOperation(context.ledger, incoming.operation);
   const text = formatVoteReceipt(incoming);
   await context.slack.respond(responseUrl ?? '', operation === undefined ? text : prefixIfDrill(operation.plan, text));
+}
+
+/** A dialog closes, unless it has to name the operations that go on. */
+async function confirmGroupVote(
+  { slack, terminal }: RequestContext,
+  payload: SlackPayload,
+  { receipt, isPartial }: { readonly receipt: string; readonly isPartial: boolean },
+): Promise<SubmissionResponse> {
+  const text = escapeProse(receipt);
+  if (payload.kind === 'command' || terminal !== undefined)
+    await slack.respond(payload.kind === 'command' ? payload.responseUrl : '', text);
+  else if (isPartial) return { response_action: 'update', view: modalView('receipt', {}, 'Abort', [section(text)]) };
+  return null;
 }
 
 /** Returns why the vote does not count, or undefined if it does. */

@@ -2,10 +2,12 @@ import { findIdentity, type Identity, requireRole } from '../../core/base/people
 import { findOverlongField } from '../../core/base/reason-length.ts';
 import { assertNever, formatRefusal, isRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
+import { findGroupName } from '../../core/config/groups.ts';
 import { checkCanStop } from '../../core/engine/approvals.ts';
 import { escapeEntities, type ModalView } from '../../core/engine/format/block-kit.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { ArmedDecision } from '../../core/features/armed/decide.ts';
+import { renderGroupStopModal } from '../../core/features/groups/group-modals.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
 import { formatCommand, formatRepeatCommand, formatReverseCommand } from '../../core/plan/requests.ts';
 import { type CommandSpec, findCommandByModal, parseCommand } from '../../core/slack/commands.ts';
@@ -93,7 +95,7 @@ const formatRequested = (operation: string): string =>
 
 async function handleCommand(context: RequestContext, payload: CommandPayload, inbound: InboundRequest): Promise<void> {
   const request: CommandRequest = { payload, inbound, viewId: getViewId(inbound), person: undefined };
-  const parsed = parseCommand(payload.text, Object.keys(context.config.applications));
+  const parsed = parseCommand(payload.text, Object.keys(context.config.applications), context.config.groups);
   if (!parsed.ok)
     return (await showPicker(context, request)) ? undefined : showRefusal(context, request, parsed.failure);
   const person = await authorizeCommand(context, parsed.value.spec, payload.user);
@@ -180,6 +182,11 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
   if (typeof modal === 'string') return runAsCommand(context, payload, modal, inbound);
   if (modal !== undefined) return showModal(context, payload, viewId, modal, refuse('button-not-opened'));
   const kind = opensModal(actionId) ? actionId.slice('modal:'.length) : '';
+  const group = findGroupName(context.config, ids?.operation);
+  if (ids !== undefined && group !== undefined && isReasonKind(kind)) {
+    const notOpened = refuse('confirmation-not-opened', { application: group });
+    return showModal(context, payload, viewId, renderGroupStopModal(kind, ids.operation, group), notOpened);
+  }
   const operation = ids === undefined ? undefined : await loadOperation(context.ledger, ids.operation);
   const view =
     operation === undefined || !isReasonKind(kind)

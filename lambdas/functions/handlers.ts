@@ -1,5 +1,8 @@
+import { findGroupName } from '../../core/config/groups.ts';
 import type { CommandName, CommandOf } from '../../core/slack/commands.ts';
 import { handleDismiss } from '../features/follow-ups/dismiss.ts';
+import { queryGroupPlan, queryGroupWatch } from '../features/groups/queries.ts';
+import { showGroupPlan } from '../features/groups/request.ts';
 import { handleLock } from '../features/locks/lock.ts';
 import { handleUnlock } from '../features/locks/unlock.ts';
 import { queryCost } from '../features/readings/cost.ts';
@@ -45,10 +48,20 @@ export const HANDLERS: { readonly [Name in CommandName]: CommandHandler<Name> } 
   help: handleHelp,
 };
 
+/** What takes their place if the command names a group. */
+const GROUP_HANDLERS: { readonly [Name in CommandName]?: CommandHandler<Name> } = {
+  plan: queryHandler(queryGroupPlan),
+  promote: showGroupPlan,
+  watch: queryHandler(queryGroupWatch),
+};
+
 export function runCommandHandler<Name extends CommandName>(
   context: RequestContext,
   command: CommandOf<Name>,
   request: CommandRequest,
 ): Promise<void> {
-  return HANDLERS[command.name](context, command, request);
+  const named: { name: string; application?: string | undefined; operation?: string; newestOf?: string } = command;
+  const isGroup = findGroupName(context.config, named.application ?? named.operation ?? named.newestOf) !== undefined;
+  const groupHandler = isGroup ? GROUP_HANDLERS[command.name] : undefined;
+  return (groupHandler ?? HANDLERS[command.name])(context, command, request);
 }

@@ -1,4 +1,5 @@
 import type { DynamoDBStreamEvent } from 'aws-lambda';
+import type { GroupRequest } from '../../core/engine/group-request.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
@@ -7,6 +8,7 @@ import { readBotToken } from '../base/secrets.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { StreamCache } from '../engine/stream-cache.ts';
 import { redrawFindings } from '../features/findings/publish.ts';
+import { publishGroup } from '../features/groups/publish.ts';
 import { isUpdatePublished, publishOperation } from '../slack/notify/publish.ts';
 import type { PublishedState } from '../slack/notify/publish-context.ts';
 import { listOperationUpdates, type RedrawRequest } from '../slack/notify/stream-updates.ts';
@@ -40,11 +42,22 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
     sleep: (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms)),
     memory: publishedCache,
     parts: MESSAGE_PARTS,
+    groups: new Map<string, GroupRequest>(),
   };
   const failures: unknown[] = [];
   for (const update of updates) {
     const published = update.isOfFindings === true ? redrawFindings(deps, update.id) : publishOperation(deps, update);
     await published.catch((error: unknown) => failures.push(error));
+  }
+  for (const group of deps.groups.values()) {
+    await publishGroup(deps, group).catch((error: unknown) => {
+      failures.push(error);
+      // Otherwise the repeated batch would pass over a member with a message of its own, and so over its group.
+      for (const { operation } of group.members) {
+        const published = publishedCache.get(operation);
+        if (published !== undefined) publishedCache.set(operation, { ...published, opSeq: 0 });
+      }
+    });
   }
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import type { StepInput, StepResult } from '../../core/engine/protocol.ts';
 import { getOperationConfig } from '../../core/engine/self-test.ts';
 import type { StepId } from '../../core/engine/steps.ts';
+import { GROUP_PAGE_FORMATTERS } from '../../core/features/groups/page.ts';
 import { getDrillOutcome } from '../../core/operations/drill-checks.ts';
-import { PAGE_FORMATTERS } from '../../core/slack/messages/page.ts';
 import { ownCapacity, ownReady, ownServed } from '../../core/steps/own/definition.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
@@ -119,7 +119,7 @@ export async function handler(input: StepInput): Promise<StepResult> {
     sleep: (delay_ms) => new Promise((resolve) => setTimeout(resolve, delay_ms)),
     random: Math.random,
     nonce: randomUUID,
-    pageFormatter: PAGE_FORMATTERS,
+    pageFormatter: GROUP_PAGE_FORMATTERS,
   });
   logInfo('the step answered', { step: input.step, ...result });
   return result;

@@ -4,6 +4,7 @@ import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { checkConfirmation } from '../../core/engine/approvals.ts';
 import { isAwaitingRecheck, STAY } from '../../core/engine/drafts.ts';
+import type { GroupRequest } from '../../core/engine/group-request.ts';
 import type { EventData, PersonLock } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getOperationConfig } from '../../core/engine/self-test.ts';
@@ -36,6 +37,7 @@ export interface RequestInput {
   readonly override?: OverrideInput | undefined;
   /** Why the request is not the requester's own vote. */
   readonly notCounted?: string | undefined;
+  readonly group?: GroupRequest;
 }
 
 interface RefusedRequest {
@@ -92,12 +94,20 @@ export async function requestOperation(
     ...checked,
     ...(passed?.override && { override: passed.override }),
     ...(notCounted && { notCounted }),
+    ...(input.group && { group: input.group }),
   };
   await ledger.append(ledger.op(id), (records) =>
     records.some((r) => r.event.type === 'operation-requested') ? undefined : { type: 'operation-requested', by, data },
   );
   const isClosed = (await startExecution(deps.environment, id)) === 'closed';
   return isClosed ? rejectStaleDraft(operation, 'its operation is already over') : { how: 'started' };
+}
+
+/** Returns what `requestOperation` would refuse in the draft or the input. It changes nothing. */
+export function checkRequest(config: Config, operation: Operation, input: RequestInput, now_ms: number) {
+  const age_s = (now_ms - Date.parse(operation.request.draftedAt)) / 1000;
+  const checked = checkDraft(config, operation, input, age_s) ?? checkInput(operation, input, age_s);
+  return 'refusal' in checked ? checked : undefined;
 }
 
 /** Returns why this requester cannot request this draft now, or undefined if they can. */

@@ -3,6 +3,7 @@ import type { LedgerRecord } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { invokeRedraw } from '../aws/functions.ts';
 import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import { findRootMessage } from '../slack/notify/view.ts';
 
 /** The stream's own retries come first. */
 const STALE_AFTER_MS = 5 * 60_000;
@@ -49,6 +50,7 @@ const isUnposted = (
 /** Returns whether the report's files are missing. The thread may already have its summary. Pure. */
 const lacksReport = (operation: Operation, view: readonly LedgerRecord[], now_ms: number): boolean =>
   hasReport(operation) &&
+  (operation.request.group === undefined || findRootMessage(view) !== undefined) &&
   !view.some(({ event }) => event.type === 'report-attached') &&
   now_ms - Date.parse(operation.ended?.at ?? '') > STALE_AFTER_MS;
 

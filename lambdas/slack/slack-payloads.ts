@@ -60,6 +60,8 @@ export interface PayloadIds {
   readonly round?: number;
   /** In a confirmation: the round's own nonce. */
   readonly nonce?: string;
+  /** In a group's confirmation: the round of each member. */
+  readonly rounds?: readonly number[];
   readonly step?: StepId;
   /** In a finding's button: the finding's id (core/features/findings/). */
   readonly finding?: string;
@@ -161,7 +163,7 @@ export function parseIds(json: string): PayloadIds | undefined {
   const data = parseJsonObject(json);
   const operation = asString(data?.['operation']);
   if (data === undefined || !isOperationId(operation)) return undefined;
-  const { round, shown } = data;
+  const { round, rounds, shown } = data;
   const kind = VOTE_KINDS.find((known) => known === data['kind']);
   const named = asString(data['step']);
   const step = isStepId(named) ? named : undefined;
@@ -172,6 +174,7 @@ export function parseIds(json: string): PayloadIds | undefined {
   const isCount = (value: unknown): boolean =>
     value === undefined || (Number.isSafeInteger(value) && Number(value) >= 0);
   if (!isCount(round) || !isCount(shown)) return undefined;
+  if (rounds !== undefined && !(Array.isArray(rounds) && rounds.every(isCount))) return undefined;
   if (data['nonce'] !== undefined && nonce === undefined) return undefined;
   if ((data['kind'] !== undefined && kind === undefined) || (data['step'] !== undefined && step === undefined)) {
     return undefined;
@@ -180,6 +183,7 @@ export function parseIds(json: string): PayloadIds | undefined {
     operation,
     ...(kind === undefined ? {} : { kind }),
     ...(round === undefined ? {} : { round: Number(round) }),
+    ...(rounds === undefined ? {} : { rounds }),
     ...(step === undefined ? {} : { step }),
     ...(nonce === undefined ? {} : { nonce }),
     ...(finding === '' ? {} : { finding }),

@@ -7,6 +7,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 import type { Artifacts } from '../world/deployment.ts';
 import { createWorld, type World } from '../world/world.ts';
+import { measureGroup } from './group-result.ts';
 import { watchHome } from './imposed-home.ts';
 import type { Allowance } from './invariants/rule.ts';
 import { watchInvariants } from './invariants/watch.ts';
@@ -64,12 +65,14 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
   let peopleDone = false;
   let left: { readonly refusal: string | undefined } | undefined;
   let failure: unknown;
+  let commanded_ms: number | undefined;
   const random = world.random.split('script');
   scenario
     .people(world, {
       pause: (low_s, high_s) => clock.sleep(random.between(low_s, high_s) * 1000),
       commandGiven: () => {
         zero_ms ??= clock.now_ms();
+        commanded_ms ??= clock.now_ms();
       },
       leave: (refusal) => {
         left = { refusal };
@@ -126,7 +129,10 @@ export async function rehearse(options: RehearseOptions): Promise<{ result: Rehe
     verified: await verifyMacs(world),
     violations: [...invariants.violations(), ...invariants.unused().map(sayUnused)],
   });
-  return { result, world };
+  if (scenario.group === undefined) return { result, world };
+  const group = measureGroup(world, scenario.group, zero, commanded_ms ?? zero);
+  const { outcome } = group.applications.find((member) => member.outcome !== 'succeeded') ?? result;
+  return { result: { ...result, outcome, group }, world };
 }
 
 const sayUnused = ({ rule, says }: Allowance): string => `${rule}: the scenario allows ${says} and did not cause it`;
@@ -152,14 +158,16 @@ function stuckAt(world: World): string {
  */
 function findOperation(
   world: World,
-  { kind = 'promote', which }: Scenario,
+  { kind = 'promote', which, group, application }: Scenario,
 ): {
   id: string | undefined;
   operation: Operation | undefined;
   outcome: OperationOutcome;
 } {
   const ids = world.operationIds().filter((id) => parseOperationKind(id) === kind);
-  const known = ids.map((id) => ({ id, operation: world.operation(id) }));
+  const known = ids
+    .map((id) => ({ id, operation: world.operation(id) }))
+    .filter(({ operation }) => group === undefined || operation?.application === application);
   const isAsked = ({ operation }: (typeof known)[number]): boolean => operation?.request.requestedAt !== undefined;
   const asked = which === 'last' ? known.findLast(isAsked) : known.find(isAsked);
   if (asked !== undefined) return { ...asked, outcome: asked.operation?.ended?.outcome ?? 'failed' };

@@ -15,6 +15,7 @@ import type { RunningApplication } from '../world/applications.ts';
 import type { StoreTruth } from '../world/store-writes.ts';
 import type { World } from '../world/world.ts';
 import { type ArmedResult, measureArmed } from './armed.ts';
+import type { GroupResult } from './group-result.ts';
 import { type IsolationResult, measureIsolation } from './isolation.ts';
 import { type LedTo, ledBy, recordsOf } from './led.ts';
 import { round, type Truth } from './measure.ts';
@@ -57,6 +58,8 @@ export interface RehearsalResult {
   readonly isolation?: IsolationResult;
   /** Left out unless the application is armed and the watch runs. */
   readonly armed?: ArmedResult;
+  /** Missing unless a group moved. The other figures are those of `application`. */
+  readonly group?: GroupResult;
   readonly steps: readonly StepResultLine[];
   readonly world: {
     readonly writerRegion: string | null;

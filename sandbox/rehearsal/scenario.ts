@@ -12,6 +12,8 @@ export interface Scenario {
   /** One line for the list. */
   readonly says: string;
   readonly application: string;
+  /** The group that people move. The result then has its figures, and succeeds only if all of it does. */
+  readonly group?: string;
   /**
    * The operation that the scenario is about: the first of this kind, or the last. If left out, it is the first
    * promote.

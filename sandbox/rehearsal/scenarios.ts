@@ -69,6 +69,7 @@ import {
   scalingSuspended,
   severalNames,
 } from './scenarios/goal.ts';
+import { GROUP_SCENARIOS } from './scenarios/groups.ts';
 import { LOAD_SCENARIOS, standbyGrew } from './scenarios/load.ts';
 import { lockedByPeople } from './scenarios/locks.ts';
 import {
@@ -161,6 +162,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   otherAppHasTheCommand,
   sharedLoadBalancer,
   sharedCache,
+  ...GROUP_SCENARIOS,
   withoutSlack,
   slackDownAtApproval,
   notifyFails,

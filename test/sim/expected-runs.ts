@@ -220,6 +220,12 @@ export const EVERY_RUN: readonly ExpectedRun[] = [
 /** Approvals that do not come, and what the reconciler does later: `reconciler.test.ts`; fifty clicks: `first-slice.test.ts`; no request: `verdict.test.ts`; a home that stops before users move: `stores.test.ts`. */
 export const ELSEWHERE: readonly string[] = [
   'fifty-clicks',
+  'group',
+  'group-in-waves',
+  'group-one-fails',
+  'group-aborted',
+  'group-approval-aged',
+  'group-shared-listener',
   'expired',
   'forged-vote',
   'one-approver-only',

@@ -1,4 +1,5 @@
 import { readDraft } from '../drafts.ts';
+import type { GroupRequest } from '../group-request.ts';
 import type { LedgerEvent, LockOverride, PersonLock, PlanChoice } from '../ledger.ts';
 import type { ReadinessNotice } from '../readiness.ts';
 import type { Terms } from '../terms.ts';
@@ -26,6 +27,9 @@ export interface OperationRequest {
   readonly override: LockOverride | undefined;
   /** The locks that people have set since then. */
   readonly lockedSince: readonly Omit<PersonLock, 'seq'>[];
+  /** Undefined if it was requested by itself. */
+  readonly group?: GroupRequest;
+  readonly isWaveReleased?: true;
 }
 
 /** Reads the draft from an operation's own stream. Undefined if there is none. */
@@ -49,9 +53,11 @@ export function readRequest(events: readonly LedgerEvent[]) {
 export function foldRequest(event: LedgerEvent, request: OperationRequest): OperationRequest {
   switch (event.type) {
     case 'operation-requested': {
-      const { reason, notCounted, override } = event.data;
-      return { ...request, requestedAt: event.at, reason, notCounted, override };
+      const { reason, notCounted, override, group } = event.data;
+      return { ...request, requestedAt: event.at, reason, notCounted, override, ...(group && { group }) };
     }
+    case 'wave-released':
+      return { ...request, isWaveReleased: true };
     case 'application-locked':
       return { ...request, lockedSince: [...request.lockedSince, { ...event.data, by: event.by, at: event.at }] };
     default:

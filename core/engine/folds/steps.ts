@@ -82,6 +82,8 @@ function getStepUpdate(event: LedgerEvent, { acted, retries }: StepState): Parti
       const { step: _, ...pause } = event.data;
       return { status: 'paused', pause: { ...pause, at } };
     }
+    case 'wave-released':
+      return { status: 'running', pause: undefined, looked: undefined, resumedAt: at };
     case 'step-resumed':
       return { status: 'running', pause: undefined, resumedAt: at, retries: retries + 1 };
     default:

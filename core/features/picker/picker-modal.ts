@@ -8,7 +8,7 @@ import { modalView } from '../../slack/messages/view.ts';
 const MAX_OPTIONS = 100;
 
 /**
- * Returns the dialog that asks for the application of a command. `down` come first. None is preselected, so that no
+ * Returns the dialog that asks for the application of a command. Groups and `down` come first. None is preselected, so that no
  * one moves the wrong one in a hurry. `typed` is the text after the slash command.
  */
 export function renderPickerModal(
@@ -16,11 +16,15 @@ export function renderPickerModal(
   commandText: string,
   applications: readonly string[],
   down: readonly string[],
+  groups: readonly string[] = [],
 ): ModalView {
-  const options = [...down, ...applications.filter((name) => !down.includes(name))]
+  const options = [...groups, ...down, ...applications.filter((name) => !down.includes(name))]
     .slice(0, MAX_OPTIONS)
     .map((value) => ({
-      text: plainText(down.includes(value) ? `${value} (down)` : value, SLACK_LIMITS.option),
+      text: plainText(
+        `${value}${groups.includes(value) ? ' (group)' : down.includes(value) ? ' (down)' : ''}`,
+        SLACK_LIMITS.option,
+      ),
       value,
     }));
   const lines = [

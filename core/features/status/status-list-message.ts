@@ -11,13 +11,14 @@ const MAX_LINE_LENGTH = 220;
 
 const NO_ACTION_STATES: readonly ApplicationState[] = ['moving', 'away', 'ready'];
 
-/** Returns a page of `/dr status` for all applications, with a line for each, worst first. Pure. */
-export function formatStatusList(worstFirst: readonly ApplicationStatus[], requestedPage = 1): string {
+/** Returns a page of `/dr status` for all applications or a group, with a line for each, worst first. Pure. */
+export function formatStatusList(worstFirst: readonly ApplicationStatus[], requestedPage = 1, group?: string): string {
   const pages = paginate(worstFirst.map(formatLine));
   const page = Math.min(Math.max(1, requestedPage), pages.length);
   const lines = pages[page - 1] ?? [];
   const [first] = worstFirst;
-  const more = page < pages.length ? ` \`/dr status ${page + 1}\` shows the next.` : '';
+  const more =
+    page < pages.length ? ` \`/dr status ${group === undefined ? '' : `${group} `}${page + 1}\` shows the next.` : '';
   return [
     `*${formatSummary(worstFirst)}*`,
     ...lines,

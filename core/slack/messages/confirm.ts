@@ -53,7 +53,7 @@ export function renderApprovalModal(operation: Operation, config: Config, now: s
   return modalView(CONFIRM_MODAL, ids, prefixIfDrill(plan, title), blocks, title);
 }
 
-const SOLO_WARNING =
+export const SOLO_WARNING =
   ':warning: *YOU DECIDE ALONE, and it starts at once.* No one else has answered, so no one checks your decision. Muster pages all approvers and shows them your reason.';
 
 /**
@@ -91,7 +91,7 @@ export function renderPauseDecisionModal(
 }
 
 /** Returns whether this approval is the last one, in words. */
-function formatQuorumNote(operation: Operation, config: Config, now: string): string {
+export function formatQuorumNote(operation: Operation, config: Config, now: string): string {
   const round = getCurrentRound(operation);
   if (round === undefined) return '';
   const state = evaluateQuorum(createBallot(config, operation), round, now);

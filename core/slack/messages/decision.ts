@@ -62,7 +62,7 @@ export const isSingleApproverRule = (operation: Operation): boolean =>
   !isSafeUnfence(operation.plan) && formatSingleApproverWarning(getApprovalRule(operation)) !== undefined;
 
 /** Returns everything that changes the decision. A warning is cut to its first sentence. */
-function formatWarnings(operation: Operation, config: Config, shortenLevel: number): readonly string[] {
+export function formatWarnings(operation: Operation, config: Config, shortenLevel: number): readonly string[] {
   const { plan, facts } = operation;
   const { override, lockedSince, readiness } = operation.request;
   const sourceDependencies =

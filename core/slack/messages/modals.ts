@@ -89,7 +89,7 @@ export function formatQuestion(plan: Plan): string {
 const NO_APPROVAL_NOTE =
   'The rehearsal starts when you press Start. It needs no approval, because it moves no users and no data.';
 
-function formatApprovalNote(operation: Operation, config: Config): string {
+export function formatApprovalNote(operation: Operation, config: Config): string {
   const { people, requesterCounts, expires_minutes } = getApprovalRule(operation);
   const own = requesterCounts
     ? 'Your request counts as one if you are an approver.'

@@ -39,7 +39,7 @@ export function listNotices(
 }
 
 /** A database is back when it follows again. A detached one never will, so there it is enough that home answers. */
-function findHomeBack({ ended, plan }: Operation, events: readonly LedgerEvent[]): LedgerEvent | undefined {
+export function findHomeBack({ ended, plan }: Operation, events: readonly LedgerEvent[]): LedgerEvent | undefined {
   if (ended?.outcome !== 'succeeded' || !plan.forced) return undefined;
   const rejoined = events.find((event) => event.type === 'fence-lifted' && event.data.cause === 'rejoined');
   if (getMoveRules(plan).oldSide === 'follows') return rejoined;

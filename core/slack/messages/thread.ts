@@ -220,7 +220,7 @@ const prefixWithStep = (step: StepId, says: string, operation: Operation): strin
   getStepDefinition(step).isShown ? `${quoteStepTitle(step, operation)}: ${says}` : capitalize(says);
 
 /** States that only a person can end, and not by waiting. */
-const MANUAL_RESCUE_STATES: readonly string[] = ['refused', 'failed'];
+export const MANUAL_RESCUE_STATES: readonly string[] = ['refused', 'failed'];
 
 /** Mentions the people of an operation that is over, so that Slack notifies them. */
 const formatEndMentions = (operation: Operation, config: Config): string =>

@@ -29,21 +29,24 @@ export async function applyPauseVerdict(
       ? ({ outcome: 'skipped', detail: `skipped by ${who}: ${vote.reason ?? ''}` } as const)
       : pause?.isQuestion && ({ outcome: 'done', detail: `confirmed by ${who}: ${pause.why}` } as const);
   // An end is a single event. Between two events, another invocation could run the step.
-  const decided: NewEvent =
-    end !== undefined
+  const isRelease = choice === 'skip' && pause?.isOfWave === true;
+  const decided: NewEvent = isRelease
+    ? { type: 'wave-released', by: vote.identity, data: { step } }
+    : end !== undefined
       ? { type: 'step-done', by: `step:${step}`, data: { step, ...end } }
       : { type: 'step-resumed', by: vote.identity, data: { step, choice: 'retry', by: vote.identity } };
   const { appended } = await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     isPauseOpen(records, step, pause) ? decided : undefined,
   );
-  return end !== undefined && appended !== undefined ? DONE : repeatIn(1);
+  return appended?.event.type === 'step-done' ? DONE : repeatIn(1);
 }
 
 /** Returns whether this pause is still open. If the step runs twice at the same time, one decision ends one pause. */
 function isPauseOpen(records: readonly LedgerRecord[], step: StepId, pause: StepState['pause']): boolean {
   const last = records.findLast(
     ({ event: { type, data } }) =>
-      (type === 'step-paused' || type === 'step-resumed' || type === 'step-done') && data.step === step,
+      (type === 'step-paused' || type === 'step-resumed' || type === 'wave-released' || type === 'step-done') &&
+      data.step === step,
   );
   return last?.event.type === 'step-paused' && last.event.at === pause?.at && last.event.data.nonce === pause.nonce;
 }

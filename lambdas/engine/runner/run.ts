@@ -80,6 +80,8 @@ async function runIfAllowed<Observation, Action, Data>(
   const { step, deps, operation, now_ms } = attempt;
   const { id, runsWithoutApproval } = step.definition;
   const verdict = evaluateGate(deps.config, operation, id, toIsoTime(now_ms));
+  const held = verdict.go === 'run' || verdict.go === 'wait' ? await step.awaitTurn?.(deps, operation) : undefined;
+  if (held !== undefined) return held;
   switch (verdict.go) {
     case 'done':
       return DONE;

@@ -6,12 +6,14 @@ import type { StepState } from '../../../core/engine/folds/steps.ts';
 import type { EventData, NewEvent, StepOutcome } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
+import type { StepResult } from '../../../core/engine/protocol.ts';
 import type { StepDefinition } from '../../../core/engine/step-definition.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import type { Plan, PlanFacts } from '../../../core/plan/plan.ts';
 import type { Environment } from '../../base/environment.ts';
 import type { Failure } from '../../base/errors.ts';
 import type { Ledger } from '../ledger.ts';
+import type { StepDependencies } from './dependencies.ts';
 import type { ResponseCache } from './response-cache.ts';
 
 export interface StepContext {
@@ -70,7 +72,10 @@ export const isOrderedWithAbort = <Action>({ noReturn, closesAbort }: StepChange
   noReturn === true || closesAbort === true;
 
 /** What people may also do about a pause, or need for it. */
-export type PauseOptions = Pick<EventData['step-paused'], 'canSkip' | 'isQuestion' | 'commands' | 'lostRegion'>;
+export type PauseOptions = Pick<
+  EventData['step-paused'],
+  'canSkip' | 'isOfWave' | 'isQuestion' | 'commands' | 'lostRegion'
+>;
 
 /** What a step decides after an observation. */
 export type Decision<Action, Data = unknown> =
@@ -152,6 +157,8 @@ export interface Step<Observation, Action, Data = unknown> {
    * not be read each time.
    */
   observe(context: StepContext, last?: PreviousObservation<Observation>): Promise<Observation>;
+  /** Waits for other operations before the step begins, also while it is paused. Returns undefined if it need not. */
+  awaitTurn?(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined>;
   /** Pure. */
   decide(observation: Observation, context: StepContext): Decision<Action, Data>;
   perform(action: Action, context: StepContext): Promise<void>;

@@ -2,7 +2,7 @@ import { findIdentity } from '../../../core/base/people.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { renderPickerModal } from '../../../core/features/picker/picker-modal.ts';
 import { isUrgent } from '../../../core/features/watch/notifications.ts';
-import { findUnnamedKind } from '../../../core/slack/commands.ts';
+import { findCommand, findUnnamedKind } from '../../../core/slack/commands.ts';
 import { listServiceChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import type { CommandRequest } from '../../slack/commands/handler.ts';
@@ -32,7 +32,8 @@ export async function showPicker(context: RequestContext, { payload, viewId }: C
   };
   const flags = await Promise.all(all.map((name) => config.applications[name]?.watch && isDown(name)));
   const down = all.filter((_, index) => flags[index]);
-  return (await slack.viewsUpdate(viewId, renderPickerModal(kind, payload.text, all, down))).ok;
+  const groups = findCommand(kind)?.takesGroup ? Object.keys(config.groups ?? {}) : [];
+  return (await slack.viewsUpdate(viewId, renderPickerModal(kind, payload.text, all, down, groups))).ok;
 }
 
 /** Returns the command that a submitted picker stands for, once its dialog can be replaced. */

@@ -50,6 +50,18 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   if (isWaiting || fingerprint(later) !== fingerprint(first)) yield toQueryResult(application, app, later);
 };
 
+/** Returns the plans that `/dr promote` would draft now, and records nothing. */
+export async function previewPromote(context: QueryContext, name: string): Promise<PlanChoices | Refusal> {
+  const app = context.config.applications[name];
+  if (app === undefined) throw new Error(`there is no application ${name}`);
+  const holder = await findLockHolder(context, name);
+  if (holder !== undefined && !yieldsLock(holder, 'promote')) return refuseAlreadyRunning(context, holder);
+  const { observe } = getPlanner('promote');
+  let [topology, history] = await Promise.all([observe(name, app), readHistory(context.ledger, name, app, 'promote')]);
+  for await (const later of resampleHome(name, app, topology, observe)) topology = later;
+  return planChoices('promote', name, app, { ...topology, ...history }, createTerms(context.config, 'promote', name));
+}
+
 interface PlanPreview {
   readonly topology: Topology;
   readonly kind: OperationKind;

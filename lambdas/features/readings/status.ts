@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { SELF_TEST } from '../../../core/base/kinds.ts';
+import { findWaves } from '../../../core/config/groups.ts';
 import { messageUrl } from '../../../core/engine/format/link.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -34,7 +35,9 @@ import type { Query, QueryContext } from './query.ts';
  * caller need not ask twice to rule out a short failure.
  */
 export const queryStatus: Query<'status'> = async function* (context, { application, details, page }) {
-  const names = application === undefined ? Object.keys(context.config.applications) : [application];
+  const members = findWaves(context.config, application ?? '')?.flat();
+  const group = members && application;
+  const names = members ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
   const isSingle = names.length === 1;
   const limits = isSingle ? STATUS_LIMITS : createFleetLimits();
   const [selfTestsResult, commandAt, ...found] = await Promise.all([
@@ -54,7 +57,7 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
     data,
     text: isShort
       ? formatShortStatus(singleStatus.status, context.config, selfTest)
-      : formatFullStatus(context, data, singleStatus, page),
+      : formatFullStatus(context, data, singleStatus, page, group),
   };
   const again = isSingle ? RECHECK_LIMITS : { ...createFleetLimits(), ...RECHECK_LIMITS, records: 'none' as const };
   const later = await Promise.all(
@@ -67,7 +70,9 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
   yield {
     data: newer,
     text:
-      isSingle && first !== undefined ? format(first) : `Checked again. ${formatStatusList(newer.applications, page)}`,
+      isSingle && first !== undefined
+        ? format(first)
+        : `Checked again. ${formatStatusList(newer.applications, page, group)}`,
   };
 };
 
@@ -83,10 +88,11 @@ const formatFullStatus = (
   { applications, selfTest }: StatusData,
   singleStatus: ObservedStatus | undefined,
   page: number | undefined,
+  group: string | undefined,
 ): string =>
   [
     singleStatus === undefined
-      ? formatStatusList(applications, page)
+      ? formatStatusList(applications, page, group)
       : formatStatusDetails(singleStatus.status, config.deployment.runbookUrl),
     ...(singleStatus === undefined ? [] : formatLockLines(config, singleStatus.status.locks)),
     formatSelfTestLine(selfTest),

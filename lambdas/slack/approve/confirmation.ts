@@ -23,8 +23,9 @@ export async function showConfirmation(
   context: RequestContext,
   payload: ButtonPress,
   viewId: string | undefined,
+  render = renderConfirmation,
 ): Promise<void> {
-  const view = await renderConfirmation(context, payload);
+  const view = await render(context, payload);
   const updateResult = viewId === undefined ? { ok: false } : await context.slack.viewsUpdate(viewId, view);
   if (updateResult.ok) return;
   const application = payload.ids?.operation ?? '<application>';

@@ -11,6 +11,9 @@ export interface IncomingVote extends VoteRequest {
   readonly typed: string | undefined;
   /** Identifies the click, so that a repeated delivery is one vote. */
   readonly click: string;
+  /** In a vote on a group: the round of each member that the confirmation showed, and the hash of their plans. */
+  readonly rounds?: readonly number[] | undefined;
+  readonly groupHash?: string | undefined;
 }
 
 /** Returns the vote in a button or a dialog, or undefined if there is none. vote-command.ts reads typed votes. */
@@ -55,6 +58,7 @@ function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefine
     reason: choice === 'retry' || (choice === 'approve' && reason === '') ? undefined : reason,
     typed: CONFIRMATION_FIELDS.map((field) => values[field]).find((input) => input !== undefined),
     click: payload.viewId,
+    ...(ids.rounds && { rounds: ids.rounds }),
   };
 }
 

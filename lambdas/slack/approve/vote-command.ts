@@ -1,5 +1,6 @@
 import { findKindTraits } from '../../../core/base/kinds.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { findGroupName } from '../../../core/config/groups.ts';
 import type { VoteChoice } from '../../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { isStepId, type StepId } from '../../../core/engine/steps.ts';
@@ -20,15 +21,21 @@ export async function parseVoteCommand(
   context: RequestContext,
   payload: CommandPayload,
 ): Promise<IncomingVote | ButtonPress | Refusal> {
-  const parsed = parseCommand(payload.text, Object.keys(context.config.applications));
+  const parsed = parseCommand(payload.text, Object.keys(context.config.applications), context.config.groups);
   if (!parsed.ok) return parsed.failure;
   const { command, spec } = parsed.value;
   const { vote: choice } = spec;
   if (choice === undefined || !('reason' in command)) return refuse('button-unknown');
   const namedOperation = 'operation' in command ? command.operation : undefined;
-  const id =
-    namedOperation ??
-    (await requireRunningOperation(context, choice, 'running' in command ? command.running : undefined));
+  const running = 'running' in command ? command.running : undefined;
+  const { user, channel, responseUrl } = payload;
+  const target = namedOperation ?? running ?? '';
+  if (findGroupName(context.config, target) !== undefined) {
+    return isConfirmedChoice(choice)
+      ? { actionId: choice, ids: { operation: target }, user, channel, responseUrl }
+      : toIncomingVote(payload, { operation: target, round: 0, choice, reason: command.reason });
+  }
+  const id = namedOperation ?? (await requireRunningOperation(context, choice, running));
   if (typeof id !== 'string') return id;
   // People cannot vote on a self-test, so Muster tells them that it does not exist.
   const operation = findKindTraits(id)?.isInternal ? undefined : await loadOperation(context.ledger, id);
@@ -38,7 +45,6 @@ export async function parseVoteCommand(
     return toIncomingVote(payload, { operation: id, round, choice, reason: command.reason });
   const step = isStepChoice(choice) ? findPausedStep(operation, command.reason) : undefined;
   if (typeof step === 'object') return step;
-  const { user, channel, responseUrl } = payload;
   return {
     actionId: choice,
     ids: { operation: id, round, ...(step === undefined ? {} : { step }) },

@@ -25,7 +25,7 @@ import type { IncomingVote } from './incoming.ts';
 export type VerifyVoter = (context: RequestContext, vote: IncomingVote) => Promise<Refusal | undefined>;
 
 /** Returns a refusal if the approver left out a reason or a confirmation that the plan asks for. */
-function checkRequiredInputs(plan: Plan, { choice, typed, reason }: IncomingVote): Refusal | undefined {
+export function checkRequiredInputs(plan: Plan, { choice, typed, reason }: IncomingVote): Refusal | undefined {
   if (needsReason(plan) && !reason) return refuse('reason-missing');
   const requiredConfirmation = getRequiredConfirmation(choice, plan);
   return requiredConfirmation === undefined ? undefined : checkConfirmation(typed ?? '', requiredConfirmation);
@@ -82,6 +82,7 @@ export async function recordVote(
         choice: incoming.choice,
         ...getPauseReference(operation, incoming),
         ...(incoming.reason === undefined ? {} : { reason: incoming.reason }),
+        ...(incoming.groupHash === undefined ? {} : { groupHash: incoming.groupHash }),
         accepted: verdict.refusal === undefined,
         ...(verdict.refusal === undefined ? {} : { refusal: verdict.refusal.code }),
         click: incoming.click,

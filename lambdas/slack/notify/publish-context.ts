@@ -1,5 +1,6 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Block, Message } from '../../../core/engine/format/block-kit.ts';
+import type { GroupRequest } from '../../../core/engine/group-request.ts';
 import type { LedgerRecord } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
@@ -10,6 +11,8 @@ import type { MessageRef, Slack } from '../slack.ts';
 export interface PublishedState extends ThreadCursor {
   readonly at_ms: number;
   readonly thread?: ThreadProgress;
+  /** Of a group: its message as JSON. */
+  readonly drawn?: string;
 }
 
 /** What features add to the messages of operations. The function's entry point passes it in. */
@@ -31,6 +34,8 @@ export interface PublishDependencies {
   readonly sleep: (delay_ms: number) => Promise<void>;
   readonly memory: Map<string, PublishedState>;
   readonly parts: MessageParts;
+  /** Collects the groups of the operations that have news, by id. The caller draws each of them once. */
+  readonly groups?: Map<string, GroupRequest>;
 }
 
 /** An operation as the ledger has it, and what Slack shows of it. */

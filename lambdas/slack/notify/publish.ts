@@ -5,6 +5,7 @@ import { hasReport } from '../../../core/engine/has-report.ts';
 import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../../core/engine/operation.ts';
 import { getOperationConfig } from '../../../core/engine/self-test.ts';
+import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { renderNotificationReply, renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { findOpenApproval, getPhase } from '../../../core/slack/messages/state.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
@@ -83,7 +84,7 @@ function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: Op
  * Draws the first change at once, and later ones at intervals. It sleeps before reading, so that the drawing is up to
  * date.
  */
-async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise<void> {
+export async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise<void> {
   const last = deps.memory.get(id);
   const left_ms = last === undefined ? 0 : last.at_ms + UPDATE_INTERVAL_MS - deps.now();
   if (left_ms > 0) await deps.sleep(left_ms);
@@ -92,15 +93,18 @@ async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise
 const getRetryAfter_s = (error: unknown): number | undefined =>
   error instanceof SlackRefusal && error.failure.kind === 'rate-limited' ? error.failure.retry_s : undefined;
 
-/** Returns undefined if the channel should not see it: an operation that is not requested yet, or an unknown id. */
+/** Returns undefined if the channel should not see it: an operation that is not requested yet, one that its group shows, or an unknown id. */
 async function loadSnapshot(
-  { ledger, memory }: PublishDependencies,
+  { ledger, memory, groups }: PublishDependencies,
   id: string,
 ): Promise<OperationSnapshot | undefined> {
   const streams = [ledger.op(id), ledger.vote(id), ledger.abort(id), ledger.view(id)];
   const [op = [], votes = [], aborts = [], view = []] = await ledger.readAll(streams);
   const operation = foldOperation(id, toEvents(op), toEvents(votes), toEvents(aborts));
   if (operation?.request.requestedAt === undefined) return undefined;
+  const { group } = operation.request;
+  if (group !== undefined) groups?.set(group.id, group);
+  if (group !== undefined && findRootMessage(view) === undefined && !needsOwnMessage(operation)) return undefined;
   return {
     operation,
     op,
@@ -245,7 +249,7 @@ async function updateRoot(
 
 const linkTo = (at: MessageRef): string => `<${messageUrl(at)}|an earlier message>`;
 
-function requireOk<T>(result: SlackResult<T>, what: string): T {
+export function requireOk<T>(result: SlackResult<T>, what: string): T {
   if (!result.ok) throw new SlackRefusal(what, result.failure);
   return result.value;
 }

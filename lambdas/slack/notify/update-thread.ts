@@ -17,10 +17,10 @@ import { sendWithFallback } from './send-simplified.ts';
 import { recordQuestion } from './update-question.ts';
 
 /** chat.postMessage: about one a second in a channel. */
-const POST_INTERVAL_MS = 1_100;
+export const POST_INTERVAL_MS = 1_100;
 
 export function findThreadCursor(view: readonly LedgerRecord[]): ThreadCursor {
-  const event = view.findLast((record) => record.event.type === 'thread-told')?.event;
+  const event = view.findLast(({ event }) => event.type === 'thread-told' && !event.data.isOfGroup)?.event;
   return event?.type === 'thread-told' ? event.data : { opSeq: 0, voteSeq: 0 };
 }
 

@@ -1,8 +1,8 @@
 import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
 
-/** Returns the newest message of an operation from its view in the ledger, or undefined if there is none yet. */
-export function findRootMessage(view: readonly LedgerRecord[]): EventData['message-posted'] | undefined {
-  const event = view.findLast((record) => record.event.type === 'message-posted')?.event;
+/** Returns the newest message of an operation from its view in the ledger, or undefined if it has none of its own. */
+export function findRootMessage(view: readonly Pick<LedgerRecord, 'event'>[]): EventData['message-posted'] | undefined {
+  const event = view.findLast(({ event }) => event.type === 'message-posted' && !event.data.isOfGroup)?.event;
   return event?.type === 'message-posted' ? event.data : undefined;
 }
 

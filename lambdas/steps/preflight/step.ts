@@ -2,7 +2,9 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { unknown } from '../../../core/base/observed.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
+import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { formatHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
+import { findApprovalStaleness } from '../../../core/engine/freshness.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ReadinessNotice } from '../../../core/engine/readiness.ts';
 import { findApprovalInvalidation } from '../../../core/plan/approval.ts';
@@ -19,6 +21,7 @@ import { probeApplication } from '../../plan/probes.ts';
 import { type Blocker, decideBlocked, findBlocker } from '../blockers.ts';
 import { planAgain } from '../plan-again.ts';
 import { renewPromotion } from '../promote-database/renew.ts';
+import { awaitEarlierWaves } from './waves.ts';
 
 type PreflightResult =
   | { readonly why: undefined; readonly data: PreflightData }
@@ -27,7 +30,7 @@ type PreflightResult =
   | { readonly why: undefined; readonly stop: string }
   /** The approval holds only if what cannot be seen is well. */
   | { readonly why: undefined; readonly unseen: string }
-  /** `isNext` means that the plan is still right, and that its second half needs its own approval. */
+  /** `isNext` means that the plan is still right, and that its second half or its late start needs its own approval. */
   | { readonly why: string; readonly topology: Topology; readonly isNext?: true }
   | { readonly why: string; readonly topology: undefined };
 
@@ -97,6 +100,7 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
   definition,
   limit_s: () => 5 * 60,
   atLimit: 'pause',
+  awaitTurn: awaitEarlierWaves,
   observe: async (context) => {
     const { app, configured, operation, now_ms } = context;
     const reobserve = (): Promise<Topology> =>
@@ -107,6 +111,10 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
       const why = findSecondApprovalReason(operation, configured);
       if (why !== undefined) return { why, topology: await reobserve(), isNext: true };
     }
+    // After the wait for a wave, people are asked before home is fenced.
+    const { valid_minutes } = getApprovalRule(operation);
+    const stale = operation.request.isWaveReleased && findApprovalStaleness(operation, valid_minutes, now_ms);
+    if (stale) return { why: stale, topology: await reobserve(), isNext: true };
     // The standby's answer and home's silence are enough to check the approval.
     const [database, home, objection] = await Promise.all([
       observeAppDatabase(app, now_ms),

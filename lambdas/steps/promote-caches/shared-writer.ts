@@ -1,3 +1,4 @@
+import { isAwaitingWave } from '../../../core/engine/groups.ts';
 import { findDecidingOperation } from '../../../core/engine/intent.ts';
 import { listNeighbours } from '../../../core/plan/neighbours.ts';
 import { isMove } from '../../../core/plan/plan.ts';
@@ -19,8 +20,9 @@ export async function findOtherWriter(
   for (const { application } of neighbours) {
     const { recent } = await loadOperationsBackTo(ledger, application);
     const [newest] = recent;
-    // One that is on its way takes the cache along.
-    const last = newest?.ended === undefined ? newest : findDecidingOperation(recent);
+    // One that is on its way takes the cache along. One that waits for its wave still serves where it is.
+    const isOnItsWay = newest !== undefined && newest.ended === undefined && !isAwaitingWave(newest);
+    const last = isOnItsWay ? newest : findDecidingOperation(recent);
     const region = last === undefined || !isMove(last.plan) ? config.applications[application]?.home : last.plan.to;
     if (region === operation.plan.from) return application;
   }

@@ -32,6 +32,8 @@ const KIND_OF: Readonly<Record<EventType, StreamKind>> = {
   'step-done': 'op',
   'step-paused': 'op',
   'step-resumed': 'op',
+  'wave-released': 'op',
+  'group-notified': 'view',
   'database-observed': 'op',
   'fence-acting': 'op',
   'intent-blocked': 'op',

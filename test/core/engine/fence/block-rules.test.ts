@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ListenerRule, MATCH_ALL_CONDITIONS, planBlockRules } from '../../../../core/aws/block-rules.ts';
 
@@ -93,4 +94,16 @@ test('rules of the application that follow one another are closed in front of th
     ],
     barred: undefined,
   });
+});
+
+test('fences that plan from the same rules never choose the same priority', () => {
+  const owner = fc.constantFrom('shop', 'blog', 'wiki');
+  const entries = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 20 }), owner), { selector: ([at]) => at });
+  fc.assert(
+    fc.property(entries, owner, (drawn, last) => {
+      const rules = [...drawn.map(([at, group]) => rule(at, group, host(`${at}`))), rule(undefined, last)];
+      const chosen = ['shop', 'blog', 'wiki'].flatMap((group) => planBlockRules('L', rules, [group]).missing);
+      expect(new Set(chosen.map(({ priority }) => priority)).size).toBe(chosen.length);
+    }),
+  );
 });

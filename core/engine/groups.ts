@@ -1,0 +1,41 @@
+import type { ApprovalRound } from './folds/rounds.ts';
+import { getCurrentRound, type Operation } from './operation.ts';
+
+/** Returns the applications that must serve users before this operation moves its own. */
+export function listAwaited({ id, request: { group } }: Operation): readonly string[] {
+  const { members = [], leftOut = [] } = group ?? {};
+  const own = members.find(({ operation }) => operation === id)?.wave ?? 1;
+  return [...members, ...leftOut.filter(({ isAwaited }) => isAwaited)]
+    .filter(({ wave }) => wave < own)
+    .map(({ application }) => application);
+}
+
+export const isAwaitingWave = (operation: Operation): boolean =>
+  operation.request.isWaveReleased !== true && listAwaited(operation).length > 0;
+
+export const isPausedForWave = (operation: Operation): boolean =>
+  isAwaitingWave(operation) && operation.steps.get('preflight')?.pause?.isOfWave === true;
+
+/** Returns whether Muster has observed that the promote's target serves users. */
+export const hasServed = ({ plan, steps }: Operation): boolean =>
+  plan.kind === 'promote' && steps.get('verify')?.outcome === 'done';
+
+/**
+ * Returns whether people answer this round for the whole group: the request, a renewal, and the repetition of either.
+ * About a changed plan, and about any detach, an application asks by itself.
+ */
+export function isGroupRound(operation: Operation, round: ApprovalRound | undefined): boolean {
+  if (operation.request.group === undefined || round === undefined) return false;
+  if (round.plan.database.method === 'detach') return false;
+  const before = operation.rounds.find((other) => other.round === round.round - 1);
+  return round.askedBy === 'step:read-approval'
+    ? isGroupRound(operation, before)
+    : round.round === 1 || round.isRenewal;
+}
+
+/** Returns whether the operation needs the group's approval. An expired round counts, because it is asked again. */
+export function isAskingWithGroup(operation: Operation): boolean {
+  const round = getCurrentRound(operation);
+  const isOpen = (round?.decision?.what ?? 'expired') === 'expired';
+  return isOpen && operation.ended === undefined && operation.abort === undefined && isGroupRound(operation, round);
+}

@@ -1,0 +1,139 @@
+import type { Config } from '../../base/config/schema.ts';
+import { type Identity, listIdentities } from '../../base/people.ts';
+import { formatCount } from '../../base/units.ts';
+import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../../engine/extension.ts';
+import * as kit from '../../engine/format/block-kit.ts';
+import { formatLossShort } from '../../engine/format/loss.ts';
+import { firstSentence, formatSlackTime, replaceSlackDates } from '../../engine/format/text.ts';
+import type { GroupRequest } from '../../engine/group-request.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { formatHomeOutage, isSingleApproverRule } from '../../slack/messages/decision.ts';
+import {
+  findOpenApproval,
+  formatMentionPrefix,
+  formatPersonName,
+  getPhase,
+  listPeopleToNotify,
+  mentionOnCall,
+} from '../../slack/messages/state.ts';
+import { formatGroupSummary, sortWorstFirst, toMemberPlan } from './lines.ts';
+import { findGroupOutcome, formatStateLines, listAsking, listHeld } from './state.ts';
+
+export interface GroupView {
+  readonly group: GroupRequest;
+  readonly members: readonly Operation[];
+  readonly config: Config;
+  readonly now: string;
+}
+
+/** What the group's message says now. */
+interface GroupStatus {
+  readonly headline: string;
+  readonly lines: readonly string[];
+  readonly buttons: readonly (readonly [action: string, text: string])[];
+  /** Who is notified, and of what: one key for each open question, or for the end. */
+  readonly people: readonly Identity[];
+  readonly keys: readonly string[];
+}
+
+export function getGroupStatus(view: GroupView): GroupStatus {
+  const { group, members, config, now } = view;
+  const listPeople = (operations: readonly Operation[]): readonly Identity[] => {
+    const wanted = operations.flatMap((member) => listPeopleToNotify(member, config, getPhase(member, config, now)));
+    return listIdentities(config).filter(({ id }) => wanted.some((person) => person.id === id));
+  };
+  const asking = listAsking(members, config, now);
+  const keys = asking.map(({ id, rounds }) => `${id}/${rounds.length}`);
+  if (asking.length > 0) return { ...describeApproval(view, asking), people: listPeople(asking), keys };
+  const held = listHeld(members, config);
+  const pause = held[0]?.steps.get('preflight')?.pause;
+  if (pause !== undefined) {
+    const lines = [
+      `${formatCount(held.length, 'application waits', 'applications wait')} since ${formatSlackTime(pause.at)}. ${kit.quoteText(pause.why)}.`,
+      '• *Retry* waits longer. They also move by themselves once it serves.',
+      '• *Skip* moves them now, without it.',
+    ];
+    const buttons = [['retry', 'Retry ...'] as const, ['skip', 'Skip ...'] as const];
+    const pauses = held.map(({ id, steps }) => `${id}/${steps.get('preflight')?.pause?.at}`);
+    return { headline: 'DECISION NEEDED', lines, buttons, people: listPeople(held), keys: pauses };
+  }
+  const leftOut = group.leftOut.map(({ application }) => application);
+  const lines = [
+    ...formatStateLines(members, config, now),
+    ...(leftOut.length === 0 ? [] : [`• *Left out: ${leftOut.length}* (${kit.formatList(leftOut, 3)})`]),
+  ];
+  const outcome = findGroupOutcome(members);
+  if (outcome === undefined) return { headline: 'IN PROGRESS', lines, buttons: [], people: [], keys: [] };
+  const moved = members.filter(({ ended }) => ended?.outcome === 'succeeded').length;
+  const total = members.length + leftOut.length;
+  const headline = moved === total ? 'DONE' : moved === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
+  const first = `${moved} of ${formatCount(total, 'application')} moved to ${members[0]?.plan.to}.`;
+  const last = 'The thread has the loss of each, and what is left to do.';
+  return { headline, lines: [first, ...lines, last], buttons: [], people: listPeople(members), keys: ['end'] };
+}
+
+function describeApproval({ group, config, now }: GroupView, asking: readonly Operation[]) {
+  const open = asking.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
+  const missing = Math.max(...open.map((phase) => phase.missing));
+  const by = formatSlackTime(open.map(({ round }) => round.deadline).toSorted()[0] ?? now);
+  const needed = missing === 1 ? 'One approval is' : `${missing} approvals are`;
+  const plans = asking.map((member) => toMemberPlan(member, config));
+  const repeatReason = open[0]?.round.why;
+  const outage = asking.map(formatHomeOutage).find((text) => text !== undefined);
+  const reason = `${kit.quoteText(asking[0]?.request.reason ?? '', 60)}.`;
+  const canExtend = open.some(({ round }) => countExtensions(round) < MAX_EXTENSIONS);
+  return {
+    headline: 'APPROVAL NEEDED',
+    lines: [
+      asking.some(isSingleApproverRule)
+        ? `:warning: *ONE PERSON DECIDES ALONE* by ${by}.`
+        : `${needed} needed by ${by}.`,
+      `*Why:* ${repeatReason ? `${firstSentence(repeatReason.replace(/, and .*/, ''), 70)}.` : (outage ?? reason)}`,
+      ...formatGroupSummary(group, plans),
+      ...sortWorstFirst(plans)
+        .slice(0, 3)
+        .map(({ plan, facts }) => `• ${plan.application}: ${formatLossShort(plan, facts).replace(/, .*/, '')}`),
+    ],
+    buttons: [
+      ['approve', 'Approve ...'] as const,
+      ['modal:decline', 'Decline ...'] as const,
+      ...(canExtend ? [['extend', `Extend ${EXTENSION_MINUTES} minutes`] as const] : []),
+    ],
+  };
+}
+
+/** Returns the one message of a group, from the request to the end of its last operation. */
+export function renderGroupMessage(view: GroupView, status = getGroupStatus(view)): kit.Message {
+  const { group, members, config } = view;
+  const isAsking = status.buttons.some(([action]) => action === 'approve');
+  const mentions = `${isAsking ? mentionOnCall(config) : ''}${formatMentionPrefix(status.people, 8)}`;
+  const title = `${status.headline} · REAL promote of the group ${group.name}`;
+  const canAbort = members.some((member) => member.request.group && !(member.ended ?? member.noReturn ?? member.abort));
+  const buttons = [...status.buttons, ...(canAbort ? [['modal:abort', 'Abort ...'] as const] : [])].map(
+    ([action_id, text]): kit.Button => ({
+      type: 'button',
+      action_id,
+      text: kit.plainText(text, kit.SLACK_LIMITS.option),
+      value: JSON.stringify({ operation: group.id }),
+      ...(action_id === 'approve' && { style: 'primary' }),
+      ...(action_id === 'modal:abort' && { style: 'danger' }),
+    }),
+  );
+  const requester = formatPersonName(config, members[0]?.request.requester ?? '');
+  const body = `${mentions}${status.lines.join('\n')}`;
+  return {
+    text: replaceSlackDates(`${title}. ${body}`).replaceAll(/:[a-z_]+: |[*`]/g, ''),
+    blocks: [
+      kit.header(title),
+      kit.section(body),
+      ...kit.actions(buttons),
+      kit.context(`Requested by ${requester}. The thread lists all applications.`),
+    ],
+  };
+}
+
+/** Returns the same without mentions and markup, for a terminal and a pager. */
+export function formatGroupText(view: GroupView): string {
+  const { text } = renderGroupMessage(view, { ...getGroupStatus(view), people: [] });
+  return kit.unescapeMrkdwn(text.replace(/<!subteam\S+ /, ''));
+}

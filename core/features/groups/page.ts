@@ -1,0 +1,25 @@
+import type { Config } from '../../base/config/schema.ts';
+import type { Vote } from '../../engine/folds/rounds.ts';
+import { isGroupRound } from '../../engine/groups.ts';
+import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { formatApprovalPage, PAGE_FORMATTERS } from '../../slack/messages/page.ts';
+import { formatGroupText } from './group-message.ts';
+
+/** Commands take a group's name and id where they take an application's and an operation's. So its pages read the same. */
+function asGroup(operation: Operation): Operation {
+  const { group } = operation.request;
+  const isOfGroup = group !== undefined && isGroupRound(operation, getCurrentRound(operation));
+  return isOfGroup ? { ...operation, id: group.id, application: group.name } : operation;
+}
+
+/** The pages of an operation, which speak of its group if the question is the group's. */
+export const GROUP_PAGE_FORMATTERS = {
+  ...PAGE_FORMATTERS,
+  due: (operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]) => {
+    const { group } = operation.request;
+    if (group === undefined || members === undefined) return PAGE_FORMATTERS.due(operation, config, now, why);
+    return formatApprovalPage(asGroup(operation), config, formatGroupText({ group, members, config, now }), why);
+  },
+  alone: (operation: Operation, config: Config, vote: Vote) => PAGE_FORMATTERS.alone(asGroup(operation), config, vote),
+  cleared: (operation: Operation, config: Config) => PAGE_FORMATTERS.cleared(asGroup(operation), config),
+};

@@ -1,0 +1,51 @@
+import type { Config } from '../../base/config/schema.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { findPauseDecision } from '../../engine/approvals.ts';
+import { formatList } from '../../engine/format/block-kit.ts';
+import { hasServed, isAwaitingWave, isGroupRound, isPausedForWave } from '../../engine/groups.ts';
+import type { OperationOutcome } from '../../engine/ledger.ts';
+import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
+
+/** Returns the members that people are asked to approve now. */
+export const listAsking = (members: readonly Operation[], config: Config, now: string): readonly Operation[] =>
+  members.filter(
+    (member) =>
+      isGroupRound(member, getCurrentRound(member)) && findOpenApproval(getPhase(member, config, now)) !== undefined,
+  );
+
+/** Returns the members that wait for people because an earlier wave does not serve. */
+export const listHeld = (members: readonly Operation[], config: Config): readonly Operation[] =>
+  members.filter((member) => {
+    const state = member.steps.get('preflight');
+    return (
+      state && isPausedForWave(member) && !(member.ended ?? member.abort ?? findPauseDecision(config, member, state))
+    );
+  });
+
+/** Returns `succeeded` if all members did, else the first other end. Undefined while one runs. */
+export function findGroupOutcome(members: readonly Operation[]): OperationOutcome | undefined {
+  const outcomes = members.map(({ ended, request }) => ended?.outcome ?? (request.requestedAt ? undefined : 'refused'));
+  return outcomes.includes(undefined)
+    ? undefined
+    : (outcomes.find((outcome) => outcome !== 'succeeded') ?? 'succeeded');
+}
+
+function describeState(member: Operation, config: Config, now: string): string {
+  if (member.request.requestedAt === undefined) return 'Not started';
+  const phase = getPhase(member, config, now);
+  if (phase.phase === 'ended' && phase.ended.outcome !== 'succeeded') return phase.ended.outcome.toUpperCase();
+  if (phase.phase === 'aborting') return 'Aborting';
+  if (phase.phase === 'decided' && phase.what !== 'approved') return phase.what.toUpperCase();
+  if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
+  if (hasServed(member)) return 'Moved and verified';
+  if (phase.phase === 'ended') return 'Moved, NOT verified';
+  return isAwaitingWave(member) ? 'Waiting for an earlier wave' : 'Moving';
+}
+
+/** Returns a line for each state, with its count and its first applications. */
+export const formatStateLines = (members: readonly Operation[], config: Config, now: string): readonly string[] =>
+  [...groupBy(members, (member) => describeState(member, config, now))].map(([state, same]) => {
+    const names = same.map(({ application }) => application);
+    return `• *${state}: ${same.length}* (${formatList(names, 3)})`;
+  });

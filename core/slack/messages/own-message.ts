@@ -1,0 +1,18 @@
+import { isGroupRound } from '../../engine/groups.ts';
+import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { listPausedSteps } from './state.ts';
+import { MANUAL_RESCUE_STATES } from './thread.ts';
+
+/** Returns whether people must decide or do something about this one application of a group. */
+export function needsOwnMessage(operation: Operation): boolean {
+  const { ended, home, notes, steps } = operation;
+  const round = getCurrentRound(operation);
+  const isAsking = round !== undefined && round.decision === undefined && !isGroupRound(operation, round);
+  const isPaused = listPausedSteps(operation).some(({ pause }) => pause?.isOfWave !== true);
+  return (
+    (ended === undefined ? isAsking || isPaused : ended.outcome === 'failed' && steps.has('promote-database')) ||
+    home.blocked !== undefined ||
+    MANUAL_RESCUE_STATES.includes(home.rescue?.state ?? '') ||
+    notes.some(({ note }) => note.kind === 'scaling-bounds-refused')
+  );
+}

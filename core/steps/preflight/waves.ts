@@ -1,0 +1,33 @@
+import { formatList } from '../../engine/format/block-kit.ts';
+import { hasServed, listAwaited } from '../../engine/groups.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getLastDecisionTime, secondsSince } from '../../engine/waiting.ts';
+
+/** If no earlier application gets to serve for so long, people decide whether the later ones go on waiting. */
+const MAX_WAIT_MINUTES = 10;
+
+export type WaveDecision = { readonly do: 'release' } | { readonly do: 'wait' | 'pause'; readonly why: string };
+
+/** Decides whether an operation of a later wave may go on. `earlier` has the newest operation of what it waits for. */
+export function decideWave(operation: Operation, earlier: readonly Operation[], now_ms: number): WaveDecision {
+  const served = earlier.filter(hasServed);
+  const missing = listAwaited(operation).filter((name) => !served.some(({ application }) => application === name));
+  if (missing.length === 0) return { do: 'release' };
+  const state = operation.steps.get('preflight');
+  const failed = earlier
+    .filter((other) => !hasServed(other) && hasStopped(other))
+    .map(({ application }) => application);
+  const progress = [getLastDecisionTime(operation, state), ...served.map(({ steps }) => steps.get('verify')?.endedAt)];
+  const isOverdue = secondsSince(progress.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAIT_MINUTES;
+  // Retry means that people expect it to recover.
+  const isFailed = failed.length > 0 && state?.resumedAt === undefined;
+  const why = `An earlier wave does not serve users in ${operation.plan.to}`;
+  if (isFailed) return { do: 'pause', why: `${why}: the move of ${formatList(failed, 2)} has stopped` };
+  return { do: isOverdue ? 'pause' : 'wait', why: `${why} yet: ${formatList(missing, 2)}` };
+}
+
+/** A pause of `preflight` for a still earlier wave counts too: nothing goes on there without people. */
+const hasStopped = ({ abort, ended, steps }: Operation): boolean =>
+  ended !== undefined ||
+  abort !== undefined ||
+  [...steps.values()].some(({ status, pause }) => status === 'paused' && pause?.isQuestion !== true);

@@ -1,0 +1,84 @@
+import { formatRefusal, isRefusal, refuse } from '../../../core/base/refusals.ts';
+import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
+import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
+import type { LeftOut } from '../../../core/engine/group-request.ts';
+import { formatGroupText, type GroupView } from '../../../core/features/groups/group-message.ts';
+import * as lines from '../../../core/features/groups/lines.ts';
+import { findGroupOutcome } from '../../../core/features/groups/state.ts';
+import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
+import { buildPlanData } from '../../../core/features/status/plan.ts';
+import type { WatchData } from '../../../core/features/watch/watch.ts';
+import { getPhase } from '../../../core/slack/messages/state.ts';
+import { loadMembers, loadNewestOperations } from '../../engine/groups.ts';
+import { loadOperations } from '../../engine/ledger.ts';
+import { previewPromote } from '../readings/plan.ts';
+import type { Query, QueryContext } from '../readings/query.ts';
+import { observeInTurn } from './in-turn.ts';
+
+/** Returns a request of a group by its id. By the group's name it is the newest, unless an older one still runs. */
+export async function loadGroupView(
+  { config, ledger }: QueryContext,
+  nameOrId: string,
+): Promise<GroupView | undefined> {
+  const name = findGroupName(config, nameOrId);
+  const entries = listGroupEntries(config, nameOrId);
+  const words = entries.map((entry) => (name === nameOrId ? entry.application : entry.operation));
+  const found = await (name === nameOrId ? loadNewestOperations : loadOperations)(ledger, words);
+  const requested = found
+    .flatMap((operation) => (operation !== undefined && operation.request.group?.name === name ? [operation] : []))
+    .toSorted((a, b) => Date.parse(b.request.draftedAt) - Date.parse(a.request.draftedAt));
+  const group = (requested.find(({ ended }) => ended === undefined) ?? requested[0])?.request.group;
+  return group && { group, members: await loadMembers(ledger, group), config, now: new Date().toISOString() };
+}
+
+/** Returns what `/dr promote GROUP` would show now. The data has the whole plan of each application. */
+export const queryGroupPlan: Query<'plan'> = async function* (context, { application: name }) {
+  const entries = listGroupEntries(context.config, name);
+  const previews = await observeInTurn(entries, ({ application }) => previewPromote(context, application));
+  const results = entries.map((entry, index) => {
+    const late = { why: 'it could not be planned in time', application: entry.application };
+    const choices = previews[index] ?? refuse('not-started', late);
+    const why = isRefusal(choices) ? choices.sentence : lines.findLeftOutReason(choices[0]);
+    return { ...entry, choices, why, isAwaited: isRefusal(choices) && choices.code.endsWith('-running') };
+  });
+  const leftOut = results.flatMap(({ application, wave, why, isAwaited }): LeftOut[] =>
+    why === undefined ? [] : [{ application, wave, why, ...(isAwaited && { isAwaited }) }],
+  );
+  const group = { id: '', name, members: results.filter(({ why }) => why === undefined), leftOut };
+  const plans = group.members.flatMap(({ choices }) =>
+    isRefusal(choices) ? [] : [{ ...choices[0], warnings: (choices[0].facts.warnings ?? []).map(escapeEntities) }],
+  );
+  const at = new Date().toISOString();
+  const applications = results.flatMap(({ application, wave, choices, why = null }) => {
+    const app = context.config.applications[application];
+    return app ? [{ ...buildPlanData(application, app, { at, kind: 'promote', choices }), wave, leftOut: why }] : [];
+  });
+  const text = [
+    `*Plan of the group ${name}.* Nothing has started.`,
+    ...lines.formatGroupSummary(group, plans),
+    ...lines.formatMemberLines(group, plans),
+    `\`/dr plan ${entries[0]?.application}\` shows the steps of one. \`/dr promote ${name}\` asks for approval.`,
+  ];
+  yield { data: { group: name, at, applications }, text: text.join('\n') };
+};
+
+/** Returns the group's message as text, so that a terminal can follow it like one operation. */
+export const queryGroupWatch: Query<'watch'> = async function* (context, { operation, newestOf = '' }) {
+  const view = await loadGroupView(context, operation ?? newestOf);
+  if (view === undefined) {
+    const refusal = refuse('nothing-running', { application: operation ?? newestOf });
+    yield { data: { refused: refusal.code }, text: escapeEntities(formatRefusal(refusal)) };
+    return;
+  }
+  const { group, members, config, now } = view;
+  const outcome = findGroupOutcome(members) ?? null;
+  const needsPeople = members.some((member) => isAwaitingDecision(getPhase(member, config, now)));
+  const phase = outcome !== null ? 'ended' : needsPeople ? 'asking' : 'running';
+  const says = formatGroupText(view);
+  const data: WatchData = {
+    operation: { id: group.id, application: group.name, kind: 'promote', phase, says, needsPeople, outcome },
+    lines: outcome === null ? [] : lines.formatEndLines(members, config, now),
+    upTo: '0/0',
+  };
+  yield { data, text: [escapeEntities(says), ...data.lines].join('\n') };
+};

@@ -1,0 +1,141 @@
+import { findIdentity, requireRole } from '../../../core/base/people.ts';
+import { formatRefusal, isRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
+import type { GroupRequest, LeftOut } from '../../../core/engine/group-request.ts';
+import { toEvents } from '../../../core/engine/ledger.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import {
+  GROUP_MODAL,
+  type GroupDraft,
+  OVERRIDE_FIELD,
+  renderGroupCheckingModal,
+  renderGroupModal,
+} from '../../../core/features/groups/group-modals.ts';
+import { findLeftOutReason } from '../../../core/features/groups/lines.ts';
+import { digest } from '../../base/digest.ts';
+import { loadOperations } from '../../engine/ledger.ts';
+import { createOperationId } from '../../engine/operation-id.ts';
+import { planOperation, recordDraft } from '../../operations/draft.ts';
+import { loadActiveLocks } from '../../operations/person-locks.ts';
+import { checkRequest, requestOperation } from '../../operations/request.ts';
+import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
+import { type FeatureModal, type FeatureModalLookup, fieldError } from '../../slack/commands/modals.ts';
+import { showRefusal } from '../../slack/commands/respond.ts';
+import { checkApproverGroup, identifyPerson, type RequestContext } from '../../slack/context.ts';
+import { finishAll, observeInTurn } from './in-turn.ts';
+
+/** `/dr promote GROUP`: drafts an ordinary operation for each application, and shows all in one dialog. */
+export const showGroupPlan: CommandHandler<'promote'> = async (context, { application: name, reason }, request) => {
+  const { config, ledger, slack } = context;
+  const { payload, viewId } = request;
+  const requester = requirePerson(request).id;
+  const id = createOperationId(`promote-${name}`, Number(request.inbound.signed.timestamp), payload.triggerId);
+  const entries = listGroupEntries(config, id);
+  // A second delivery of the command.
+  if ((await ledger.read(ledger.op(entries[0]?.operation ?? id))).length > 0) return;
+  const notOpened = refuse('dialog-not-opened', { command: 'promote', application: name });
+  const standby = Object.values(config.applications)[0]?.standby ?? '';
+  if (
+    viewId === undefined ||
+    !(await slack.viewsUpdate(viewId, renderGroupCheckingModal(id, name, standby, reason))).ok
+  )
+    return showRefusal(context, request, notOpened);
+  await observeInTurn(entries, async ({ application, operation }) => {
+    const input = { id: operation, kind: 'promote', application, requester, isLiveDrill: false } as const;
+    const planned = await planOperation(context, input);
+    if (isRefusal(planned)) return;
+    await recordDraft(context, operation, { ...planned.draft, requester, requesterSlack: payload.user, viewId });
+    await planned.recheck(() => Promise.resolve());
+  });
+  const draft = await loadGroupDraft(context, id, name);
+  if (isRefusal(draft)) return showRefusal(context, request, draft);
+  const shown = await slack.viewsUpdate(viewId, renderGroupModal(draft, config, reason));
+  if (!shown.ok) await showRefusal(context, request, notOpened);
+};
+
+/** Reads the drafts of a group. If one of them is requested already, its members stand, so a repetition does the rest. */
+async function loadGroupDraft(
+  { config, ledger }: RequestContext,
+  id: string,
+  name: string,
+): Promise<GroupDraft | Refusal> {
+  const entries = listGroupEntries(config, id);
+  const ids = entries.map(({ operation }) => operation);
+  const drafts = await loadOperations(ledger, ids);
+  const reasons = await Promise.all(
+    entries.map(async ({ application, wave, operation }, index): Promise<LeftOut | undefined> => {
+      const draft = drafts[index];
+      const [first] = draft === undefined ? toEvents(await ledger.read(ledger.op(operation))) : [];
+      const refusal = first?.type === 'operation-refused' ? first.data : undefined;
+      const why = draft ? findLeftOutReason(draft) : (refusal?.why ?? 'Muster could not plan it in time.');
+      const isAwaited = refusal?.code === 'already-running' || refusal?.code === 'drill-running';
+      return why === undefined ? undefined : { application, wave, why, ...(isAwaited && { isAwaited }) };
+    }),
+  );
+  const leftOut = reasons.filter((reason) => reason !== undefined);
+  const planned: GroupRequest = { id, name, members: entries.filter((_, index) => !reasons[index]), leftOut };
+  const group = drafts.find((draft) => draft?.request.group !== undefined)?.request.group ?? planned;
+  const members = group.members.flatMap(({ operation }) => drafts.find((draft) => draft?.id === operation) ?? []);
+  if (members.length === 0) {
+    const why = leftOut.slice(0, 5).map((entry) => `${entry.application}: ${entry.why}`);
+    return refuse('group-cannot-move', { group: name, why: why.join(' ') });
+  }
+  const locks = await Promise.all(members.map(({ application }) => loadActiveLocks(ledger, application)));
+  const shown = members.map((member) => [member.id, member.request.replaced, member.request.choices[0]?.planHash]);
+  return { group, members, locks, fingerprint: digest(JSON.stringify([shown, locks])).slice(0, 36) };
+}
+
+/** Requests each operation of the group. All input is checked first, so that a typing error starts none. */
+const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values }, now_ms) => {
+  const { config } = context;
+  const { region = '', reason = '', [OVERRIDE_FIELD]: overrideReason = '' } = values;
+  const reject = (refusal: Refusal, block = 'region') => fieldError(block, refusal);
+  const name = findGroupName(config, ids?.operation);
+  const listed = requireRole(config, 'listed', findIdentity(config, user));
+  if (isRefusal(listed)) return reject(listed);
+  if (ids === undefined || name === undefined) return reject(refuse('button-unknown'));
+  if (ids.isChecking) return reject(refuse('seen-once'));
+  const [draft, person, notCounted] = await Promise.all([
+    loadGroupDraft(context, ids.operation, name),
+    identifyPerson(context, user, 'listed'),
+    checkApproverGroup(context, user),
+  ]);
+  if (isRefusal(person)) return reject(person);
+  if (isRefusal(draft)) return reject(draft);
+  if (draft.fingerprint !== ids.nonce)
+    return { response_action: 'update', view: renderGroupModal(draft, config, reason) };
+  const shared = { requester: person.id, region, reason, notCounted: notCounted?.sentence, group: draft.group };
+  const requests = draft.members.flatMap((member, index) => {
+    const override = { seq: draft.locks[index]?.at(-1)?.seq ?? 0, reason: overrideReason.trim() };
+    return member.ended ? [] : [{ member, input: { ...shared, shown: member.request.replaced, override } }];
+  });
+  const wrong = requests.map(({ member, input }) => checkRequest(config, member, input, now_ms)).find(Boolean);
+  const gone = refuse('draft-gone', { why: 'its plans are too old, or over', command: 'promote', application: name });
+  if (requests.length === 0 || wrong?.refusal.code === 'draft-gone') return reject(gone);
+  if (wrong !== undefined) return reject(wrong.refusal, wrong.field === 'reason' ? 'reason' : 'region');
+  if (draft.locks.flat().length > 0 && overrideReason.trim() === '')
+    return reject(refuse('reason-missing'), OVERRIDE_FIELD);
+  const refusals = await finishAll(requests, async ({ member, input }) => {
+    const result = await requestOperation(context, member, input, now_ms);
+    if (result.how === 'started') return undefined;
+    const why = 'it was locked a moment ago';
+    const refusal =
+      result.how === 'refused' ? result.refusal : refuse('not-started', { why, application: member.application });
+    await recordNotStarted(context, member, refusal);
+    return refusal;
+  });
+  return refusals.includes(undefined) ? null : reject(refusals[0] ?? gone);
+};
+
+/** Another person was faster with this application. The group's message says so, and the others go on. */
+async function recordNotStarted({ ledger }: RequestContext, { id, request }: Operation, refusal: Refusal) {
+  await ledger.append(ledger.op(id), (records) =>
+    records.some(({ event }) => event.type === 'operation-requested' || event.type === 'operation-ended')
+      ? undefined
+      : { type: 'operation-ended', by: request.requester, data: { outcome: 'refused', why: formatRefusal(refusal) } },
+  );
+}
+
+/** No button opens the dialog. */
+export const groupModals: FeatureModalLookup = (name) =>
+  name === GROUP_MODAL ? { open: () => Promise.resolve('/dr help promote'), submit: submitGroup } : undefined;

@@ -1,0 +1,155 @@
+import { canonicalJson } from '../../../core/base/canonical.ts';
+import { type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { formatCount } from '../../../core/base/units.ts';
+import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
+import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
+import { isApproval } from '../../../core/engine/folds/rounds.ts';
+import { formatList, type ModalView } from '../../../core/engine/format/block-kit.ts';
+import { isAskingWithGroup, isGroupRound } from '../../../core/engine/groups.ts';
+import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
+import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
+import { listHeld } from '../../../core/features/groups/state.ts';
+import { isConfirmedChoice, isStepChoice } from '../../../core/slack/inbound.ts';
+import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
+import { formatVoteReceipt } from '../../../core/slack/messages/vote-receipt.ts';
+import { digest } from '../../base/digest.ts';
+import { loadNewestOperations } from '../../engine/groups.ts';
+import type { ButtonPress } from '../../slack/approve/confirmation.ts';
+import type { IncomingVote } from '../../slack/approve/incoming.ts';
+import { checkRequiredInputs, recordVote, type VerifyVoter } from '../../slack/approve/vote.ts';
+import { checkAccountWithSlack, checkApproverGroup, type RequestContext } from '../../slack/context.ts';
+import { finishAll } from './in-turn.ts';
+import { loadGroupView } from './queries.ts';
+
+/** A member's question, as a vote on its group answers it. */
+interface Question {
+  readonly member: Operation;
+  readonly round: number;
+  readonly nonce: string | undefined;
+}
+
+/**
+ * Returns what binds a vote to the members' rounds: the group's hash over each name and plan hash, and a nonce made of
+ * theirs. Rounds never change, so both hold while some members go on. Round 0 is no part of the vote.
+ */
+function proveRounds(members: readonly Operation[], rounds: readonly number[], choice: string) {
+  const shown = members.flatMap((member, index) => {
+    const round = member.rounds.find((candidate) => candidate.round === rounds[index]);
+    const nonce = isStepChoice(choice) ? member.steps.get('preflight')?.pause?.nonce : round?.nonce;
+    return round === undefined ? [] : [{ member, round: round.round, nonce, planHash: round.planHash }];
+  });
+  const hash = digest(canonicalJson(shown.map(({ member, planHash }) => [member.application, planHash])));
+  return { shown, hash, nonce: digest(canonicalJson([hash, shown.map(({ nonce = '' }) => nonce)])).slice(0, 36) };
+}
+
+const getStep = (choice: string) => (isStepChoice(choice) ? ('preflight' as const) : undefined);
+
+/** Returns the confirmation of Approve, Retry or Skip for all members on which this person's vote would count. */
+export async function renderGroupVoteModal(context: RequestContext, press: ButtonPress): Promise<ModalView> {
+  const choice = press.actionId;
+  if (!isConfirmedChoice(choice)) return renderRefusalModal(refuse('button-unknown'));
+  const target = press.ids?.operation ?? '';
+  const view = await loadGroupView(context, target);
+  const reject = (refusal: Refusal): ModalView => renderRefusalModal(refusal);
+  if (view === undefined) return reject(refuse('nothing-running', { application: target }));
+  const { members, config, now } = view;
+  const open = isStepChoice(choice) ? listHeld(members, config) : members.filter(isAskingWithGroup);
+  const rounds = members.map((member) => (isApproval(choice) || open.includes(member) ? member.rounds.length : 0));
+  const { shown, hash, nonce } = proveRounds(members, rounds, choice);
+  const verdicts = shown.map((question) => {
+    const vote = { ...question, slackUser: press.user, choice, step: getStep(choice), reason: undefined };
+    return { member: question.member, ...evaluateVote(createBallot(config, question.member), vote, now) };
+  });
+  const counted = verdicts.filter(({ member, accepted }) => accepted && open.includes(member));
+  if (counted.length === 0) {
+    const verdict = verdicts.find(({ member }) => open.includes(member)) ?? verdicts[0];
+    return reject(verdict?.accepted === false ? verdict.refusal : refuseNoQuestion(view.group.name));
+  }
+  const unverified =
+    (await checkAccountWithSlack(context, press.user)) ?? (await checkApproverGroup(context, press.user));
+  if (unverified !== undefined) return reject(unverified);
+  return renderGroupConfirmation({ ...view, members: counted.map(({ member }) => member) }, choice, {
+    hash,
+    nonce,
+    rounds,
+  });
+}
+
+const refuseNoQuestion = (group: string): Refusal => refuse('group-asks-nothing', { group });
+
+/**
+ * Records one ordinary vote for each operation that a vote on a group is about. Returns the answer for the person, or
+ * why the vote counts nowhere. A repetition adds the votes that are missing.
+ */
+export async function recordGroupVote(
+  context: RequestContext,
+  incoming: IncomingVote,
+  verifyVoter: VerifyVoter,
+): Promise<{ readonly receipt: string; readonly isPartial: boolean } | Refusal> {
+  const { choice, operation: target } = incoming;
+  const name = findGroupName(context.config, target) ?? target;
+  const selected = await selectQuestions(context, incoming, name);
+  if ('code' in selected) return selected;
+  const { questions, hash } = selected;
+  let verification: ReturnType<VerifyVoter> | undefined;
+  const verifyOnce: VerifyVoter = (...voter) => (verification ??= verifyVoter(...voter));
+  const results = await finishAll(questions, async ({ member, round, nonce }) => {
+    const vote = { ...incoming, operation: member.id, round, nonce, step: getStep(choice), groupHash: hash };
+    return { application: member.application, refusal: await recordVote(context, vote, verifyOnce) };
+  });
+  const listNames = (code: string | undefined): readonly string[] =>
+    results.filter(({ refusal }) => refusal?.code === code).map(({ application }) => application);
+  const [counted, late] = [listNames(undefined), listNames('past-no-return')];
+  const refusals = results.flatMap(({ refusal }) => (refusal && refusal.code !== 'past-no-return' ? [refusal] : []));
+  if (counted.length === 0) {
+    return refusals[0] ?? refuse('group-past-no-return', { group: name, applications: late.join(', ') });
+  }
+  if (choice !== 'abort') return { receipt: formatVoteReceipt(incoming), isPartial: false };
+  const receipt = [
+    `Muster is aborting ${formatCount(counted.length, 'operation')} of the group ${name}: ${formatList(counted, 30)}.`,
+    ...(late.length === 0 ? [] : [`Past the point of no return, so they go on: ${late.join(', ')}.`]),
+    ...refusals.map(({ sentence }) => sentence),
+  ];
+  return { receipt: receipt.join('\n'), isPartial: counted.length < results.length };
+}
+
+async function selectQuestions(
+  context: RequestContext,
+  incoming: IncomingVote,
+  name: string,
+): Promise<{ readonly questions: readonly Question[]; readonly hash?: string } | Refusal> {
+  const { choice, operation: target, rounds = [] } = incoming;
+  const toQuestion = (member: Operation): Question => ({ member, round: member.rounds.length, nonce: undefined });
+  const members =
+    choice === 'abort' && target === name
+      ? await loadPromotes(context, name)
+      : (await loadGroupView(context, target))?.members;
+  if (!members?.some(({ request }) => request.requestedAt)) return refuse('nothing-running', { application: name });
+  if (!isConfirmedChoice(choice)) {
+    const running = members.filter(({ request, ended }) => request.requestedAt !== undefined && ended === undefined);
+    const open = choice === 'abort' ? running : running.filter(isAskingWithGroup);
+    if (running.length === 0) return refuse('nothing-running', { application: name });
+    return open.length === 0 ? refuseNoQuestion(name) : { questions: open.map(toQuestion) };
+  }
+  const { shown, hash, nonce } = proveRounds(members, rounds, choice);
+  if (shown.length === 0 || nonce !== incoming.nonce) return refuse('request-outdated');
+  if (isStepChoice(choice)) return { questions: shown, hash };
+  const asked = shown.filter(({ member, round }) => isGroupRound(member, member.rounds[round - 1]));
+  const open = asked.filter(
+    ({ member, round }) => getCurrentRound(member)?.round === round && isAskingWithGroup(member),
+  );
+  // A wrong region must not approve the plans that ask for none.
+  const plans = open.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
+  const missing = plans.map((plan) => checkRequiredInputs(plan, incoming)).find(Boolean);
+  // If nothing is open any more, one member says why.
+  return (
+    missing ??
+    (asked.length === 0 ? refuseNoQuestion(name) : { questions: open.length > 0 ? open : asked.slice(0, 1), hash })
+  );
+}
+
+/** An abort by the group's name also stops a promote that was requested for one of its applications alone. */
+async function loadPromotes({ config, ledger }: RequestContext, name: string): Promise<readonly Operation[]> {
+  const names = listGroupEntries(config, name).map(({ application }) => application);
+  return (await loadNewestOperations(ledger, names)).filter(({ plan }) => plan.kind === 'promote');
+}

@@ -1,0 +1,44 @@
+import { hasServed, isAwaitingWave, listAwaited } from '../../../core/engine/groups.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import type { StepResult } from '../../../core/engine/protocol.ts';
+import { decideWave } from '../../../core/steps/preflight/waves.ts';
+import { loadNewestOperations } from '../../engine/groups.ts';
+import { loadOperations } from '../../engine/ledger.ts';
+import type { StepDependencies } from '../../engine/runner/dependencies.ts';
+import { appendUnlessEnded, pauseStep, repeatIn } from '../../engine/runner/entries.ts';
+
+const POLL_INTERVAL_S = 3;
+const STEP = 'preflight';
+
+/**
+ * Holds an operation of a group until the earlier waves serve users. Returns undefined if it waits for none. A pause
+ * ends by itself when they do.
+ */
+export async function awaitEarlierWaves(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined> {
+  if (!isAwaitingWave(operation)) return undefined;
+  const decision = decideWave(operation, await loadEarlier(deps, operation), deps.now_ms());
+  const state = operation.steps.get(STEP);
+  if (decision.do === 'release') {
+    await appendUnlessEnded(deps, operation, { type: 'wave-released', by: 'muster', data: { step: STEP } });
+    return repeatIn(1);
+  }
+  if (state?.status === 'paused') return undefined;
+  if (decision.do === 'pause')
+    return pauseStep(deps, operation, STEP, decision.why, deps.now_ms(), { canSkip: true, isOfWave: true });
+  if (state?.looked?.says !== decision.why) {
+    const data = { step: STEP, says: decision.why } as const;
+    await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${STEP}`, data });
+  }
+  return repeatIn(POLL_INTERVAL_S);
+}
+
+/** People may have moved an application by itself, after its operation in the group failed or in its place. */
+async function loadEarlier({ ledger }: StepDependencies, operation: Operation): Promise<readonly Operation[]> {
+  const names = listAwaited(operation);
+  const members = operation.request.group?.members.filter(({ application }) => names.includes(application)) ?? [];
+  const ids = members.map((member) => member.operation);
+  const loaded = (await loadOperations(ledger, ids)).filter((other) => other !== undefined);
+  const current = loaded.filter((other) => other.request.requestedAt && (!other.ended || hasServed(other)));
+  const others = names.filter((name) => !current.some(({ application }) => application === name));
+  return [...current, ...(await loadNewestOperations(ledger, others))];
+}

@@ -1,0 +1,131 @@
+import { describe, expect, test } from 'vitest';
+import { findGroupName } from '../../../core/config/groups.ts';
+import type { GroupRequest } from '../../../core/engine/group-request.ts';
+import { isGroupRound } from '../../../core/engine/groups.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { renderGroupMessage } from '../../../core/features/groups/group-message.ts';
+import { renderGroupModal } from '../../../core/features/groups/group-modals.ts';
+import { findLeftOutReason } from '../../../core/features/groups/lines.ts';
+import type { Plan } from '../../../core/plan/plan.ts';
+import { parseCommand } from '../../../core/slack/commands.ts';
+import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
+import { decideWave } from '../../../core/steps/preflight/waves.ts';
+import { dialogFaults, messageFaults } from '../../../sandbox/rehearsal/invariants/short-decisions.ts';
+import type { Message, View } from '../../../simulator/slack/model.ts';
+import { asked, choicesOf, config, NONCE, over, type Streams, underWay } from '../messages-world.ts';
+
+const createGroup = (...waves: readonly (readonly string[])[]): GroupRequest => ({
+  id: 'promote-all-20261120-2314-7f3a',
+  name: 'all',
+  members: waves.flatMap((wave, at) => wave.map((name) => ({ application: name, wave: at + 1, operation: name }))),
+  leftOut: [{ application: 'desk', wave: 1, why: 'It needs a detach.' }],
+});
+
+function toMember(streams: Streams, application: string, group: GroupRequest): Operation {
+  const operation = streams.operation();
+  const plan = { ...operation.plan, application };
+  const rounds = operation.rounds.map((round) => ({ ...round, plan }));
+  return { ...operation, id: application, application, plan, rounds, request: { ...operation.request, group } };
+}
+
+const pause = (streams: Streams, step: 'scale-out' | 'preflight', isOfWave?: true): Streams =>
+  streams.op('step-paused', { step, why: 'no', deadline: '2027', nonce: NONCE, ...(isOfWave && { isOfWave }) });
+
+describe('thirty applications with the longest names', () => {
+  const names = Array.from({ length: 30 }, (_, nth) => `application-with-a-long-name-${nth}`);
+  const group = createGroup(names.slice(0, 5), names.slice(5));
+  const members = names.map((name, nth) =>
+    toMember(asked({ lag: nth === 7 ? 'no answer' : { lag_ms: nth * 10_000, age_s: 60 } }), name, group),
+  );
+  const { now } = asked();
+
+  test('are one short request, with the three worst losses, and an unknown one first', () => {
+    const message = renderGroupMessage({ group, members, config, now });
+    expect(messageFaults({ ...message, files: [] } as unknown as Message)).toEqual([]);
+    expect(message.text).toMatch(/30 applications to us-west-2 in 2 waves.*1 left out.*Worst loss: data loss UNKNOWN/s);
+    expect(message.text.match(/name-\d+/g)).toEqual(['name-7', 'name-29', 'name-28']);
+  });
+
+  test('have a line each below the field of the dialog, and so has one that is left out', () => {
+    const content = renderGroupModal({ group, members, locks: [], fingerprint: NONCE }, config, '');
+    expect(dialogFaults({ type: 'modal', content, draft: {}, errors: {} } as unknown as View)).toEqual([]);
+    const text = JSON.stringify(content);
+    expect(new Set(text.match(/name-\d+/g)).size).toBe(30);
+    expect(text).toContain('*desk is left out.* It needs a detach. *Later waves do not wait for it.*');
+  });
+});
+
+test('a plan that detaches is left out, and one that Muster would not carry out', () => {
+  const [{ plan, facts } = asked().operation()] = choicesOf();
+  const detach = { ...plan, database: { ...plan.database, method: 'detach' } } as Plan;
+  expect(findLeftOutReason({ plan, facts })).toBeUndefined();
+  expect(findLeftOutReason({ plan: detach, facts })).toMatch(/needs a detach.*`\/dr promote shop`/);
+  expect(findLeftOutReason({ plan, facts: { ...facts, stay: 'users are served' } })).toMatch(/proposes not to move/);
+});
+
+describe('a later wave', () => {
+  const group = createGroup(['identity', 'mail'], ['shop']);
+  const decide = (earlier: Streams, waited_s = 60, own = asked().approve()) =>
+    decideWave(
+      toMember(own, 'shop', group),
+      [toMember(earlier, 'identity', group), toMember(over(), 'mail', group)],
+      Date.parse(over().now) + waited_s * 1000,
+    ).do;
+  const ended = (outcome: 'failed' | 'succeeded') => underWay().op('operation-ended', { outcome, why: '' });
+
+  test('goes on only when each earlier application was seen to serve', () => {
+    expect(decide(over())).toBe('release');
+    expect(decide(underWay())).toBe('wait');
+    expect(decide(ended('succeeded'))).toBe('pause');
+  });
+
+  test('pauses when one fails or is paused, and after ten minutes in which none got to serve', () => {
+    expect(decide(ended('failed'))).toBe('pause');
+    expect(decide(pause(underWay(), 'scale-out'))).toBe('pause');
+    expect(decide(underWay(), 590)).toBe('wait');
+    expect(decide(underWay(), 601)).toBe('pause');
+  });
+
+  test('waits ten more minutes after Retry', () => {
+    const retried = pause(asked().approve(), 'preflight', true)
+      .pass(600)
+      .op('step-resumed', { step: 'preflight', choice: 'retry', by: 'bo' });
+    expect(decide(ended('failed'), 700, retried)).toBe('wait');
+    expect(decide(ended('failed'), 900, retried)).toBe('pause');
+  });
+});
+
+test('an application has a message of its own only for a decision of its own', () => {
+  const group = createGroup(['shop']);
+  const needs = (streams: Streams) => needsOwnMessage(toMember(streams, 'shop', group));
+  expect([asked(), underWay(), over(), pause(asked().approve(), 'preflight', true)].some(needs)).toBe(false);
+  expect([asked().approve().ask('the writer moved'), pause(underWay(), 'scale-out')].every(needs)).toBe(true);
+  const single = asked().operation();
+  expect(isGroupRound(single, single.rounds[0])).toBe(false);
+});
+
+describe('commands', () => {
+  const groups = { all: [['shop', 'blog']] };
+  const parse = (text: string) => {
+    const parsed = parseCommand(text, ['shop', 'blog'], groups);
+    return parsed.ok ? parsed.value.command : parsed.failure;
+  };
+
+  test('take a group where they take an application', () => {
+    expect(parse('promote All home is lost')).toMatchObject({ application: 'all', reason: 'home is lost' });
+    expect(parse('abort all a false alarm')).toMatchObject({ running: 'all' });
+    expect(parse('status all 2')).toMatchObject({ application: 'all', page: 2 });
+    expect(parse('promote alll')).toMatchObject({ sentence: expect.stringContaining('Did you mean `all`?') });
+    expect(parse('promote shop all tasks fail')).toMatchObject({ application: 'shop', reason: 'all tasks fail' });
+  });
+
+  test.each(['failback', 'drill', 'unfence', 'lock'])('%s takes none', (command) => {
+    expect(parse(`${command} all for now`)).toMatchObject({ code: 'group-not-taken' });
+  });
+
+  test('know a group by the id of its request', () => {
+    const find = (word: string) => findGroupName({ ...config, groups }, word);
+    expect(['all', 'promote-all-20261120-2314-7f3a'].map(find)).toEqual(['all', 'all']);
+    expect(['shop', 'promote-shop-20261120-2314-7f3a', ''].map(find)).toEqual([undefined, undefined, undefined]);
+  });
+});
