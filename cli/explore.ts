@@ -84,7 +84,11 @@ export const exploreCommand = (args: readonly string[]): Promise<number> =>
     const jobs = Math.min(runs.length, parseCount('--jobs', values.jobs ?? String(availableParallelism())));
     // Once, before several processes would build them at the same time.
     await loadBundles('direct');
-    const players = jobs === 1 ? [createPlayer(target)] : Array.from({ length: jobs }, forkPlayer);
+    // Also with one job, because V8's flags can only be set for a new process.
+    const players =
+      runs.length === 1 && values.shrink === undefined
+        ? [createPlayer(target)]
+        : Array.from({ length: jobs }, forkPlayer);
     try {
       return await explore(players, runs, {
         isJson: values.json === true,

@@ -30,8 +30,8 @@ type RunResult = 'done' | 'idle' | 'limit';
 
 interface Entry extends Timer {
   readonly order: number;
-  readonly fn: () => void;
-  cancelled: boolean;
+  /** Undefined once it is cancelled: it stays in the heap until it is due, and must keep nothing alive. */
+  fn: (() => void) | undefined;
 }
 
 /**
@@ -81,9 +81,8 @@ export class VirtualClock implements Clock {
       due_ms: this.#now_ms + wait_ms,
       order: this.#order++,
       fn,
-      cancelled: false,
       cancel: () => {
-        entry.cancelled = true;
+        entry.fn = undefined;
       },
     };
     push(this.#heap, entry);
@@ -119,7 +118,7 @@ export class VirtualClock implements Clock {
         this.#now_ms = next.due_ms;
       }
       pop(this.#heap);
-      next.fn();
+      next.fn?.();
     }
   }
 
@@ -137,7 +136,7 @@ export class VirtualClock implements Clock {
   }
 
   #next(): Entry | undefined {
-    while (this.#heap[0]?.cancelled) pop(this.#heap);
+    while (this.#heap.length > 0 && this.#heap[0]?.fn === undefined) pop(this.#heap);
     return this.#heap[0];
   }
 }

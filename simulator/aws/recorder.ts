@@ -1,4 +1,5 @@
 import type { Clock } from '../clock.ts';
+import { OpenList } from '../open-list.ts';
 import type { CallRecord } from './faults.ts';
 
 type Begun = Omit<CallRecord, 'at_ms' | 'outcome' | 'latency_ms'>;
@@ -7,7 +8,7 @@ type Begun = Omit<CallRecord, 'at_ms' | 'outcome' | 'latency_ms'>;
 export class Recorder {
   readonly #clock: Clock;
   readonly #onCall: ((record: CallRecord) => void) | undefined;
-  readonly #open = new Set<(outcome: string) => void>();
+  readonly #open = new OpenList<(outcome: string) => void>();
 
   constructor(clock: Clock, onCall: ((record: CallRecord) => void) | undefined) {
     this.#clock = clock;
@@ -30,6 +31,6 @@ export class Recorder {
   }
 
   flush(): void {
-    for (const end of Array.from(this.#open)) end('NoAnswer');
+    for (const end of this.#open.list()) end('NoAnswer');
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '../clock.ts';
+import { OpenList } from '../open-list.ts';
 
 /**
  * The only way into an execution environment: timers and answers reach its code through here.
@@ -8,7 +9,7 @@ import type { Clock, Timer } from '../clock.ts';
 export class Gate {
   readonly #clock: Clock;
   readonly #enter: (fn: () => void) => void;
-  readonly #onDeath = new Set<() => void>();
+  readonly #onDeath = new OpenList<() => void>();
   #state: 'running' | 'frozen' | 'dead' = 'running';
   #waiting: (() => void)[] = [];
   #freezes = 0;
@@ -102,7 +103,9 @@ export class Gate {
   kill(): void {
     this.#state = 'dead';
     this.#waiting = [];
-    for (const fn of [...this.#onDeath]) fn();
-    this.#onDeath.clear();
+    for (const fn of this.#onDeath.list()) {
+      this.#onDeath.delete(fn);
+      fn();
+    }
   }
 }

@@ -1,4 +1,5 @@
 import type { EventEmitter } from 'node:events';
+import { OpenList } from '../../open-list.ts';
 import type { Connection } from '../port.ts';
 import type { Inside } from './inside.ts';
 
@@ -57,7 +58,7 @@ export function agentClass(inside: Inside) {
     readonly freeSockets = {};
     readonly requests = {};
     readonly #pool = new ConnectionPool(inside);
-    readonly #open = new Set<AgentRequest>();
+    readonly #open = new OpenList<AgentRequest>();
 
     constructor(options: Readonly<Record<string, unknown>> = {}) {
       this.options = options;
@@ -75,7 +76,7 @@ export function agentClass(inside: Inside) {
     /** Also ends the requests that are under way, as Node does. */
     destroy(): void {
       this.#pool.clear();
-      for (const request of [...this.#open]) request.destroy();
+      for (const request of this.#open.list()) request.destroy();
     }
   };
 }

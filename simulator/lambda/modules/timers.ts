@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import type { Timer } from '../../clock.ts';
+import { OpenList } from '../../open-list.ts';
 import { type Inside, promise } from './inside.ts';
 
 const LONGEST_MS = 2 ** 31 - 1;
@@ -124,26 +125,24 @@ function timersPromises(inside: Inside) {
 
 export function timersModule(inside: Inside) {
   const promises = timersPromises(inside);
-  const known = new Map<number, Timeout>();
+  const known = new OpenList<Timeout>();
   let ids = 0;
   const start = (fn: Callback, delay: unknown, args: unknown[], repeat: boolean): Timeout => {
     if (typeof fn !== 'function')
       throw new inside.context.TypeError('The "callback" argument must be of type function.');
     ids += 1;
-    const id = ids;
     const run = (): void => {
-      if (!repeat) known.delete(id);
+      if (!repeat) known.delete(timeout);
       fn(...args);
     };
-    const timeout = new Timeout(inside, id, delay, run, repeat);
-    known.set(id, timeout);
+    const timeout = new Timeout(inside, ids, delay, run, repeat);
+    known.add(timeout);
     return timeout;
   };
   const clear = (timer: unknown): void => {
     if (timer === undefined || timer === null) return;
-    const id = Number(timer);
-    (timer instanceof Timeout ? timer : known.get(id))?.close();
-    known.delete(id);
+    const timeout = timer instanceof Timeout ? timer : known.list().find((one) => Number(one) === Number(timer));
+    if (timeout !== undefined) known.delete(timeout.close());
   };
   const setTimeout = (fn: Callback, delay?: number, ...args: unknown[]) => start(fn, delay, args, false);
   const setInterval = (fn: Callback, delay?: number, ...args: unknown[]) => start(fn, delay, args, true);
