@@ -1,5 +1,6 @@
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { type Random, seeded } from '../../simulator/random.ts';
+import { withLiveDrillFirst } from './isolation.ts';
 import type { Act, PlannedTrouble, Run } from './run.ts';
 import { buildConfig, SETTINGS, type SettingValue, type Setup } from './settings.ts';
 import { TROUBLES } from './troubles.ts';
@@ -84,7 +85,8 @@ export function drawRun(target: Target, seed: string): Run {
     rest_min: pick(random, [1, 1, 1, 1, 5, 14]),
     troubles: repeat(pick(random, [0, 1, 1, 2, 3]), drawTrouble),
   });
-  return { seed, setup, acts: repeat(pick(random, [1, 1, 1, 1, 2, 2, 2, 3]), drawAct) };
+  const acts = repeat(pick(random, [1, 1, 1, 1, 2, 2, 2, 3]), drawAct);
+  return { seed, setup, acts: app.drill?.isolate ? withLiveDrillFirst(acts, random.split('isolate')) : acts };
 }
 
 /** Returns the names by which `--with` finds a run: `fence`, `traffic=arc`, `ecs-silent`, `people=abort`. */

@@ -6,6 +6,7 @@ import { byControls } from '../rehearsal/scenarios/arc.ts';
 import { checkReadinessSoon } from '../rehearsal/scenarios/armed.ts';
 import { asGroup, CACHES, changeShop } from '../rehearsal/scenarios/aws.ts';
 import { withListener } from '../rehearsal/scenarios/fence.ts';
+import { withIsolation } from '../rehearsal/scenarios/isolation.ts';
 import { neighbourOf } from '../rehearsal/scenarios/neighbours.ts';
 import { withOnCallGroup } from '../rehearsal/scenarios/on-call.ts';
 import { OWN_QUESTION, OWN_STEPS, withSteps } from '../rehearsal/scenarios/own-steps.ts';
@@ -16,6 +17,7 @@ import type { OwnAnswers } from '../world/own-functions.ts';
 import { PARTIAL_RULES, type PartialRule } from '../world/partial-rules.ts';
 import type { SeedChanges } from '../world/seed.ts';
 import type { World } from '../world/world.ts';
+import { EXPERIMENT_FATES } from './isolation.ts';
 
 export type SettingValue = string | boolean;
 
@@ -199,6 +201,21 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   picker: define({ values: oneIn(2), fits: (_, { neighbour }) => neighbour !== undefined }),
   /** A member of the group whom `people` does not list presses Approve before each approver. */
   onCall: define({ values: oneIn(8), configure: withOnCallGroup }),
+  isolate: define({
+    values: oneIn(10),
+    fits: (_, { anotherAccount }) => anotherAccount === undefined,
+    configure: withIsolation('shop'),
+  }),
+  needsHome: define({
+    values: oneIn(3),
+    fits: (_, { isolate }) => isolate === true,
+    seed: () => ({ needsHome: true }),
+  }),
+  experiments: define<keyof typeof EXPERIMENT_FATES>({
+    values: ['usual', 'usual', 'usual', 'alarm-rings', 'refused', 'safety-lever', 'silent', 'loses-answers'],
+    fits: (_, { isolate }) => isolate === true,
+    prepare: (world, fate) => EXPERIMENT_FATES[fate](world),
+  }),
   drains: define({ values: oneIn(3), isOfAws: true, seed: () => ({ drains: true }) }),
   /** Users of a planned move would wait for it. */
   longDrain: define({

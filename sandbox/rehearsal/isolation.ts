@@ -8,7 +8,7 @@ import type { World } from '../world/world.ts';
 import { round } from './measure.ts';
 
 export interface IsolationResult extends IsolateData {
-  /** How long users' writes truly failed from the start of the step on. Muster cannot measure it. */
+  /** How long users' writes truly failed from the start of the step until the operation's end. Muster cannot measure it. */
   readonly failed_s: number;
 }
 
@@ -20,7 +20,7 @@ export function measureIsolation(
 ): IsolationResult | undefined {
   const result = operation && findIsolation(operation)?.result;
   if (result === undefined) return undefined;
-  const until_ms = world.clock.now_ms();
+  const until_ms = Date.parse(operation?.ended?.at ?? '') || world.clock.now_ms();
   const after_ms = Date.parse(operation?.steps.get('isolate')?.startedAt ?? '') || until_ms;
   const user = { application, host: getHost(config), resolve: world.route53.resolverAnswer };
   const failed_s = config.verify.resolvers.map((resolver) => outage(user, { resolver, after_ms, until_ms }).total_s);

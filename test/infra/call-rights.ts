@@ -185,6 +185,18 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   'sts:AssumeRole': (input) => [
     ask('sts:AssumeRole', text(input['RoleArn']), { 'sts:ExternalId': text(input['ExternalId']) }),
   ],
+  'fis:StartExperiment': (input, { region }) => [
+    ask('fis:StartExperiment', arn('fis', region, `experiment-template/${text(input['experimentTemplateId'])}`)),
+    ask('fis:StartExperiment', arn('fis', region, 'experiment/EXP1')),
+    // The first experiment of an account creates it.
+    ask('iam:CreateServiceLinkedRole', arn('iam', '', 'role/aws-service-role/fis.amazonaws.com/AWSServiceRoleForFIS'), {
+      'iam:AWSServiceName': 'fis.amazonaws.com',
+    }),
+  ],
+  'fis:GetExperiment': ({ id }, { region }) => [ask('fis:GetExperiment', arn('fis', region, `experiment/${text(id)}`))],
+  'fis:StopExperiment': ({ id }, { region }) => [
+    ask('fis:StopExperiment', arn('fis', region, `experiment/${text(id)}`)),
+  ],
   'sns:Publish': (input) => [ask('sns:Publish', text(input['TopicArn']))],
   'cloudwatch:GetMetricData': anywhere('cloudwatch:GetMetricData'),
   'cloudwatch:ListMetrics': anywhere('cloudwatch:ListMetrics'),

@@ -69,6 +69,7 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   BuildLogs: ['logs:us-east-1:111122223333:log-group:/aws/codebuild/shop-apply:log-stream:*'],
   CreateHome: HOME_INSTANCES,
   DeleteInstances: HOME_INSTANCES,
+  FollowExperiments: ['fis:us-west-2:111122223333:experiment/*'],
   KeepSnapshots: [
     'rds:us-east-1:111122223333:cluster-snapshot:muster-rescue-shop-production-orders-and-carts-aur*',
     'rds:us-east-1:111122223333:cluster-snapshot:rds:unplanned-global-failover-shop-production-orde*',
@@ -89,9 +90,11 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   SeeGroups: ['*'],
   SeeListeners: ['*'],
   SeeOwnSnapshots: STALE_SNAPSHOTS,
+  SeeRouteTables: ['*'],
   SeeRules: ['*'],
   SetGroups: GROUPS,
   SignInClients: ['us-east-1', 'us-west-2'].map((region) => `cognito-idp:${region}:111122223333:userpool/*`),
+  StartExperiments: ['fis:us-west-2:111122223333:experiment/*'],
   SuspendGroups: GROUPS,
   TagHome: HOME_INSTANCES,
   TagSnapshots: STALE_SNAPSHOTS,
@@ -109,6 +112,7 @@ export const PATTERNS: ReadonlySet<string> = new Set([
 /** The conditions of every statement: without them it would say more than it should. */
 export const CONDITIONS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(REVIEWED.map(({ sid, conditions }) => [sid, conditions])),
+  FisServiceRole: 'StringEquals iam:AWSServiceName',
   ScheduleRoles: 'StringEquals iam:PassedToService',
   ListTasks: 'ArnEquals ecs:cluster',
 };

@@ -7,6 +7,7 @@ import {
 import { beforeAll, expect, test } from 'vitest';
 import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
 import { listDependentActions } from '../../infra/grants/dependent.ts';
+import { withIsolation } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { withOptionalParts } from './optional-parts.ts';
 import { list, type Statement } from './policy-evaluator.ts';
 import { everyTemplate, statementsOf, synthesize } from './template.ts';
@@ -20,7 +21,7 @@ let roles: readonly (readonly [name: string, statements: readonly Statement[]])[
 beforeAll(async () => {
   const config = await loadConfig();
   await loadArtifacts(config);
-  granted = statementsOf(everyTemplate(await synthesize(config)));
+  granted = statementsOf(everyTemplate(await synthesize(withIsolation('shop')(config))));
   const { muster } = await synthesize(withOptionalParts(config));
   roles = muster.roleNames.map((name) => [name, muster.role(name)?.grants ?? []]);
   granted = [...granted, ...roles.flatMap(([, statements]) => statements)];

@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
 import { FUNCTIONS } from '../../core/operations/functions.ts';
 import { STREAM_READERS } from '../../infra/grants.ts';
+import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import type { Known } from './asked.ts';
@@ -21,6 +22,7 @@ const SCENARIOS = [
   READINESS_OF_CONTROLS_SCENARIO,
   REMINDERS_SCENARIO,
   ...DRILL_SCENARIOS,
+  ...listIsolationScenarios('shop').filter(({ name }) => name === 'isolated-needs-home'),
   SELF_TEST_SCENARIO,
 ];
 
@@ -337,8 +339,13 @@ const WITHOUT_RESOURCES = [
   'ec2:DescribeImages',
   'ec2:DescribeInstanceTypes',
   'ec2:DescribeLaunchTemplateVersions',
+  'ec2:DescribeManagedPrefixLists',
+  'ec2:DescribeNetworkInterfaces',
+  'ec2:DescribeRouteTables',
   'ec2:DescribeSubnets',
   'ec2:DescribeTransitGatewayVpcAttachments',
+  'ec2:DescribeVpcEndpoints',
+  'ec2:DescribeVpcPeeringConnections',
   'ec2:DescribeVpcs',
   'ecs:DescribeTaskDefinition',
   'ecs:ListTasks',

@@ -15,6 +15,7 @@ export const READINESS_RIGHTS: Readonly<Record<string, Rights>> = {
   'ec2:DescribeImages': anywhere('ec2:DescribeImages'),
   'ec2:DescribeInstanceTypes': anywhere('ec2:DescribeInstanceTypes'),
   'ec2:DescribeLaunchTemplateVersions': anywhere('ec2:DescribeLaunchTemplateVersions'),
+  'ec2:DescribeRouteTables': anywhere('ec2:DescribeRouteTables'),
   'ec2:DescribeSubnets': anywhere('ec2:DescribeSubnets'),
   'ec2:DescribeTransitGatewayVpcAttachments': anywhere('ec2:DescribeTransitGatewayVpcAttachments'),
   'ec2:DescribeVpcs': anywhere('ec2:DescribeVpcs'),

@@ -3,6 +3,7 @@ import { STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { byControls } from '../../sandbox/rehearsal/scenarios/arc.ts';
+import { withIsolation } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { KEY_ID } from '../../sandbox/world/seed.ts';
 
 /** The hourly look at every standby as a scenario, so that the rights that it needs are checked as well. */
@@ -42,7 +43,7 @@ export const READINESS_OF_CONTROLS_SCENARIO: Scenario = {
   name: 'readiness-of-controls',
   says: 'Muster looks how ready a standby is whose users are moved by routing controls.',
   application: 'shop',
-  config: (config) => withGroup(byControls(config)),
+  config: (config) => withIsolation('shop')(withGroup(byControls(config))),
   people: async (world) => {
     await world.lambda.invoke(STANDBY, 'muster-readiness', {});
   },

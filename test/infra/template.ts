@@ -218,6 +218,9 @@ function attribute(id: string, type: string, account: string, name = 'Arn'): str
       return `arn:aws:kms:us-west-2:${account}:key/${id}`;
     case 'AWS::SecretsManager::Secret':
       return `arn:aws:secretsmanager:us-west-2:${account}:secret:${id}-AbCdEf`;
+    // As in the sandbox.
+    case 'AWS::FIS::ExperimentTemplate':
+      return id.replace(/^Isolation(.*)[0-9A-F]{8}$/, 'EXT$1');
     default:
       return `${type}/${id}.${name}`;
   }

@@ -227,5 +227,11 @@ export const validApplication = (of: Surroundings): fc.Arbitrary<Json> => {
   });
   return fc
     .record({ database: database(of), services: services(of), traffic: traffic(of), verify: verify(of), optional })
-    .map(({ optional: more, ...rest }) => ({ home, standby, ...rest, ...more }));
+    .map(({ optional: more, ...rest }) => ({ home, standby, ...rest, ...more, ...isolated(of, rest.verify, more) }));
 };
+
+/** Adds `drill.isolate` wherever the other keys allow it. */
+function isolated({ isElsewhere }: Surroundings, { alarms }: Json, { drill }: Json): Json {
+  const isolate = { subnets: ['subnet-0a1b2c3d', 'subnet-0123456789abcdef0'], for_minutes: 1 };
+  return isElsewhere || alarms === undefined || drill === undefined ? {} : { drill: { ...drill, isolate } };
+}

@@ -89,7 +89,7 @@ function toNote({ usersProblem, experiment }: IsolationObservation, { now_ms }: 
   return status === 'running' ? { kind: 'checks-pass', since: new Date(now_ms).toISOString() } : undefined;
 }
 
-/** A start without a recorded answer is repeated, which finds the same experiment. */
+/** A start without a recorded answer is repeated, also while users fail. That finds the experiment, to stop it. */
 function decideStart({ usersProblem, alarmsProblem }: IsolationObservation, context: StepContext): IsolationDecision {
   const { operation, environment, elapsed_s, state } = context;
   const { application, lostRegion, plan, steps } = operation;
@@ -99,7 +99,8 @@ function decideStart({ usersProblem, alarmsProblem }: IsolationObservation, cont
   const startTemplate = environment.experimentTemplates?.[application];
   if (startTemplate === undefined) return giveUp(`the stack has no experiment template for ${application}`);
   if (steps.get('verify')?.outcome !== 'done') return giveUp('the move was not verified');
-  const blocker = lostRegion === undefined ? (usersProblem ?? alarmsProblem) : `${lostRegion.region} does not answer`;
+  const outage = usersProblem ?? (lostRegion && `${lostRegion.region} does not answer`);
+  const blocker = alarmsProblem ?? (wasCalled ? undefined : outage);
   if (elapsed_s >= START_WITHIN_S + (wasCalled ? GRACE_S : 0) && (wasCalled || blocker !== undefined))
     return giveUp(blocker ?? 'FIS did not answer the start');
   if (blocker !== undefined) return { do: 'wait', why: `the experiment does not start while ${blocker}` };

@@ -1,0 +1,22 @@
+# GitHub Actions for the repository of muster.yaml: rehearses the real standby every week. It moves no user.
+name: Weekly rehearsal
+on:
+  schedule: [{ cron: '23 9 * * 2' }]       # Tuesdays at 09:23 UTC, when people can fix what it finds
+  workflow_dispatch:
+jobs:
+  rehearse:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions: { id-token: write, contents: read }
+    steps:
+      - uses: actions/checkout@v4
+      - uses: aws-actions/configure-aws-credentials@v4
+        with:
+          role-to-assume: arn:aws:iam::111122223333:role/shop-deploy
+          role-session-name: github
+          aws-region: us-west-2            # where Muster runs
+      - run: npm ci
+      - name: Is the application free?
+        run: npx muster may-deploy shop    # an operation, a fence or a person's lock ends the job here
+      - name: Rehearse
+        run: echo yes | npx muster drill shop weekly   # status 0 if every check passed, else 1
