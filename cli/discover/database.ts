@@ -147,7 +147,9 @@ function listHeadlessNotes(pair: DatabaseDraft, { home, standby }: Inventory): r
   const cluster = findCluster(pair.standby, standby);
   const areInstancesKnown = standby.clusters.isComplete || (findCluster(pair.home, home)?.instances ?? []).length > 0;
   if (cluster?.instances?.length !== 0 || !areInstancesKnown) return [];
-  return [`the standby's cluster ${cluster.id} has no instance, so a promote is refused: add one in ${standby.region}`];
+  return [
+    `the standby's cluster ${cluster.id} has no instance, so a promote is refused: add one in ${standby.region}, or set database.addInstance`,
+  ];
 }
 
 /** Managed failover needs the same version in all members (Aurora User Guide, "Recovering from an unplanned outage"). */

@@ -6,20 +6,24 @@ export interface ServerlessLimits {
 
 /**
  * Returns what a serverless standby lacks to carry home's load, or undefined if it lacks nothing. A lower minimum alone
- * is no fault, because it saves money and Aurora scales up from it. `home` is undefined if home's instances have a
- * fixed size.
+ * is no fault, because it saves money and Aurora scales up from it. `fixedSize` describes home's instance if that is
+ * not serverless.
  */
 export function findServerlessProblem(
   standby: ServerlessLimits,
-  home: ServerlessLimits | undefined,
+  home: ServerlessLimits,
+  fixedSize?: string,
 ): string | undefined {
   const { MinCapacity: min = 0, MaxCapacity: max = 0 } = standby;
   const range = `is serverless with ${min} to ${max} ACU`;
-  if (home?.MaxCapacity !== undefined && max < home.MaxCapacity)
-    return `${range}, and home's has ${home.MinCapacity ?? 0} to ${home.MaxCapacity}`;
+  if (home.MaxCapacity !== undefined && max < home.MaxCapacity)
+    return `${range}, and home's has ${fixedSize ?? `${home.MinCapacity ?? 0} to ${home.MaxCapacity}`}`;
   // A primary cluster never pauses, a secondary one does (Aurora User Guide, "Scaling to Zero ACUs").
   return min === 0 ? `${range}: it pauses while it stands by, and takes about 15 s to resume` : undefined;
 }
+
+/** Aurora User Guide, "Aurora Serverless v2 capacity". */
+const MAX_ACU = 256;
 
 /** The command that gives the standby at least home's range, with a minimum that keeps it awake. */
 export function formatServerlessCommand(
@@ -27,6 +31,6 @@ export function formatServerlessCommand(
   ranges: readonly (ServerlessLimits | undefined)[],
 ): string {
   const min = Math.max(0.5, ...ranges.map((limits) => limits?.MinCapacity ?? 0));
-  const max = Math.max(1, ...ranges.map((limits) => limits?.MaxCapacity ?? 0));
+  const max = Math.min(MAX_ACU, Math.max(1, ...ranges.map((limits) => limits?.MaxCapacity ?? 0)));
   return `aws rds modify-db-cluster --region ${region} --db-cluster-identifier ${cluster} --serverless-v2-scaling-configuration MinCapacity=${min},MaxCapacity=${max} --apply-immediately`;
 }

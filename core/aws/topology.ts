@@ -1,4 +1,5 @@
 import type { Observed } from '../base/observed.ts';
+import type { InstanceSize } from './instance-sizes.ts';
 
 export interface GlobalMember {
   readonly clusterArn: string;
@@ -18,6 +19,11 @@ export interface InstanceObserved {
   readonly id: string;
   /** RDS's status, which may be any text. */
   readonly status: string;
+  readonly size?: InstanceSize | undefined;
+  /** It is the writer of its cluster. */
+  readonly isWriter?: true | undefined;
+  /** The operation in its tag. Undefined unless Muster added it. */
+  readonly createdBy?: string | undefined;
 }
 
 /** A move of the writer that RDS has accepted (RDS API reference, FailoverState). */
@@ -36,7 +42,10 @@ export interface ClusterObserved {
   readonly id?: string | undefined;
   /** RDS's status, which may be any text. */
   readonly status: string;
+  readonly engine?: string | undefined;
   readonly engineVersion: string;
+  /** The maximum of its serverless instances. */
+  readonly maxAcu?: number | undefined;
   /** The cluster's own writer endpoint. */
   readonly endpoint?: string;
   /** All of them, whatever they are at. */
@@ -61,6 +70,8 @@ export interface DatabaseObserved {
   readonly standbyCluster: Observed<ClusterObserved>;
   /** Home's engine version, best effort. */
   readonly homeVersion: Observed<string>;
+  /** Home's largest instance, best effort. */
+  readonly homeInstance?: InstanceSize | undefined;
   /** The global cluster's engine version from the standby's endpoint. It is most likely its writer's. */
   readonly globalVersion?: string | undefined;
   /** The standby's own lag. Once it writes, this is its last one as a follower, which bounds what the move lost. */

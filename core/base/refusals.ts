@@ -131,7 +131,7 @@ const REFUSALS = {
   ],
   'no-standby-instance': [
     'The standby cluster {cluster} has no instance, so Aurora cannot promote it. Nothing was changed.',
-    'Add an instance to it in {region}, then try again.',
+    'Add one, and try again when it is available: `{command}`. {size}. With `database.addInstance` in muster.yaml, Muster adds it.',
   ],
   'method-not-possible': ['A {method} is not possible now: {why}.', 'Choose another method.'],
   'nothing-to-run': [

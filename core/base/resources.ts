@@ -6,6 +6,7 @@ export type ResourceKind =
   | WorkerConfig['kind']
   | 'listener'
   | 'global-cluster'
+  | 'db-instance'
   | 'flag'
   | 'health-check'
   | 'record'

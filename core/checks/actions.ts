@@ -55,7 +55,14 @@ export const EC2_ACTIONS = [
 /** Only with the keys that need them (infra/grants/own-steps.ts, infra/grants/isolation.ts). */
 type OptionalAction = 'lambda:GetFunctionConcurrency' | 'ec2:DescribeRouteTables';
 
+/** Only a deployment with `database.addInstance` may make these (infra/grants/aurora-global-instance.ts). */
+type AddedInstanceAction = 'rds:DescribeDBParameterGroups' | 'rds:DescribeOrderableDBInstanceOptions';
+
 /** Only doctor makes these, with the rights of its caller. */
 type DoctorAction = 'rds:DescribeGlobalClusters' | 's3:GetBucketVersioning' | 's3:ListBucket';
 
-export type ReadAction = (typeof READ_ACTIONS | typeof EC2_ACTIONS)[number] | OptionalAction | DoctorAction;
+export type ReadAction =
+  | (typeof READ_ACTIONS | typeof EC2_ACTIONS)[number]
+  | OptionalAction
+  | AddedInstanceAction
+  | DoctorAction;

@@ -1,6 +1,8 @@
+import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { DatabaseObserved, ServiceObserved, TrafficObserved } from '../aws/topology.ts';
 import type { DatabaseConfig } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
+import type { PlannedInstance } from './added-instance.ts';
 import type { Rebuild } from './rebuild.ts';
 
 /**
@@ -27,6 +29,8 @@ export interface DatabasePlan {
   readonly callRegion: string;
   /** Set if the cluster that takes over must be recreated first. Left out if it exists. */
   readonly rebuild?: Rebuild;
+  /** Left out unless the move adds an instance to the cluster that takes over. */
+  readonly addInstance?: PlannedInstance;
 }
 
 export type PlannedDatabase =
@@ -44,6 +48,8 @@ interface Facts {
 
 export interface PromoteFacts extends Facts {
   readonly proposal: Proposal;
+  /** Home's largest instance, now or at the last readiness check. */
+  readonly homeInstance?: InstanceSize | undefined;
 }
 
 export interface FailbackFacts extends Facts {

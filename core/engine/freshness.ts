@@ -1,4 +1,5 @@
 import { formatCount } from '../base/units.ts';
+import { findPlannedInstance } from '../data/added-instance.ts';
 import { findApprovedRound, type Operation } from './operation.ts';
 
 /**
@@ -11,6 +12,10 @@ export function findApprovalStaleness(operation: Operation, valid_minutes: numbe
   if (approvedAt === undefined) return undefined;
   const checkedAt = operation.steps.get('preflight')?.endedAt ?? '';
   const observedAt = checkedAt > operation.facts.observedAt ? checkedAt : operation.facts.observedAt;
+  // The wait for an instance gives a lost home minutes to take writes again, which the approved loss does not cover.
+  const { facts, home, plan } = operation;
+  if (findPlannedInstance(plan, 'before-move') && facts.verdict === 'lost' && (home.answeredAt ?? '') > observedAt)
+    return `${plan.from} has answered while the standby’s instance started`;
   const [oldest, what] =
     observedAt < approvedAt ? [observedAt, 'what was approved was seen'] : [approvedAt, 'it was approved'];
   const minutes = Math.floor((now_ms - Date.parse(oldest)) / 60_000);

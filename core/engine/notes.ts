@@ -38,6 +38,11 @@ export type Note =
   | { readonly kind: 'workers-started' }
   /** The minimum of each service is the approved one again. */
   | { readonly kind: 'minimum-released' }
+  /** The instance that a small standby gets after the move. `commands` is empty if it is the writer already. */
+  | { readonly kind: 'instance-requested'; readonly instance: string; readonly class: string }
+  | ({ readonly kind: 'instance-refused'; readonly instance: string } & FailureCause)
+  | { readonly kind: 'instance-lost'; readonly instance: string; readonly status: string }
+  | { readonly kind: 'instance-ready'; readonly instance: string; readonly commands: readonly string[] }
   | { readonly kind: 'capacity-kept' }
   | { readonly kind: 'prewarm-kept'; readonly until: string }
   /** Read from an event with unknown words. */

@@ -1,3 +1,4 @@
+import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { ApplicationLoad } from '../aws/load.ts';
 import type { CheckId } from '../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../base/verdicts.ts';
@@ -53,6 +54,8 @@ export interface ReadinessRun {
   readonly took_s: number;
   /** Each run carries the earlier samples, so that a plan reads one event. Left out if there are none. */
   readonly load?: readonly ApplicationLoad[];
+  /** Home's largest database instance, by application. A lost home cannot tell it. Left out if there are none. */
+  readonly homeInstances?: Readonly<Record<string, InstanceSize>>;
   /** Left out if no table was written lately. */
   readonly tables?: readonly TableLag[];
 }

@@ -27,6 +27,8 @@ export type Permission =
   | 'read-lag'
   | 'read-store-lag'
   | 'move-database'
+  | 'read-instance-cluster'
+  | 'add-instance'
   | 'promote-caches'
   | 'switch-listener'
   | 'read-listener'

@@ -22,6 +22,8 @@ export type RestoreTarget = { readonly change: Change; readonly side: Side } & (
   | { readonly kind: 'traffic' }
   /** The team's function is asked to undo this call. */
   | { readonly kind: 'function'; readonly call: OwnCall }
+  /** The database instance that Muster added is deleted. */
+  | { readonly kind: 'instance' }
   /** The name that a rehearsal pointed to the standby is deleted. */
   | { readonly kind: 'record'; readonly record: string }
 );
@@ -44,6 +46,7 @@ export function planRollback(operation: Operation, app: ApplicationConfig): read
   const list = listChanges(operation).filter(
     (recorded) =>
       isHomeChange(recorded, operation) ||
+      recorded.change?.resource.kind === 'db-instance' ||
       (recorded.step !== undefined && getStepRules(recorded.step as StepId).isRolledBack),
   );
   // Home got these back when its fence was lifted, and people use them again.
@@ -132,6 +135,7 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 export function findRestoreTarget(change: Change, app: ApplicationConfig): RestoreTarget | undefined {
   const { kind, name } = change.resource;
   if (kind === 'test-record') return { kind: 'record', side: 'standby', change, record: name };
+  if (kind === 'db-instance') return { kind: 'instance', side: 'standby', change };
   const base = { change, side: getSide(app, change.region) } as const;
   if (change.call !== undefined) return { ...base, kind: 'function', call: change.call };
   const service = app.services.find((recorded) => recorded.kind === kind && recorded.name === name);

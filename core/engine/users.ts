@@ -20,7 +20,7 @@ export function listInterruptions(operation: Operation): readonly string[] {
   // A fence stops the workers of a planned move, too: users notice if only workers serve them.
   const stopsUsers = plan.forced || (app !== undefined && isServedByWorkers(app));
   const calls = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
-    (step) => steps.get(step)?.acted[0]?.at,
+    (step) => steps.get(step)?.acted.find(({ act }) => act.kind !== 'create-instance')?.at,
   );
   return [...(stopsUsers ? [steps.get('fence')?.startedAt] : []), ...calls].filter((at) => at !== undefined).toSorted();
 }

@@ -156,6 +156,7 @@ type NewerNote =
   | 'records-moved'
   | 'minimum-released'
   | 'workers-started'
+  | `instance-${string}`
   | 'scaling-bounds-set'
   | 'scaling-bounds-refused';
 

@@ -1,3 +1,4 @@
+import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { LagPoint } from '../aws/topology.ts';
 import { accessStackName } from '../base/access.ts';
 import { canonicalJson, type Digest } from '../base/canonical.ts';
@@ -87,6 +88,8 @@ export interface PlanFacts {
   readonly data?: readonly StoreLoss[];
   /** Why counts differ from muster.yaml, or may be too low. Left out if neither is so. */
   readonly load?: PlannedLoad;
+  /** Home's largest database instance. Left out if it is not known. */
+  readonly homeInstance?: InstanceSize;
   /** Why something in the standby may write to the old writer, in words. Null if nothing can. */
   readonly writesAcross: string | null;
   /** From approval to the first served write: low and high. */
@@ -124,7 +127,9 @@ export function planPromote(
   const refusal = checkPromote(name, app, topology, without);
   if (refusal !== undefined) return { ok: false, refusal };
   const rules = getDatabaseRules(app);
-  const database = rules.planPromote({ ...topology, proposal: proposeForTopology(topology) }, choice);
+  const homeInstance =
+    (topology.database?.known ? topology.database.value.homeInstance : undefined) ?? topology.homeInstance;
+  const database = rules.planPromote({ ...topology, homeInstance, proposal: proposeForTopology(topology) }, choice);
   if ('code' in database) return { ok: false, refusal: database };
   const lag = getLag(topology.database);
   const users = summarizeUsers(toPlacement(topology, app));
@@ -183,6 +188,7 @@ export function planPromote(
       expectedLoss_s,
       ...(data === undefined ? {} : { data }),
       ...toLoadFacts(load),
+      ...(homeInstance === undefined ? {} : { homeInstance }),
       writesAcross: crossRegionWrites,
       expectedDowntime_s: estimateDowntime_s(app, plan, getMoveRules(plan).duration_s),
       ...(trafficNotices.isDowntimeOpen ? { isDowntimeOpen: true } : {}),

@@ -1,3 +1,4 @@
+import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { ServiceLoad } from '../aws/load.ts';
 import type { RecordSetSummary } from '../aws/record-sets.ts';
 import type { StoreObserved } from '../aws/stores.ts';
@@ -35,6 +36,8 @@ export interface Topology {
   readonly homeServices: readonly Observed<ServiceObserved>[];
   /** The hourly samples of the services' counts, from the ledger. Absent if Muster did not read them. */
   readonly samples?: Observed<readonly ServiceLoad[]> | undefined;
+  /** Home's largest database instance, from the ledger or an earlier plan. */
+  readonly homeInstance?: InstanceSize | undefined;
   /** The counts of the draft, for a later check or round. So scaling never changes the hash of a plan. */
   readonly keptLoad?: PlannedLoad;
   /** The scheduled actions of the standby's services. Absent if Muster did not read them. */

@@ -92,7 +92,7 @@ export function describeGuardRefusal(
     const age_s = adjustments === undefined ? 0 : (now_ms - Date.parse(adjustments.at)) / 1000;
     return age_s > getPropagationTime_s(app) ? (adjustments?.left.filter(isRefusedByGuard) ?? []) : [];
   });
-  const [refused] = all;
+  const refused = all.find(({ why }) => why.code !== 'deferred');
   if (refused === undefined || home.blocked !== undefined || !('says' in refused.why)) return undefined;
   const { region, why } = refused;
   const names = all

@@ -37,7 +37,15 @@ export interface GuardFacts {
   readonly running: Operation | undefined;
 }
 
-const GUARD_CODES = ['moved', 'users-there', 'writer-there', 'cannot-write', 'runs-elsewhere', 'unobserved'] as const;
+const GUARD_CODES = [
+  'moved',
+  'users-there',
+  'writer-there',
+  'cannot-write',
+  'runs-elsewhere',
+  'unobserved',
+  'deferred',
+] as const;
 export type GuardRefusal = FailedAdjustment['why'];
 
 const refuse = (code: (typeof GUARD_CODES)[number], says: string): GuardRefusal => ({ code, says });

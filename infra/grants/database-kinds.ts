@@ -5,6 +5,7 @@ import { listStores } from '../../core/data/stores.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import * as aurora from './aurora-global.ts';
 import * as auroraHome from './aurora-global-home.ts';
+import * as auroraInstance from './aurora-global-instance.ts';
 import { type Grant, grantOnAllResources, listApplications } from './grant.ts';
 
 /** `list` reads many applications' databases in one call, in which IAM sees no names. */
@@ -19,13 +20,14 @@ type Access =
   | 'snapshot'
   | 'delete'
   | 'recreate';
-/** Each function gets the applications of its kind, at least one. */
-type Row<Database> = Readonly<
-  Record<
-    Access,
-    (apps: readonly (ApplicationConfig & { readonly database: Database })[], sides: readonly Side[]) => readonly Grant[]
-  >
->;
+/** Only a kind with the key `addInstance` has these. */
+type InstanceAccess = 'readInstanceCluster' | 'addInstance' | 'deleteInstance' | 'checkInstance';
+/** It gets the applications of its kind, at least one. */
+type Allow<Database> = (
+  apps: readonly (ApplicationConfig & { readonly database: Database })[],
+  sides: readonly Side[],
+) => readonly Grant[];
+type Row<Database> = Readonly<Record<Access, Allow<Database>> & Partial<Record<InstanceAccess, Allow<Database>>>>;
 
 const GRANTS: { readonly [Database in DatabaseConfig as Database['kind']]: Row<Database> | null } = {
   'aurora-global': {
@@ -39,18 +41,22 @@ const GRANTS: { readonly [Database in DatabaseConfig as Database['kind']]: Row<D
     snapshot: auroraHome.allowSnapshotHome,
     delete: auroraHome.allowDeleteHome,
     recreate: auroraHome.allowRecreateHome,
+    readInstanceCluster: auroraInstance.allowReadInstanceCluster,
+    addInstance: auroraInstance.allowCreateInstance,
+    deleteInstance: auroraInstance.allowDeleteInstance,
+    checkInstance: auroraInstance.allowCheckInstance,
   },
   none: null,
 };
 
 /** Returns the statements that every kind in muster.yaml needs for these accesses. */
 export const allowDatabases =
-  (...accesses: readonly Access[]) =>
+  (...accesses: readonly (Access | InstanceAccess)[]) =>
   (deployment: DeploymentTarget, sides: readonly Side[] = SIDES): readonly Grant[] =>
     Object.entries(GRANTS).flatMap(([kind, row]) => {
       const apps = listApplications(deployment).filter(({ database }) => database.kind === kind);
       // The compiler does not see that a row and the applications of its kind belong together.
-      return accesses.flatMap((access) => (row === null || apps.length === 0 ? [] : row[access](apps as never, sides)));
+      return accesses.flatMap((access) => (apps.length === 0 ? [] : (row?.[access]?.(apps as never, sides) ?? [])));
     });
 
 export const allowReadDatabase = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [

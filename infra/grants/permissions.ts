@@ -96,6 +96,8 @@ const STATEMENTS: Readonly<
   'read-lag': allowReadLag,
   'read-store-lag': allowReadStoreLags,
   'move-database': allowDatabases('move'),
+  'read-instance-cluster': allowDatabases('readInstanceCluster'),
+  'add-instance': allowDatabases('addInstance'),
   'stop-workers': allowStopWorkers,
   'start-workers': allowStartWorkers,
   'keep-snapshots': allowDatabases('rescue'),

@@ -45,9 +45,11 @@ import { GetAccountSettingsCommand, GetFunctionConcurrencyCommand, LambdaClient 
 import {
   DescribeDBClustersCommand,
   DescribeDBInstancesCommand,
+  DescribeDBParameterGroupsCommand,
   DescribeDBProxiesCommand,
   DescribeDBProxyEndpointsCommand,
   DescribeGlobalClustersCommand,
+  DescribeOrderableDBInstanceOptionsCommand,
   RDSClient,
 } from '@aws-sdk/client-rds';
 import {
@@ -130,9 +132,11 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
   'lambda:GetFunctionConcurrency': sdkCall(LambdaClient, GetFunctionConcurrencyCommand),
   'rds:DescribeDBClusters': sdkCall(RDSClient, DescribeDBClustersCommand),
   'rds:DescribeDBInstances': sdkCall(RDSClient, DescribeDBInstancesCommand),
+  'rds:DescribeDBParameterGroups': sdkCall(RDSClient, DescribeDBParameterGroupsCommand),
   'rds:DescribeDBProxies': sdkCall(RDSClient, DescribeDBProxiesCommand),
   'rds:DescribeDBProxyEndpoints': sdkCall(RDSClient, DescribeDBProxyEndpointsCommand),
   'rds:DescribeGlobalClusters': sdkCall(RDSClient, DescribeGlobalClustersCommand),
+  'rds:DescribeOrderableDBInstanceOptions': sdkCall(RDSClient, DescribeOrderableDBInstanceOptionsCommand),
   'route53-recovery-cluster:GetRoutingControlState': sdkCall(
     Route53RecoveryClusterClient,
     GetRoutingControlStateCommand,

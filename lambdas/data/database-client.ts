@@ -11,6 +11,7 @@ import type {
 import type { DatabaseConfig } from '../../core/base/config/schema.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import type { Side } from '../../core/base/side.ts';
+import type { AddedInstance } from '../../core/data/added-instance.ts';
 import type { DatabasePlan } from '../../core/data/database-plan.ts';
 import type { DatabasePart } from '../../core/data/database-rules.ts';
 import type { ConnectionSamples, DatabaseShape } from '../../core/data/shape.ts';
@@ -60,8 +61,20 @@ export interface DatabaseClient {
   findDisconnection(clientOptions: ClientOptions): Promise<ReplicationFinding | undefined>;
   readonly lagMetrics: readonly {
     readonly series: readonly SeriesSelector[];
-    evaluate(found: readonly Series[]): ReplicationFinding | undefined;
+    evaluate(
+      found: readonly Series[],
+      clientOptions: ClientOptions,
+    ): ReplicationFinding | undefined | Promise<ReplicationFinding | undefined>;
   }[];
+}
+
+/** Creates and deletes the instance of `database.addInstance`. It never modifies one. */
+export interface AddedInstanceClient {
+  /** The standby's. */
+  observeCluster(): Promise<ClusterObserved>;
+  /** Does nothing if an instance has that name. */
+  create(instance: AddedInstance, cluster: ClusterObserved, operation: string): Promise<void>;
+  delete(id: string): Promise<void>;
 }
 
 /** Home's part, with everything that deleting it and creating it again need to know. */

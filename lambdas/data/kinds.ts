@@ -2,9 +2,10 @@ import { type ByKind, bindKind } from '../../core/base/by-kind.ts';
 import type { ApplicationConfig, DatabaseConfig } from '../../core/base/config/schema.ts';
 import type { Regions } from '../../core/data/database-rules.ts';
 import type { ClientOptions } from '../base/clients.ts';
+import { createAddedInstanceClient } from './aurora-global/added-instance.ts';
 import { createAuroraClient } from './aurora-global/client.ts';
 import { createAuroraRebuild } from './aurora-global/rebuild.ts';
-import type { Batches, DatabaseClient, RebuildClient } from './database-client.ts';
+import type { AddedInstanceClient, Batches, DatabaseClient, RebuildClient } from './database-client.ts';
 import { NO_DATABASE_CLIENT } from './none/client.ts';
 
 const DATABASE_CLIENTS: ByKind<DatabaseConfig, 'kind', DatabaseClient, [Regions, Batches | undefined]> = {
@@ -18,9 +19,20 @@ const REBUILD_CLIENTS: ByKind<DatabaseConfig, 'kind', RebuildClient | null, [Reg
   none: () => null,
 };
 
+const ADDED_INSTANCE_CLIENTS: ByKind<DatabaseConfig, 'kind', AddedInstanceClient | null, [Regions, ClientOptions]> = {
+  'aurora-global': createAddedInstanceClient,
+  none: () => null,
+};
+
 export const getDatabaseClient = (app: ApplicationConfig, batches?: Batches): DatabaseClient =>
   bindKind(DATABASE_CLIENTS, 'kind', app.database, app, batches);
 
 /** `app` is as in muster.yaml, never with its sides exchanged. */
 export const getRebuildClient = (app: ApplicationConfig, clientOptions: ClientOptions): RebuildClient | null =>
   bindKind(REBUILD_CLIENTS, 'kind', app.database, app, clientOptions);
+
+/** `app` is as in muster.yaml, never with its sides exchanged. */
+export const getAddedInstanceClient = (
+  app: ApplicationConfig,
+  clientOptions: ClientOptions,
+): AddedInstanceClient | null => bindKind(ADDED_INSTANCE_CLIENTS, 'kind', app.database, app, clientOptions);

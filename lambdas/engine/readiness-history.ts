@@ -37,5 +37,6 @@ export async function readLastRun(ledger: Ledger, application: string) {
     at: last?.event.at,
     tables: (data?.tables ?? []).filter((table) => table.application === application),
     samples: data?.load?.find((load) => load.application === application)?.services ?? [],
+    homeInstance: data?.homeInstances?.[application],
   };
 }

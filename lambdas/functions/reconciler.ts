@@ -11,6 +11,7 @@ import {
   type MinuteDependencies,
 } from '../engine/recent-operations.ts';
 import type { StreamCache } from '../engine/stream-cache.ts';
+import { addInstanceAfterMove, deleteAddedInstance } from '../reconciler/added-instance.ts';
 import { endBake, restoreHome, rollBackEnded } from '../reconciler/adjust.ts';
 import { cleanUpDrills } from '../reconciler/clean-drills.ts';
 import { isInFlight, recordInFlight } from '../reconciler/in-flight.ts';
@@ -41,7 +42,8 @@ const DUTIES: readonly Duty[] = [
   retryScalingBounds,
   releaseMinimums,
   retryWorkerStart,
-  rollBackEnded,
+  addInstanceAfterMove,
+  (history, deps, guard) => rollBackEnded(history, deps, guard, deleteAddedInstance),
   cleanUpDrills,
   endBake,
   preserveRescueSnapshot,

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
+import { known } from '../../core/base/observed.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
@@ -13,16 +14,21 @@ import { observeFlag } from '../plan/observe-flag.ts';
 
 /** Returns what a plan needs from the ledger, beside the observation of both regions. */
 export async function readHistory(ledger: Ledger, application: string, app: ApplicationConfig, kind: OperationKind) {
-  const [moved, since, knownFaults, samples] = await Promise.all([
+  const [moved, since, knownFaults, lastRun] = await Promise.all([
     readLastMove(ledger, application, app, kind),
     readOutageStart(ledger, application, app.home),
     readKnownFaults(ledger, application, app),
     // A plan does not fail for its samples: it takes what it has, and says so.
-    app.followLoad && app.services.length > 0
-      ? tryCall(readLastRun(ledger, application).then((run) => run.samples)).then(toObserved)
-      : undefined,
+    tryCall(readLastRun(ledger, application)).then(toObserved),
   ]);
-  return { ...moved, since, knownFaults, samples };
+  const samples = lastRun.known ? known(lastRun.value.samples) : lastRun;
+  return {
+    ...moved,
+    since,
+    knownFaults,
+    samples,
+    homeInstance: lastRun.known ? lastRun.value.homeInstance : undefined,
+  };
 }
 
 /**

@@ -18,7 +18,7 @@ import {
   type ReconcilerDependencies,
 } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
-import { applySettings } from '../steps/rollback.ts';
+import { applySettings, type DeleteInstance } from '../steps/rollback.ts';
 import { isRecorded, recordRollback } from './rollback-log.ts';
 
 const CALL_MS = 3_000;
@@ -32,12 +32,14 @@ export async function rollBackEnded(
   history: ApplicationHistory,
   deps: ReconcilerDependencies,
   guard: Guard,
+  deleteInstance?: DeleteInstance,
 ): Promise<void> {
   const operation = findDueRollback(history.recent, history.app, deps.now_ms);
   if (operation === undefined) return;
   const app = getApprovedAppOr(history.app, operation);
   const { undone } = operation;
-  const now = await applySettings(listPendingSettings(planRollback(operation, app), undone), app, guard, deps.now_ms);
+  const settings = listPendingSettings(planRollback(operation, app), undone);
+  const now = await applySettings(settings, app, guard, deps.now_ms, deleteInstance);
   const data = mergeProgress(undone, now);
   if (data !== undefined) await recordRollback(deps.ledger, operation.id, data);
 }

@@ -27,6 +27,7 @@ export function planAgain(
     ...observed,
     ...(isStillLost ? { since } : {}),
     knownFaults: facts.data,
+    homeInstance: facts.homeInstance,
     keptLoad: facts.load ?? NO_GROWTH,
   };
   const { choice = 'proposed' } =

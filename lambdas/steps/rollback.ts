@@ -20,6 +20,10 @@ import { undoOwnCall } from './own/call.ts';
 
 const HOME_CALL_MS = 3_000;
 
+/** Only the reconciler may delete an instance. Returns why it is still there, if it is. */
+export type DeleteInstance = (app: ApplicationConfig, id: string) => Promise<FailedAdjustment['why'] | undefined>;
+export const INSTANCE_DEFERRED = { code: 'deferred', says: 'it is deleted as soon as it is available' } as const;
+
 /**
  * Sets each resource to its value, as far as the guard allows. The values are absolute, so a repeated call has no
  * effect. The result lists what was refused or failed.
@@ -29,12 +33,13 @@ export async function applySettings(
   app: ApplicationConfig,
   guard: Guard,
   now_ms: number,
+  deleteInstance: DeleteInstance = async () => INSTANCE_DEFERRED,
 ): Promise<Adjustments> {
   const done: Adjustment[] = [];
   const left: FailedAdjustment[] = [];
   for (const setting of settings) {
     const { resource, region, before } = setting.change;
-    const why = await applyGuardedSetting(setting, app, guard, now_ms);
+    const why = await applyGuardedSetting(setting, app, guard, now_ms, deleteInstance);
     if (why === undefined) done.push({ resource, region, value: before });
     else left.push({ resource, region, value: before, why });
   }
@@ -46,11 +51,16 @@ async function applyGuardedSetting(
   app: ApplicationConfig,
   guard: Guard,
   now_ms: number,
+  deleteInstance: DeleteInstance,
 ): Promise<FailedAdjustment['why'] | undefined> {
   const change = toGuardedChange(setting, app);
   const refusal = change && (await guard.check(change));
   if (refusal !== undefined) return refusal;
-  let wanted: RestoreTarget = setting;
+  if (setting.kind === 'instance') {
+    const deletion = await tryCall(deleteInstance(app, setting.change.resource.name));
+    return deletion.ok ? deletion.value : toFailureCause(deletion.failure);
+  }
+  let wanted: Exclude<RestoreTarget, { kind: 'instance' }> = setting;
   if (setting.kind === 'service' && setting.role === 'active') {
     // People or scaling may have started more than Muster had stopped.
     const now = getRegion(await guard.observe(), setting.change.region).services[setting.service.name];
@@ -92,6 +102,7 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
       return { kind: 'keep-capacity', region };
     case 'page':
     case 'function':
+    case 'instance':
       return { kind: 'lower-capacity', region };
     case 'traffic':
       return { kind: 'route-users', region: home };
@@ -100,7 +111,11 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
   }
 }
 
-async function restoreSetting(setting: RestoreTarget, app: ApplicationConfig, now_ms: number): Promise<void> {
+async function restoreSetting(
+  setting: Exclude<RestoreTarget, { kind: 'instance' }>,
+  app: ApplicationConfig,
+  now_ms: number,
+): Promise<void> {
   const { side, change } = setting;
   const clientOptions = getClientOptions(app, side === 'home' ? bestEffort(HOME_CALL_MS) : STANDARD_RETRY);
   switch (setting.kind) {

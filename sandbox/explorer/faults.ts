@@ -130,6 +130,10 @@ export const FAULTS: Readonly<Record<string, Trouble>> = {
     },
   },
   'aurora-cancels': failRds('failover-cancelled', { after_ms: 40_000 }),
+  'no-instance-capacity': {
+    ...failRds('no-instance-capacity', {}),
+    fits: ({ database }) => 'addInstance' in database,
+  },
   'aurora-hangs': failRds('failover-hangs', {}),
   /** It passes by itself, so it excuses nothing. */
   'controls-conflict': {

@@ -11,6 +11,7 @@ import { neighbourOf } from '../rehearsal/scenarios/neighbours.ts';
 import { withOnCallGroup } from '../rehearsal/scenarios/on-call.ts';
 import { OWN_QUESTION, OWN_STEPS, withSteps } from '../rehearsal/scenarios/own-steps.ts';
 import { pageWhileMoving, pairWithFlag, recordTraffic } from '../rehearsal/scenarios/routing.ts';
+import { HEADLESS, SMALL, withAddInstance } from '../rehearsal/scenarios/standby-instance.ts';
 import { WORKERS } from '../rehearsal/scenarios/workers.ts';
 import { growService, sampleLoad } from '../world/capacity.ts';
 import type { OwnAnswers } from '../world/own-functions.ts';
@@ -237,6 +238,15 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     values: oneIn(5),
     fits: (_, { load }) => load !== undefined,
     configure: inShop(() => ({ followLoad: false })),
+  }),
+  /** The team saves on the standby's database, and has `database.addInstance`. Readiness has seen home's size. */
+  standby: define({
+    values: [...NO_PARTS.slice(0, 8), 'headless', 'small'],
+    fits: (value, { database, traffic }) =>
+      (database === undefined || database === 'cluster') && (value === 'small' || !usesBothRegions(traffic)),
+    configure: withAddInstance,
+    seed: (value) => (value === 'headless' ? HEADLESS : SMALL),
+    prepare: (world) => void sampleLoad(world),
   }),
   /** Only a detach can then promote the standby. */
   versionsDiffer: define({ values: oneIn(12), fits: hasDatabase, seed: () => ({ standbyVersion: '16.8' }) }),

@@ -27,6 +27,7 @@ const DatabaseFaults = v.strictObject({
     ),
   ),
   'hidden-patch-difference': v.optional(v.nullable(Nothing)),
+  'no-instance-capacity': v.optional(v.nullable(Nothing)),
   'detach-ends-transfer': v.optional(v.nullable(Nothing)),
   'copy-starts-over': v.optional(v.nullable(Nothing)),
   'snapshot-fails': v.optional(

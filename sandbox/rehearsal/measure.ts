@@ -136,8 +136,11 @@ function lowerBound_s(
   const { forced } = operation.plan;
   // Nothing waits for the fence of a home that is lost.
   const fence_s = forced && operation.facts.verdict !== 'lost' ? fenceTook_s(operation, votedAt_ms) : 0;
-  const scale_s = upAt_ms === undefined ? 0 : Math.max(0, seconds(upAt_ms - votedAt_ms));
-  const database_s = databaseDrawn_s(world, running, operation);
+  const capacity_s = upAt_ms === undefined ? 0 : Math.max(0, seconds(upAt_ms - votedAt_ms));
+  // A switchover waits for the instance as it does for the capacity.
+  const instance_s = instanceWait_s(world, operation, votedAt_ms);
+  const scale_s = forced ? capacity_s : Math.max(capacity_s, instance_s);
+  const database_s = (forced ? instance_s : 0) + databaseDrawn_s(world, running, operation);
   const { inARow, every_s } = app.verify;
   const led_s = propagation_s(world, running, operation);
   const told_s = toldAfter_s(running, operation);
@@ -186,6 +189,13 @@ function toldAfter_s(running: RunningApplication, operation: Operation): number 
   return told_ms === undefined || promotedAt === undefined ? 0 : seconds(told_ms - Date.parse(promotedAt));
 }
 
+/** From the approval until the instance of a headless standby is available. */
+function instanceWait_s({ calls, environment }: World, { plan }: Operation, votedAt_ms: number): number {
+  const created = calls.findLast(({ action, outcome }) => action === 'CreateDBInstance' && outcome === 'ok');
+  if (plan.database.addInstance?.when !== 'before-move' || created === undefined) return 0;
+  return Math.max(0, seconds(created.at_ms + (environment.drawn('rds.create-instance').at(-1) ?? 0) - votedAt_ms));
+}
+
 /** A home that answers is fenced when its tasks have stopped, or the bound is over. */
 const FENCED_WITHIN_S = 15;
 
@@ -194,7 +204,10 @@ function fenceTook_s({ steps }: Operation, votedAt_ms: number): number {
   const own_s = step?.endedAt === undefined ? 0 : seconds(Date.parse(step.endedAt) - Date.parse(step.startedAt));
   // The step itself fences home before the fallback of a switchover. If AWS refused the first call, Muster did not wait
   // for the fence.
-  const acted = steps.get('promote-database')?.acted.filter(({ at }) => Date.parse(at) >= votedAt_ms) ?? [];
+  const acted =
+    steps
+      .get('promote-database')
+      ?.acted.filter(({ act, at }) => act.kind !== 'create-instance' && Date.parse(at) >= votedAt_ms) ?? [];
   const call = acted.find(({ acceptedAt, refusedAt }) => acceptedAt !== undefined && refusedAt === undefined);
   const before_s = call === undefined ? 0 : seconds(Date.parse(call.at) - Date.parse(acted[0]?.at ?? call.at));
   return Math.min(FENCED_WITHIN_S, Math.max(own_s, before_s));

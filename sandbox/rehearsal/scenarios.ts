@@ -120,6 +120,7 @@ import {
   twoWaysAtOnce,
 } from './scenarios/second-way.ts';
 import { botRemoved, channelArchived, enterpriseGrid, otherAppHasTheCommand } from './scenarios/slack.ts';
+import { headlessHome, INSTANCE_SCENARIOS } from './scenarios/standby-instance.ts';
 import { STORE_SCENARIOS, STORE_WAYS_HOME } from './scenarios/stores.ts';
 import { apisFailInPart, burstOfThreeSeconds, frontDoor503, onlyApisDead } from './scenarios/verdict.ts';
 import { noticedByTheWatch } from './scenarios/watched.ts';
@@ -138,6 +139,7 @@ export const FAILBACK_SCENARIOS: readonly Scenario[] = [
   weightedWayHome,
   ownStepsHome,
   standbyGrew,
+  headlessHome,
 ];
 
 /** Every rehearsal of the standby. These move no users. */
@@ -268,5 +270,6 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   ...STORE_SCENARIOS,
   ...OWN_STEP_SCENARIOS,
   ...LOAD_SCENARIOS,
+  ...INSTANCE_SCENARIOS,
   ...listArmedScenarios('shop'),
 ];

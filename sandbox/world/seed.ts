@@ -19,6 +19,8 @@ export interface SeedChanges {
   readonly engine?: { readonly engine: string; readonly version: string };
   /** Engine version of the standby cluster, where it differs. */
   readonly standbyVersion?: string;
+  /** The class of each instance of the standby cluster. Without any, it is headless. */
+  readonly standbyClasses?: readonly string[];
   readonly lag_ms?: number;
   /** What the team's own steps answer. */
   readonly ownAnswers?: OwnAnswers;
@@ -169,7 +171,7 @@ function seedDatabase(app: ApplicationConfig, account: string, { rds }: Regional
         region: app.standby,
         id: database.standby,
         kmsKeyId: KEY(account, app.standby),
-        instances: instances(database.standby),
+        instances: instances(database.standby, changes.standbyClasses),
         ...forwarding,
         ...(changes.standbyVersion === undefined ? {} : { engineVersion: changes.standbyVersion }),
       },
@@ -193,7 +195,8 @@ const greenOf = (blue: string): string => blue.replace(/\/([0-9a-f]+)$/, '-green
 /** Teams set parameters and tags of their own, and a database that is made again needs them. */
 const OWN_GROUP = 'team-postgresql16';
 const OWN_TAGS = [{ Key: 'owner', Value: 'team' }];
-const instances = (cluster: string) => [1, 2].map((n) => ({ id: `${cluster}-${n}`, instanceClass: 'db.r6g.large' }));
+const instances = (cluster: string, classes: readonly string[] = ['db.r6g.large', 'db.r6g.large']) =>
+  classes.map((instanceClass, index) => ({ id: `${cluster}-${index + 1}`, instanceClass }));
 
 function seedService(
   app: ApplicationConfig,

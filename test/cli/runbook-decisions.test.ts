@@ -27,6 +27,12 @@ describe('promote-dr.sh', () => {
       { 'describe-db-clusters.us-east-1': '!An error occurred (AccessDenied) when calling' },
       'Home answers and refuses you',
     ],
+    [
+      'the standby has no instance',
+      [],
+      { 'describe-db-clusters.us-west-2': `${STANDBY}\tavailable\tshop-usw2.example\taurora-mysql\tNone` },
+      '--db-instance-identifier shop-usw2-1 --engine aurora-mysql',
+    ],
     ['the caller is not signed in', [], { 'get-caller-identity': '!The SSO session has expired' }, 'sign in again'],
     [
       'Muster is at work',

@@ -66,6 +66,7 @@ const GROUPS = ['us-east-1', 'us-west-2'].flatMap((region) =>
 
 /** Patterns that only the configurations of scenarios need, behind the name of their statement. */
 const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
+  AddInstance: ['subgrp:*', 'pg:default*', 'og:default*'].map((group) => `rds:us-west-2:111122223333:${group}`),
   BuildLogs: ['logs:us-east-1:111122223333:log-group:/aws/codebuild/shop-apply:log-stream:*'],
   CreateHome: HOME_INSTANCES,
   DeleteInstances: HOME_INSTANCES,
@@ -89,6 +90,7 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   SeeGroupSchedules: ['*'],
   SeeGroups: ['*'],
   SeeListeners: ['*'],
+  SeeOffer: ['*'],
   SeeOwnSnapshots: STALE_SNAPSHOTS,
   SeeRouteTables: ['*'],
   SeeRules: ['*'],

@@ -82,6 +82,14 @@ export const LOAD_RUNS: readonly ExpectedRun[] = [
   { scenario: 'home-grew-quota', ...moved },
 ];
 
+/** The standby's database is headless or small: `standby-instance.test.ts`. */
+export const INSTANCE_RUNS: readonly ExpectedRun[] = [
+  { scenario: 'headless', ...moved },
+  { scenario: 'headless-declined', outcome: 'declined', ...stays },
+  { scenario: 'headless-no-capacity', ...moved },
+  { scenario: 'small-standby', ...moved },
+];
+
 /** Teams have record sets of every kind: `routing.test.ts`. */
 export const ROUTING_RUNS: readonly ExpectedRun[] = [
   { scenario: 'pair-planned', ...moved, database: 'switchover', asksHome: true },
@@ -209,6 +217,7 @@ export const EVERY_RUN: readonly ExpectedRun[] = [
   ...FENCE_RUNS,
   ...GOAL_RUNS,
   ...LOAD_RUNS,
+  ...INSTANCE_RUNS,
   ...MUSTER_RUNS,
   ...ROUTING_RUNS,
   ...WORKER_RUNS,

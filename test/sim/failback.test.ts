@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { FAILBACK_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import {
+  INSTANCE_WAY,
   LOAD_WAYS,
   MADE_AGAIN_WAYS,
   OWN_WAY,
@@ -12,7 +13,16 @@ import {
 } from './ways-home.ts';
 
 test('each scenario of the way home has its row', () => {
-  const rows = [...WAYS, ...STALE_WAYS, ...MADE_AGAIN_WAYS, ...STORE_WAYS, ...RECORD_WAYS, OWN_WAY, ...LOAD_WAYS];
+  const rows = [
+    ...WAYS,
+    ...STALE_WAYS,
+    ...MADE_AGAIN_WAYS,
+    ...STORE_WAYS,
+    ...RECORD_WAYS,
+    OWN_WAY,
+    ...LOAD_WAYS,
+    INSTANCE_WAY,
+  ];
   expect(rows.map(({ scenario }) => scenario)).toEqual(FAILBACK_SCENARIOS.map(({ name }) => name));
 });
 

@@ -18,6 +18,17 @@ function expectTwenty(run: Run): void {
     detail: expect.not.stringContaining('starting'),
   });
   expect(capacity(run, 'us-west-2')['web']).toBe(20);
+  // `scale-out` ends at `enough_percent`, and the rest starts while the writer and the users move.
+  const { ecs } = run.world.services;
+  const arrivals_s = Object.values(run.result.led).flatMap((answers) =>
+    answers.flatMap(({ region, at_s }) => (region === 'us-west-2' ? [at_s] : [])),
+  );
+  const verify = run.result.steps.find(({ id }) => id === 'verify');
+  const zero_ms = Date.parse(operation?.steps.get('verify')?.startedAt ?? '') - (verify?.startedAt_s ?? 0) * 1000;
+  const arrived_ms = zero_ms + Math.min(...arrivals_s) * 1000;
+  const tasks = ecs.runningTasks('us-west-2', 'shop', 'web');
+  expect(arrivals_s).not.toEqual([]);
+  expect(tasks.filter(({ started_ms }) => started_ms <= arrived_ms)).toHaveLength(20);
 }
 
 describe('when home has grown', () =>

@@ -35,6 +35,7 @@ const database = ({ name, standby }: Surroundings): fc.Arbitrary<Json> =>
       syncedFor_minutes: whole(1, 120),
       recreate: fc.constantFrom('api', 'by-hand', { terraform: { project: `${name}-database`, region: standby } }),
       rescueWithin_days: whole(1, 35),
+      addInstance: fc.constantFrom({ class: 'db.r6g.2xlarge' }, { class: 'db.x2g.large', parameterGroup: name }),
     }).map((more) => ({
       kind: 'aurora-global',
       globalCluster: `${name}-global`,

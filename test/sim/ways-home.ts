@@ -78,6 +78,8 @@ export const RECORD_WAYS: readonly Way[] = [
 export const OWN_WAY: Way = { scenario: 'own-steps-home', ...home };
 
 /** The standby runs more than muster.yaml says: `load.test.ts`. */
+export const INSTANCE_WAY: Way = { scenario: 'headless-home', ...home };
+
 export const LOAD_WAYS: readonly Way[] = [{ scenario: 'standby-grew', ...home }];
 
 /** The states that the messages of the operations showed one after another. */

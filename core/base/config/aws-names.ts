@@ -79,6 +79,13 @@ const NAMING_RULES = {
   globalCluster: { says: "the Aurora global cluster's identifier", ...RDS_NAMING, arn: ['rds', 'global-cluster:'] },
   homeCluster: { says: "the home cluster's identifier", ...RDS_NAMING, arn: ['rds', 'cluster:'] },
   standbyCluster: { says: "the standby cluster's identifier", ...RDS_NAMING, arn: ['rds', 'cluster:'] },
+  parameterGroup: {
+    says: "the DB parameter group's name",
+    name: '[A-Za-z][A-Za-z0-9.-]{0,254}',
+    isLowerCase: true,
+    arn: ['rds', 'pg:'],
+    inStandby: true,
+  },
   globalDatastore: {
     says: "the Global Datastore's id, such as 'ldgnf-sessions'",
     name: NAME_PATTERN,

@@ -20,6 +20,16 @@ export const Database = v.variant(
           v.maxLength(20, 'name at most 20 instances'),
         ),
       ),
+      /** The one instance that Muster may add to a headless or small standby. */
+      addInstance: v.optional(
+        v.strictObject({
+          class: patternSchema(
+            /^db\.(serverless|[a-z][a-z0-9-]*\.[a-z0-9-]+)$/,
+            "an instance class that begins with 'db.', such as 'db.r6g.2xlarge'",
+          ),
+          parameterGroup: v.optional(awsNameSchema('parameterGroup')),
+        }),
+      ),
       /** Accepted data loss, in seconds. Muster asks people again about a larger one. */
       maxLoss_s: integerSchema(0, 86_400),
       /**

@@ -1,4 +1,5 @@
 import { ARMED_SECTION } from './armed.ts';
+import { COMPUTE_SECTIONS, SIDE } from './descriptions-compute.ts';
 import { REMINDERS_SECTION } from './descriptions-reminders.ts';
 import { FIGURES } from './figures.ts';
 
@@ -22,8 +23,6 @@ const APPROVAL = {
   page_minutes:
     'Minutes without a decision after which people are paged, once each. At most 5 rising values. No effect without `paging`.',
 };
-
-const SIDE = 'in each region';
 
 /**
  * The descriptions of each key of `muster.yaml` in editors and in docs/configuration.md. `npm run schema` copies them
@@ -158,6 +157,10 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
       standby: 'The identifier of the cluster in the standby, which becomes the writer.',
       homeInstances:
         "Home's instances whose names do not begin with the cluster's, such as those that the CDK names. A name may end in `*`: `application-autoscaling-*` for replicas that Aurora adds. Muster's roles reach no others, and a failback that must delete home's stale database stops before it deletes anything. `muster doctor` prints the line.",
+      'addInstance.class':
+        'Lets Muster create and delete one instance, `<standby>-muster`, of this class, such as `db.r6g.2xlarge`. For a standby cluster that has no instance, or smaller ones than home: see [a headless or small standby](steps.md#a-headless-or-small-standby).',
+      'addInstance.parameterGroup':
+        "That instance's DB parameter group, in the standby. Without it, the engine's default.",
       maxLoss_s:
         'Seconds of writes that may be lost without asking again. The plan accepts this value or the loss expected when it was made, whichever is higher.',
       writesThrough:
@@ -174,6 +177,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
         "How long Muster looks for Aurora's snapshot of writes that were not replicated, after home answers again. Aurora may create it late or never.",
     },
     holders: {
+      addInstance: 'The instance that Muster adds to a headless or small standby.',
       'recreate.terraform': "The infrastructure code creates home's cluster.",
     },
   },
@@ -197,50 +201,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
       rpo_s: 'The recovery point objective (RPO): seconds of writes that may be lost.',
     },
   },
-  'applications.<name>.services[]': {
-    says: 'What serves users, on ECS or EC2 Auto Scaling. At most 50.',
-    keys: {
-      kind: '`ecs` or `ec2`.',
-      name: 'Its name in messages and in the ledger. Unique in the application.',
-      '{home,standby}.cluster': `The ECS cluster ${SIDE}.`,
-      '{home,standby}.service': `The ECS service ${SIDE}.`,
-      '{home,standby}.group': `The Auto Scaling group ${SIDE}.`,
-      '{home,standby}.targetGroupArn':
-        "The load balancer's target group. With it, Muster waits for tasks that are healthy behind the load balancer; without it, for running tasks.",
-      'active.{min,desired,max}': 'Capacity of the region that serves users. People approve it with the plan.',
-      'idle.{min,desired,max}': 'Capacity of a region while it is the standby.',
-      worker:
-        'For background work that must run in one region only. It is never pre-warmed, and stops in the old region before it starts in the new one. Its idle count must be 0.',
-    },
-    holders: {
-      '{home,standby}': 'The service in each region.',
-      active: 'Capacity of the region that serves users.',
-      idle: 'Capacity of the region that stands by.',
-    },
-  },
-  'applications.<name>.workers[]': {
-    says: 'What must be enabled in one region only and is no service. At most 50.',
-    keys: {
-      kind: '`eventbridge-rule`, `schedule` (EventBridge Scheduler) or `event-source-mapping` (Lambda).',
-      name: 'Its name in messages and in the ledger. Unique in the application.',
-      '{home,standby}.name': `Its name in AWS ${SIDE}.`,
-      '{home,standby}.bus': "The rule's event bus.",
-      '{home,standby}.group': 'The schedule group.',
-      '{home,standby}.roleName':
-        'The role that the schedule assumes, with its path: what follows `role/` in its ARN. Muster may pass on only this role, and leaves a schedule with another one alone.',
-      '{home,standby}.uuid': "The mapping's UUID, as Lambda shows it.",
-    },
-    holders: {
-      '{home,standby}': 'The worker in each region.',
-    },
-  },
-  'applications.<name>.caches[]': {
-    says: 'ElastiCache Global Datastores. The cache in the new region becomes the primary after the database has moved. At most 20.',
-    keys: {
-      globalDatastore: 'Its id, with the prefix that ElastiCache added, such as `ldgnf-sessions`.',
-      '{home,standby}': `The replication group's id ${SIDE}.`,
-    },
-  },
+  ...COMPUTE_SECTIONS,
   'applications.<name>.listener': {
     says: 'A listener in the standby that shows something else until a promote, such as a maintenance page.',
     keys: {

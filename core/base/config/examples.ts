@@ -23,6 +23,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   standby: 'shop-west',
   globalCluster: 'shop',
   maxLoss_s: '30',
+  class: 'db.r6g.2xlarge',
   project: 'shop-terraform',
   region: 'us-west-2',
   cluster: 'shop',

@@ -87,7 +87,7 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
         if (Object.hasOwn(entries, key)) return [[key, child]];
         const intendedKey = findNearestKey(key, missing);
         const fix =
-          intendedKey === undefined ? explainUnknownKey(key, child, entries) : `did you mean '${intendedKey}'?`;
+          intendedKey === undefined ? explainUnknownKey(key, child, entries, at) : `did you mean '${intendedKey}'?`;
         problems.push({ path: [...path, key], value: child, fix });
         if (intendedKey === undefined) return [];
         misspeltKeys.set(pathKey([...path, intendedKey]), key);
@@ -139,9 +139,13 @@ function findNearestKey(input: string, missing: readonly string[]): string | und
   );
 }
 
-function explainUnknownKey(key: string, value: unknown, entries: Entries): string {
+function explainUnknownKey(key: string, value: unknown, entries: Entries, at: Schema): string {
   if (UNICODE_SPACE.test(key)) return RETYPE_SPACES_FIX;
   if (/^\d+$/.test(key) && value === null) return 'write numbers without commas: 12000000, and 0.25 with a point';
+  const { key: kindKey, options = [] } = at.wrapped ?? at;
+  const other = options.find((option) => Object.hasOwn(option.entries ?? {}, key));
+  if (typeof kindKey === 'string' && other !== undefined)
+    return `remove this key: \`${kindKey}: ${entries[kindKey]?.literal}\` does not have it, \`${kindKey}: ${other.entries?.[kindKey]?.literal}\` does`;
   // The line may have too few spaces at its beginning.
   const owner = Object.entries(entries).find(([, schema]) => Object.hasOwn(getAllEntries(schema), key))?.[0];
   return `remove this key: Muster does not know it${owner === undefined ? '' : ` here. It belongs to '${owner}'`}`;

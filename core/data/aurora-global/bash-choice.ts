@@ -31,6 +31,7 @@ If you know better: bash $SCRIPT failover"
 
 prepare_move() {
   read_cluster || die "RDS in $TO does not show $TO_CLUSTER: without it there is nothing to move to."
+  require_instance
   read_global_cluster || die "RDS in $TO does not show $GLOBAL: $PROGRESS"
   log "$PROGRESS"
   METHOD=$ACTION

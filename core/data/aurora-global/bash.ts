@@ -8,8 +8,14 @@ export const renderDatabaseCallsBash = (): string => bash`
 read_cluster() {
   local output
   output=$(aws rds describe-db-clusters --region "$TO" --db-cluster-identifier "$TO_CLUSTER" \
-    --query 'DBClusters[0].[DBClusterArn,Status,Endpoint]') || return 1
-  read -r TO_ARN TO_STATUS ENDPOINT <<<"$output"
+    --query 'DBClusters[0].[DBClusterArn,Status,Endpoint,Engine,DBClusterMembers[0].DBInstanceIdentifier]') || return 1
+  read -r TO_ARN TO_STATUS ENDPOINT TO_ENGINE TO_INSTANCE <<<"$output"
+}
+
+require_instance() {
+  [ "$TO_INSTANCE" != None ] || die "$TO_CLUSTER has no instance, so Aurora cannot promote it. Nothing was changed. Add one, then run this script again:
+aws rds create-db-instance --region $TO --db-cluster-identifier $TO_CLUSTER --db-instance-identifier $TO_CLUSTER-1 --engine $TO_ENGINE --db-instance-class $INSTANCE_CLASS
+aws rds wait db-instance-available --region $TO --db-instance-identifier $TO_CLUSTER-1"
 }
 
 read_source_status() {

@@ -1,5 +1,6 @@
 import { type DatabaseObserved, findWriter } from '../../aws/topology.ts';
 import { formatCount } from '../../base/units.ts';
+import { CREATE_INSTANCE_S } from '../added-instance.ts';
 import type { DatabasePlan, Fallback } from '../database-plan.ts';
 import { ONLY_WORKERS_NOTE } from '../database-plan.ts';
 import type { MoveRules } from '../database-rules.ts';
@@ -18,7 +19,7 @@ export const DETACH_REFUSAL_NOTICE =
 export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   service: 'Aurora',
   call: describeCall(plan),
-  duration_s: DURATIONS_S[plan.method],
+  duration_s: estimateDuration_s(plan),
   isLossless: plan.method === 'switchover',
   whyComplete: 'a switchover waits',
   decidingStep: 'promote-database',
@@ -37,6 +38,12 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   formatRestore: (snapshot, region, engine) =>
     `aws rds restore-db-cluster-from-snapshot --region ${region} --snapshot-identifier ${snapshot} --engine ${engine} --db-cluster-identifier NEW_NAME, then create an instance in it`,
 });
+
+function estimateDuration_s({ method, addInstance }: DatabasePlan): readonly [number, number] {
+  const [low_s, high_s] = DURATIONS_S[method];
+  const mustCreate = addInstance?.when === 'before-move' && addInstance.isPresent !== true;
+  return mustCreate ? [low_s + CREATE_INSTANCE_S[0], high_s + CREATE_INSTANCE_S[1]] : [low_s, high_s];
+}
 
 function describeCall({ method, fallback, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
   if (method === 'adopt') return null;

@@ -15,6 +15,7 @@ import {
 import { parseClusterName } from '../rebuild.ts';
 import { checkClusterNames } from './cluster-names.ts';
 import type { Aurora, AuroraApp } from './config.ts';
+import { formatFirstInstanceCommand, planInstance } from './instances.ts';
 import { chooseMethod } from './method.ts';
 import { ENDPOINT_CHANGE_NOTICE, FALLBACKS } from './moves.ts';
 
@@ -46,7 +47,10 @@ export function planAuroraPromote(
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const base = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
   const context: PlanningContext = { app, database: app.database, topology, seen: observed, target, base };
-  return planAdoption(context) ?? checkStandbyPromotable(context) ?? planWriterMove(context, choice);
+  const decision = planAdoption(context) ?? checkStandbyPromotable(context) ?? planWriterMove(context, choice);
+  if ('code' in decision || decision.plan.method === 'none') return decision;
+  const { plan, notices } = planInstance(app.database, target, topology.homeInstance, decision.plan.method === 'adopt');
+  return { ...decision, plan: { ...decision.plan, ...plan }, notices: [...decision.notices, ...notices] };
 }
 
 /**
@@ -182,9 +186,13 @@ function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
     const next = `Bring ${database.standby} back first: docs/steps.md, section "promote-database".`;
     return refuse('database-not-ready', { why: `the standby cluster is ${target.status}`, next });
   }
-  return isHeadless(target)
-    ? refuse('no-standby-instance', { cluster: database.standby, region: app.standby })
-    : undefined;
+  if (!isHeadless(target) || database.addInstance !== undefined) return undefined;
+  const { homeInstance } = context.topology;
+  return refuse('no-standby-instance', {
+    cluster: database.standby,
+    command: formatFirstInstanceCommand(app.standby, database.standby, target.engine, homeInstance),
+    size: homeInstance === undefined ? 'Home’s size is not known: check the class' : 'It is as large as home’s',
+  });
 }
 
 function planWriterMove(context: PlanningContext, choice: MethodChoice): DatabaseDecision | Refusal {

@@ -3,16 +3,20 @@ import { failedCheck, passedCheck, type StepCheck, unmeasuredCheck, warningCheck
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import { findMember, formatInstances, isHeadless, isInstanceServing, isUnpromotable } from '../database-state.ts';
 import type { Aurora } from './config.ts';
+import { getAddedInstance } from './instances.ts';
 
 export function checkStandby(database: Aurora, observed: DatabaseObserved): StepCheck[] {
   return [checkCluster(database, observed), checkMembership(database, observed), checkLag(database, observed)];
 }
 
-function checkCluster({ standby }: Aurora, { standbyCluster }: DatabaseObserved): StepCheck {
-  const name = `cluster ${standby}`;
+function checkCluster(database: Aurora, { standbyCluster }: DatabaseObserved): StepCheck {
+  const name = `cluster ${database.standby}`;
   if (!standbyCluster.known) return unmeasuredCheck(name, standbyCluster.why);
   const { value } = standbyCluster;
   const says = `${value.status}, ${formatInstances(value.instances)}, ${value.engineVersion}`;
+  const added = getAddedInstance(database);
+  if (isHeadless(value) && added !== null && !isUnpromotable(value.status))
+    return warningCheck(name, `${says}: a promote creates ${added.id} first, and a rehearsal creates none`);
   if (isHeadless(value)) return failedCheck(name, `${says}: Aurora promotes no cluster without an instance`);
   if (isUnpromotable(value.status) || !hasServingInstance(value)) return failedCheck(name, says);
   return value.status === 'available' && value.instances.every(({ status }) => status === 'available')

@@ -7,6 +7,7 @@ import { findMember, formatLag, SERVED_ANYWHERE_REASON } from '../database-state
 import { checkClusterNames } from './cluster-names.ts';
 import type { Aurora } from './config.ts';
 import { planAuroraFailback } from './failback.ts';
+import { checkAddedInstanceName } from './instances.ts';
 import { planAuroraPromote } from './plan.ts';
 import { checkStandby } from './rehearsal.ts';
 
@@ -18,8 +19,10 @@ export function createAuroraRules(database: Aurora, { home, standby }: Regions):
     name: database.globalCluster,
     parts: SIDES.map((side) => ({ kind: 'database cluster', side, region: app[side], name: database[side] })),
     exclusive: [{ key: 'globalCluster', value: database.globalCluster, what: 'a global cluster' }],
-    contradictions:
-      database.home === database.standby ? [{ path: ['database', 'standby'], value: database.standby, fix }] : [],
+    contradictions: [
+      ...(database.home === database.standby ? [{ path: ['database', 'standby'], value: database.standby, fix }] : []),
+      ...checkAddedInstanceName(database),
+    ],
     reversed: swapSides(database),
     hasGlobalEndpoint,
     plannedFence: 'workers',

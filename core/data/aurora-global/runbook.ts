@@ -7,7 +7,10 @@ import type { Aurora } from './config.ts';
 export const createAuroraRunbook = (database: Aurora, app: Regions): DatabaseRunbook => ({
   listVariables: (from, to) => [
     formatAssignments({ GLOBAL: database.globalCluster, FROM_CLUSTER: database[from], TO_CLUSTER: database[to] }),
-    formatAssignments({ STUCK_AFTER_S: database.stuckAfter_minutes * 60 }),
+    formatAssignments({
+      STUCK_AFTER_S: database.stuckAfter_minutes * 60,
+      INSTANCE_CLASS: database.addInstance?.class ?? 'CLASS',
+    }),
     ...(to === 'home'
       ? [formatAssignments({ SYNCED_BELOW_MS: database.syncedBelow_ms, SYNCED_FOR_S: database.syncedFor_minutes * 60 })]
       : []),

@@ -56,6 +56,16 @@ export function formatNote(note: Note): string {
       return 'every worker is switched on in the new region now';
     case 'minimum-released':
       return 'Muster no longer holds the minimum at the count: scaling follows the load from now on';
+    case 'instance-requested':
+      return `Muster adds the instance ${note.instance} (${note.class}) as a reader. Users notice nothing`;
+    case 'instance-refused':
+      return `AWS refuses the instance ${note.instance} (${note.says}). The small writer serves users. Muster tries again every minute, for a day`;
+    case 'instance-lost':
+      return `the instance ${note.instance} is ${note.status}. The small writer serves users: add a larger instance yourself`;
+    case 'instance-ready':
+      return note.commands.length === 0
+        ? `the instance ${note.instance} is the writer`
+        : `the larger instance ${note.instance} is available. Make it the writer when it suits you. That usually interrupts writes for less than a minute`;
     case 'capacity-kept':
       return 'capacity stays as it is: the standby may be serving already';
     case 'prewarm-kept':

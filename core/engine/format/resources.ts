@@ -6,6 +6,7 @@ import type { Resource, ResourceKind } from '../../base/resources.ts';
 /** Names for the kinds of resources. Services and workers use their kind's own name: `ecs web`. */
 const RESOURCE_LABELS: Readonly<Partial<Record<ResourceKind, string>>> = {
   'global-cluster': 'global cluster',
+  'db-instance': 'database instance',
   'health-check': 'health check',
   'test-record': 'test record',
   tasks: 'tasks of ecs',
@@ -52,6 +53,7 @@ export const formatAdjustment = ({ resource, region, value }: Adjustment): strin
 export function formatFailedAdjustment({ resource, region, value, why }: FailedAdjustment): string {
   const where = `${formatResource(resource)} in ${region}`;
   if ('operation' in why) return `${where}: ${why.operation} uses it now`;
+  if (why.code === 'deferred') return `${where}: ${why.says}`;
   if (value === 'absent') return `${where} could not be removed (${why.says})`;
   return value === undefined
     ? `${where} cannot be seen (${why.says})`

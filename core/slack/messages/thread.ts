@@ -156,7 +156,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'step-noted':
       return isRepeatedNote(event, operation)
         ? undefined
-        : `${event.data.note.kind === 'scaling-bounds-refused' ? formatEndMentions(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
+        : `${NOTES_FOR_PEOPLE.includes(event.data.note.kind) ? formatEndMentions(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
     case 'step-done':
       if (event.data.outcome === 'not-needed' && !listApplicableSteps(operation).includes(event.data.step))
         return undefined;
@@ -218,6 +218,14 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
 /** The steps that ask people or end the operation are no steps to people. */
 const prefixWithStep = (step: StepId, says: string, operation: Operation): string =>
   getStepDefinition(step).isShown ? `${quoteStepTitle(step, operation)}: ${says}` : capitalize(says);
+
+/** Notes after which people have something to do. */
+const NOTES_FOR_PEOPLE: readonly string[] = [
+  'scaling-bounds-refused',
+  'instance-refused',
+  'instance-lost',
+  'instance-ready',
+];
 
 /** States that only a person can end, and not by waiting. */
 export const MANUAL_RESCUE_STATES: readonly string[] = ['refused', 'failed'];

@@ -1,3 +1,4 @@
+import { findPlannedInstance } from '../../data/added-instance.ts';
 import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { isWorker, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity-calls.ts';
@@ -8,12 +9,13 @@ export const prewarm: StepDefinition<'prewarm'> = {
   id: 'prewarm',
   comment: 'Starts what is harmless to start in the standby region, before anybody approves.',
   side: 'to',
-  permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
+  permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to', 'read-instance-cluster', 'add-instance'],
   describe: (plan, app) => {
     if (!app.prewarm) return notApplicable('switched off in muster.yaml');
-    if (app.services.length === 0) return notApplicable(NO_SERVICES_REASON);
+    const instanceCalls = findPlannedInstance(plan, 'before-move') === undefined ? [] : ['rds:CreateDBInstance'];
+    if (app.services.length + instanceCalls.length === 0) return notApplicable(NO_SERVICES_REASON);
     // A second worker while the other region's still works is not harmless.
-    const calls = listCapacityCalls(app.services.filter((service) => !isWorker(service)));
+    const calls = [...listCapacityCalls(app.services.filter((service) => !isWorker(service))), ...instanceCalls];
     if (calls.length === 0) return notApplicable('the application has only workers, which run in one region at a time');
     return mutating(plan.to, calls, 'before approval; undone when the operation ends without one');
   },

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { findPlannedInstance } from '../../data/added-instance.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { NO_DATABASE_REASON } from '../../data/none/rules.ts';
 import { notApplicable, readOnly, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
@@ -29,7 +30,14 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
   comment: 'Makes the cluster of the region that takes over the writer.',
   side: 'to',
   // A fallback that becomes a forced move stops home first.
-  permissions: [...PLAN_PERMISSIONS, 'read-lock', 'move-database', 'verify-votes', ...FENCE_PERMISSIONS],
+  permissions: [
+    ...PLAN_PERMISSIONS,
+    'read-lock',
+    'move-database',
+    'add-instance',
+    'verify-votes',
+    ...FENCE_PERMISSIONS,
+  ],
   typicalDuration_s: (plan) => getMoveRules(plan).duration_s,
   data: v.object({
     by: v.nullable(v.picklist(['switchover', 'failover', 'detach'])),
@@ -43,6 +51,10 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
     if (region === undefined) return notApplicable(NO_DATABASE_REASON);
     const { call } = getMoveRules(plan);
     if (call === null) return readOnly(region, 'no call: waits for the move that has already started');
-    return { applies: true, region, calls: [`rds:${call.action}`], note: call.note, irreversible: true };
+    const instance = findPlannedInstance(plan, 'before-move');
+    const calls = [...(instance === undefined ? [] : ['rds:CreateDBInstance']), `rds:${call.action}`];
+    const first =
+      instance === undefined ? '' : `first waits for ${instance.id} in ${plan.to}, and creates it if it is missing; `;
+    return { applies: true, region, calls, note: `${first}${call.note}`, irreversible: true };
   },
 };

@@ -3,7 +3,7 @@ import { isSameResource } from '../../../core/base/resources.ts';
 import { formatDuration } from '../../../core/base/units.ts';
 import type { Aurora } from '../../../core/data/aurora-global/config.ts';
 import type { Regions } from '../../../core/data/database-rules.ts';
-import { findWriterRegion, getMovement } from '../../../core/data/database-state.ts';
+import { findWriterRegion, getMovement, isInstanceServing } from '../../../core/data/database-state.ts';
 import type { SeriesSelector } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -77,7 +77,10 @@ const NOT_OBSERVED = {
 const MAX_METRIC_AGE_S = 420;
 
 /** The documentation does not say whether the metric also has the dimension `SourceRegion`, so both forms are read. */
-function describeLagMetric({ standby, maxLoss_s }: Aurora, region: string): DatabaseClient['lagMetrics'][number] {
+function describeLagMetric(
+  { standby, maxLoss_s, addInstance }: Aurora,
+  region: string,
+): DatabaseClient['lagMetrics'][number] {
   const plain: SeriesSelector = {
     namespace: 'AWS/RDS',
     name: 'AuroraGlobalDBReplicationLag',
@@ -87,9 +90,12 @@ function describeLagMetric({ standby, maxLoss_s }: Aurora, region: string): Data
   const fix = `check the instances of ${standby}, and the load of the writer`;
   return {
     series: [plain, { ...plain, others: ['SourceRegion'] }],
-    evaluate: (found) => {
+    evaluate: async (found, clientOptions) => {
       const [newest, before] = found.flat(2).toSorted((a, b) => a.age_s - b.age_s);
       if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) {
+        // A standby that is headless on purpose may have no metric. Its membership still shows whether it follows.
+        const cluster = addInstance && (await tryCall(databaseClient(region, clientOptions).cluster(standby)));
+        if (cluster !== undefined && !(cluster.ok && cluster.value.instances.some(isInstanceServing))) return undefined;
         return {
           says: `Aurora has measured no replication for ${newest ? formatDuration(newest.age_s) : '30 min'}`,
           fix,

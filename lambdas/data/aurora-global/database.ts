@@ -11,6 +11,8 @@ import {
   RemoveFromGlobalClusterCommand,
   SwitchoverGlobalClusterCommand,
 } from '@aws-sdk/client-rds';
+import { findLargest, toInstanceSize } from '../../../core/aws/instance-sizes.ts';
+import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
 import type { ClusterObserved, DatabaseObserved, LagPoint, Membership } from '../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import type { Result } from '../../../core/base/result.ts';
@@ -75,14 +77,21 @@ export function toClusterObservation(
   instances: readonly DBInstance[] = [],
 ): ClusterObserved {
   if (cluster?.DBClusterArn === undefined) throw new Error(`RDS in ${region} answered without the cluster ${id}`);
+  const maxAcu = cluster.ServerlessV2ScalingConfiguration?.MaxCapacity;
+  const writer = cluster.DBClusterMembers?.find((member) => member.IsClusterWriter)?.DBInstanceIdentifier;
   return {
     arn: cluster.DBClusterArn,
     id: cluster.DbClusterResourceId,
     status: cluster.Status ?? 'unknown',
+    engine: cluster.Engine,
     engineVersion: cluster.EngineVersion ?? 'unknown',
+    maxAcu,
     instances: instances.map((instance) => ({
       id: instance.DBInstanceIdentifier ?? '',
       status: instance.DBInstanceStatus ?? 'unknown',
+      size: instance.DBInstanceClass === undefined ? undefined : toInstanceSize(instance.DBInstanceClass, maxAcu),
+      isWriter: (writer !== undefined && instance.DBInstanceIdentifier === writer) || undefined,
+      createdBy: instance.TagList?.find(({ Key }) => Key === OPERATION_TAG)?.Value,
     })),
     endpoint: cluster.Endpoint ?? '',
     memberOf: cluster.GlobalClusterIdentifier || undefined,
@@ -226,6 +235,7 @@ export async function observeDatabase(
     ...(global.value ?? { status: NO_GLOBAL_CLUSTER, members: [] }),
     standbyCluster: toObserved(cluster),
     homeVersion: atHome?.ok ? known(atHome.value.engineVersion) : unknown('home was not asked or did not answer'),
+    homeInstance: atHome?.ok ? findLargest(atHome.value.instances.map(({ size }) => size)) : undefined,
     lag: toLag(lag),
     ...(homeLag && { homeLag }),
   });

@@ -97,7 +97,7 @@ async function applyDecision<Observation, Action, Data>(
         const tried = decision.changes.map(({ act }) => formatAct(act)).join('; ');
         return giveUp(attempt, `not finished after ${formatElapsed(context)} of trying: ${tried}`);
       }
-      return performChanges(step, deps, context, decision.changes, (why) => giveUp(attempt, why));
+      return performChanges(step, deps, context, decision.changes, (why, options) => giveUp(attempt, why, options));
     default:
       return assertNever(decision);
   }

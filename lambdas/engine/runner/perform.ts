@@ -11,7 +11,7 @@ import type { StepDependencies } from './dependencies.ts';
 import { appendUnlessEnded, recordStepNote, repeatIn, requireOperation, STOP } from './entries.ts';
 import { passNoReturn, wasAccepted, withdrawRefusedCall } from './no-return.ts';
 import { renewStaleApproval, requestNewApproval } from './round.ts';
-import { isOrderedWithAbort, type Step, type StepChange, type StepContext } from './step.ts';
+import { isOrderedWithAbort, type PauseOptions, type Step, type StepChange, type StepContext } from './step.ts';
 import { verifyApprovals } from './verify-votes.ts';
 
 /** Every change of this attempt was accepted. */
@@ -26,7 +26,7 @@ export async function performChanges<Observation, Action, Data>(
   deps: StepDependencies,
   context: StepContext,
   changes: readonly StepChange<Action>[],
-  giveUp: (why: string) => Promise<StepResult>,
+  giveUp: (why: string, options?: PauseOptions) => Promise<StepResult>,
 ): Promise<StepResult> {
   const { operation } = context;
   const { id } = step.definition;
@@ -93,7 +93,7 @@ async function handleFailedChange<Observation, Action, Data>(
   context: StepContext,
   stepChange: StepChange<Action>,
   reason: unknown,
-  giveUp: (why: string) => Promise<StepResult>,
+  giveUp: (why: string, options?: PauseOptions) => Promise<StepResult>,
 ): Promise<StepResult | undefined> {
   const { operation } = context;
   const { id } = step.definition;
@@ -121,7 +121,10 @@ async function handleFailedChange<Observation, Action, Data>(
     await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${id}`, data });
   }
   if (handling?.do === 'ask') return requestNewApproval(deps, operation, id, handling);
-  return giveUp(handling?.why ?? `AWS refused this change (${formatAct(stepChange.act)}): ${failure.text}`);
+  return giveUp(
+    handling?.why ?? `AWS refused this change (${formatAct(stepChange.act)}): ${failure.text}`,
+    handling?.more,
+  );
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Stream } from '../../../core/base/streams.ts';
 import { findIntentHolder, getIntent } from '../../../core/engine/intent.ts';
 import type { LedgerRecord, NewEvent } from '../../../core/engine/ledger.ts';
@@ -8,6 +9,7 @@ import {
   markNotified,
   type ReadinessChanges,
 } from '../../../core/features/readiness/changes.ts';
+import { sampleHomeInstances } from '../../../core/features/readiness/home-instances.ts';
 import { sampleFleet } from '../../../core/features/readiness/load.ts';
 import { renderReadinessChanges } from '../../../core/features/readiness/readiness-message.ts';
 import { applyCheckResults, isSameReadiness, runAllChecks } from '../../../core/features/readiness/ready.ts';
@@ -45,13 +47,12 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
   };
   const [last] = await newest(ledger.ready(READINESS_RUNS_STREAM), 1);
   const accounts = new AccountReaders(began_ms + TIME_LIMIT_MS);
-  const earlierLoad = last?.event.type === 'readiness-looked' ? (last.event.data.load ?? []) : [];
-  const load = await sampleFleet(
-    config.applications,
-    earlierLoad,
-    async (app) => (await accounts.getReader(app)).read,
-    now,
-  );
+  const lastRun = last?.event.type === 'readiness-looked' ? last.event.data : undefined;
+  const getReader = async (app: ApplicationConfig) => (await accounts.getReader(app)).read;
+  const [load, homeInstances] = await Promise.all([
+    sampleFleet(config.applications, lastRun?.load ?? [], getReader, now),
+    sampleHomeInstances(config.applications, lastRun?.homeInstances ?? {}, getReader),
+  ]);
   const results = await Promise.all(
     Object.entries(config.applications).map(async ([name, app]): Promise<ApplicationReadiness> => {
       const [{ read }, earlier, { recent }] = await Promise.all([
@@ -81,6 +82,7 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
     calls: await accounts.calls(),
     took_s: Math.round((Date.now() - began_ms) / 1000),
     ...(load.length === 0 ? {} : { load }),
+    ...(Object.keys(homeInstances).length === 0 ? {} : { homeInstances }),
     ...(tables.length === 0 ? {} : { tables }),
   };
   await recordEvent(ledger, READINESS_RUNS_STREAM, { type: 'readiness-looked', by: BY, data });

@@ -93,8 +93,8 @@ const listDatabaseLagChecks = (app: ApplicationConfig): readonly LagCheck[] =>
     what: 'database',
     region: app.standby,
     series,
-    evaluate: (found) => {
-      const finding = evaluate(found);
+    evaluate: async (found) => {
+      const finding = await evaluate(found, getClientOptions(app, WATCH_RETRY));
       return finding && { what: 'database', ...finding };
     },
   }));

@@ -1,6 +1,7 @@
 import { planRaise, withHeldMinimum } from '../../../core/aws/capacity.ts';
-import type { ServiceObserved } from '../../../core/aws/topology.ts';
+import type { ClusterObserved, ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
+import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import { isRequesterEligible } from '../../../core/engine/approvals.ts';
 import { isArmedRequest } from '../../../core/engine/armed.ts';
 import { isWorker } from '../../../core/plan/capacity-calls.ts';
@@ -11,18 +12,32 @@ import { toObserved, tryCall } from '../../base/errors.ts';
 import { capacityClient } from '../../compute/capacity.ts';
 import { lacksOnlyBounds } from '../../compute/client.ts';
 import type { PreviousObservation, Step, StepContext } from '../../engine/runner/step.ts';
+import { createInstance, createInstanceChange, getInstanceClient, type InstanceAction } from '../add-instance.ts';
 import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';
 
+interface PrewarmObservation {
+  readonly services: readonly Observed<ServiceObserved>[];
+  /** Read only for a headless standby. */
+  readonly cluster?: Observed<ClusterObserved> | undefined;
+}
+
 /**
- * Starts the standby's services while people decide, which saves minutes and does no harm. No step waits for it, and
+ * Starts the standby's services, and the instance of a headless standby, while people decide, which saves minutes and does no harm. No step waits for it, and
  * `close` rolls it back if the operation does not happen.
  */
-export const prewarm: Step<readonly Observed<ServiceObserved>[], CapacityAction> = {
+export const prewarm: Step<PrewarmObservation, CapacityAction | InstanceAction> = {
   definition,
   limit_s: () => 5,
   atLimit: 'go-on',
-  observe: observeStandbyServices,
-  decide: (observation, context) => {
+  observe: async (context, last) => {
+    const client = findPlannedInstance(context.operation.plan, 'before-move') && getInstanceClient(context);
+    const [services, cluster] = await Promise.all([
+      observeStandbyServices(context, last && { ...last, observation: last.observation.services }),
+      client ? tryCall(client.observeCluster()).then(toObserved) : undefined,
+    ]);
+    return { services, cluster };
+  },
+  decide: ({ services: observation, cluster }, context) => {
     // Every listed person may request a move, but capacity costs money. So only an approver's request, or Muster's
     // own, starts it before the approval.
     if (!isRequesterEligible(context.config, context.operation) && !isArmedRequest(context.operation)) {
@@ -46,6 +61,11 @@ export const prewarm: Step<readonly Observed<ServiceObserved>[], CapacityAction>
         ? [createCapacityChange(service, serviceObservation.value, next)]
         : [];
     });
+    const { plan } = context.operation;
+    const instance = findPlannedInstance(plan, 'before-move');
+    // `promote-database` creates the instance if it is still missing then.
+    if (instance !== undefined && cluster?.known === true && cluster.value.instances.length === 0)
+      return { do: 'change', changes: [...changes, createInstanceChange(instance, cluster.value, plan.to)] };
     if (changes.length > 0) return { do: 'change', changes };
     const unobserved = context.app.services.flatMap(({ name }, index) =>
       observation[index]?.known === false ? [name] : [],
@@ -54,7 +74,8 @@ export const prewarm: Step<readonly Observed<ServiceObserved>[], CapacityAction>
       ? { do: 'wait', why: `${unobserved.join(', ')} in ${context.operation.plan.to} cannot be seen`, blind: true }
       : { do: 'done', outcome: 'not-needed', detail: 'the standby already has its active capacity' };
   },
-  perform: setStandbyCapacity,
+  perform: (action, context) =>
+    'instance' in action ? createInstance(action, context) : setStandbyCapacity(action, context),
 };
 
 /** Returns the standby's services in the configured order. A service that cannot be read has the reason instead. */

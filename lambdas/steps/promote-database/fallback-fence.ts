@@ -44,7 +44,9 @@ export function decideFallbackFence(
   const decidedAt = getLastDecisionTime(operation, state);
   // Counts from the first part that was stopped here, because the database may have been unavailable for longer than
   // the bound.
-  const stoppedAt = state?.acted.find((call) => call.noReturn !== true && call.at >= decidedAt)?.at;
+  const stoppedAt = state?.acted.find(
+    (call) => call.noReturn !== true && call.act.kind !== 'create-instance' && call.at >= decidedAt,
+  )?.at;
   const waited_s = secondsBetween(stoppedAt ?? decidedAt, now_ms);
   const isOver = waited_s >= fenceBound_s(operation) && (stoppedAt !== undefined || changes.length === 0);
   if (isFenceConfirmed(fence) || isOver) return { first: undefined, fence };

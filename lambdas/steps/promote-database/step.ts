@@ -22,11 +22,13 @@ import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
+import { createInstance, type InstanceAction } from '../add-instance.ts';
 import { type Blocker, decideBlocked, findBlocker } from '../blockers.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { findMovingCall, findNewestCall, getCallMethod, hasSwitchedOver, isCallPending } from './calls.ts';
 import { decideIfCancelled, findOtherCancelledMove } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
+import { decideInstance, handleInstanceRefusal } from './headless.ts';
 import { findLateAcceptance, handlePromotionRefusal, isFailoverRetryDue, lateAcceptanceEvents } from './refused.ts';
 import { renewPromotion } from './renew.ts';
 import {
@@ -51,7 +53,7 @@ interface PromotionObservation {
 }
 type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
-type PromotionDecision = Decision<PromoteAction, PromoteDatabaseData>;
+type PromotionDecision = Decision<PromoteAction | InstanceAction, PromoteDatabaseData>;
 
 /** All other steps wait for this call. So a throttled one gets more tries, within the function's own limit. */
 const PROMOTE_RETRY = { timeout_ms: 8_000, attempts: 6, throttledAttempts: 24, bestEffort: false };
@@ -64,7 +66,11 @@ const ARMED_RETRY = { ...PROMOTE_RETRY, attempts: 1, throttledAttempts: 4 };
  * the writer and one of its instances serves. That is when RDS sends its event "promoted", and any later status may
  * last. Once the target is the writer, Muster calls nothing more.
  */
-export const promoteDatabase: Step<PromotionObservation, PromoteAction | FenceAction, PromoteDatabaseData> = {
+export const promoteDatabase: Step<
+  PromotionObservation,
+  PromoteAction | InstanceAction | FenceAction,
+  PromoteDatabaseData
+> = {
   definition,
   // A fallback that people approved late gets time of its own.
   limit_s: (_, operation) => (operation.rounds.length > 1 ? 3 : 1) * 3600,
@@ -84,20 +90,24 @@ export const promoteDatabase: Step<PromotionObservation, PromoteAction | FenceAc
     const { first, fence } = home === undefined ? {} : decideFallbackFence(home, context);
     const next = decidePromotion(database, context, fence);
     // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
-    if (next.do !== 'change') return next;
+    if (next.do !== 'change' || next.changes.every(({ noReturn }) => noReturn !== true)) return next;
     return first ?? (blocker === undefined ? next : decideBlocked(blocker, context.elapsed_s));
   },
   renew: renewPromotion,
   needsOldRegion: (operation) => findObservedNoReturn(operation) === undefined,
-  refused: (action, failure, context) =>
-    'plan' in action ? handlePromotionRefusal(action, failure, context) : handleFenceRefusal(failure),
-  perform: async (action, context) =>
-    'plan' in action
+  refused: (action, failure, context) => {
+    if ('instance' in action) return handleInstanceRefusal(action, failure, context);
+    return 'plan' in action ? handlePromotionRefusal(action, failure, context) : handleFenceRefusal(failure);
+  },
+  perform: async (action, context) => {
+    if ('instance' in action) return createInstance(action, context);
+    return 'plan' in action
       ? getDatabaseClient(context.app).promote(
           action.plan,
           getClientOptions(context.app, isApprovedByMuster(context.operation) ? ARMED_RETRY : PROMOTE_RETRY),
         )
-      : applyFallbackFence(action, context),
+      : applyFallbackFence(action, context);
+  },
 };
 
 /** What `preflight` found is good for so long. The fence and the scale-out may take minutes after it. */
@@ -178,6 +188,8 @@ export function decidePromotion(
       do: 'pause',
       why: `the move that was begun before has ended and the writer is not in ${plan.to}: ${stateText}. Abort gives back what was changed; then ${formatRepeatCommand(context.operation.plan)} makes a new plan`,
     };
+  const instanceDecision = decideInstance(observation.value, context);
+  if (instanceDecision !== undefined) return instanceDecision;
   const prerequisite = findPendingPrerequisite(context, database);
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, forStep: true };
   const fence = getLatestFenceVerdict(context.operation);

@@ -1,9 +1,12 @@
 import { toCapacity } from '../../../core/aws/capacity.ts';
 import type { Change } from '../../../core/aws/changes.ts';
+import type { InstanceObserved } from '../../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { getResourceKey } from '../../../core/base/resources.ts';
+import { findInstance, formatDeleteInstanceCommand } from '../../../core/data/added-instance.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/engine/fence/observation.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { findRestoreTarget } from '../../../core/engine/undo.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { mergeChanges } from '../../../core/steps/report/drift.ts';
@@ -13,7 +16,7 @@ import { bestEffort } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { blockRuleClient } from '../../compute/block-rule.ts';
 import { capacityClient } from '../../compute/capacity.ts';
-import { getDatabaseClient } from '../../data/kinds.ts';
+import { getAddedInstanceClient, getDatabaseClient } from '../../data/kinds.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
 
 /** Nothing waits for it, and one of the regions may be lost. */
@@ -52,9 +55,30 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
       return blockRuleClient(app[target.side], clientOptions, app)
         .exists(target.listener)
         .then((isClosed) => (isClosed ? LISTENER_CLOSED : LISTENER_OPEN));
+    case 'instance':
+      return observeAddedInstance(app, change.resource.name).then((found) => found?.size?.class ?? 'absent');
     case undefined:
       return getDatabaseClient(app).readBack(change, clientOptions) ?? getTrafficClient(app).readBack(change, CALL_MS);
   }
+}
+
+async function observeAddedInstance(app: ApplicationConfig, id: string): Promise<InstanceObserved | undefined> {
+  const client = getAddedInstanceClient(app, getClientOptions(app, bestEffort(CALL_MS)));
+  return client === null ? undefined : findInstance(await client.observeCluster(), id);
+}
+
+/** After a failback, returns how to delete the instance that the move away added, unless it is seen to be gone. */
+export async function listInstanceToDos(
+  since: readonly Operation[],
+  app: ApplicationConfig,
+): Promise<readonly string[]> {
+  const id = since.map(({ plan }) => plan.database.addInstance?.id).find((candidate) => candidate !== undefined);
+  if (id === undefined) return [];
+  const found = await tryCall(observeAddedInstance(app, id));
+  if (found.ok && (found.value === undefined || found.value.status === 'deleting')) return [];
+  return [
+    `When home has proved itself, delete the standby’s added instance with ${formatDeleteInstanceCommand(app.standby, id)}`,
+  ];
 }
 
 /** Whether the region that was left can take over again. */

@@ -35,7 +35,7 @@ import { passNoReturn } from '../../engine/runner/no-return.ts';
 import { hasWrittenSince } from '../../plan/home-writes.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import { computeLoss, findSilentSince, observeStoreLoss } from './loss.ts';
-import { type OldSideState, observeOldSide, readCurrentValues } from './read-back.ts';
+import { listInstanceToDos, type OldSideState, observeOldSide, readCurrentValues } from './read-back.ts';
 
 /** Writes the report and ends the operation. Runs only if `verify` is done and there was no abort. */
 export async function report(input: StepInput, deps: StepDependencies): Promise<StepResult> {
@@ -97,6 +97,7 @@ interface FinalObservation {
   /** The loss of each store beside the database. Left out if muster.yaml names none. */
   readonly data?: readonly StoreLoss[];
   readonly watched?: WatchRecords;
+  readonly instanceToDos?: readonly string[];
 }
 
 async function observeFinalState(operation: Operation, deps: StepDependencies): Promise<FinalObservation> {
@@ -108,13 +109,14 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   const since = isReturningHome
     ? listOperationsSinceMove((await loadRecentOperations(deps.ledger, application, 10)).recent, operation)
     : [];
-  const [left, read, watched, data] = await Promise.all([
+  const [left, read, watched, data, instanceToDos] = await Promise.all([
     observeOldSide(plan, app),
     readCurrentValues(listRecordedChanges([...since, operation]), app),
     readWatchRecords(operation, deps),
     observeStoreLoss(operation, app, deps.now_ms()),
+    listInstanceToDos(since, app),
   ]);
-  return { home: await home, left, since, read, watched, ...(data && { data }) };
+  return { home: await home, left, since, read, watched, instanceToDos, ...(data && { data }) };
 }
 
 /** Two hours of an outage. Of a longer one, the oldest of these knows the start. */
@@ -161,11 +163,13 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   const [firstMoveAway] = observation.since;
   const rescue = firstMoveAway && findRescue(firstMoveAway, getStepData(operation, rescueSnapshot)?.copy ?? null);
   const promotedAt = operation.steps.get('promote-database')?.endedAt ?? null;
+  const { instanceToDos = [] } = observation;
   const toDo = [
     ...formatSnapshotNotes(getStepData(operation, snapshotStale), operation.plan),
     ...(getStepData(operation, recreateHome)?.left ?? []).map((item) => `set up again by hand: ${item}`),
     ...listCapacityFollowUps(operation),
     ...listWorkerFollowUps(operation),
+    ...instanceToDos,
     // After a forced move, the reconciler disables them as soon as it can.
     ...(forced ? [] : listStrandedWorkers(operation).map((item) => `disable ${item}`)),
     ...(changesEndpoint && (oldSide === 'stale' || database?.standalone === true)
@@ -187,7 +191,9 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
       observation.read,
     ),
     ...getStandbyStatus(operation, observation, promotedAt),
-    ...(observation.since.length === 0 ? {} : { failback: summarizeFailback(operation, observation.since, loss.data) }),
+    ...(observation.since.length === 0
+      ? {}
+      : { failback: [...summarizeFailback(operation, observation.since, loss.data), ...instanceToDos] }),
     ...(rescue && { rescue }),
     ...(observation.since.some(wasIsolationStopped) && { followsStoppedIsolation: true }),
     fence: fence === undefined ? 'not part of this operation' : fence.detail,

@@ -1,4 +1,5 @@
 import { ROUTE_53_REGION } from '../../../core/aws/record-sets.ts';
+import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { hampersCopies } from '../settings.ts';
 import { MINUTE_MS } from '../stage.ts';
@@ -15,7 +16,11 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
     onSample: ({ at_ms, isDown, users }, operation) => {
       const canRoute =
         app.config.traffic.strategy !== 'record' || (stage.serves(ROUTE_53_REGION) && !stage.isHindered('routing'));
-      const isSilent = isDown && canRoute && operation !== undefined && !isWaitingForPeople(operation);
+      // People have approved the minutes that a headless standby's instance takes.
+      const instance = operation && findPlannedInstance(operation.plan, 'before-move');
+      const isCreating =
+        instance !== undefined && app.services.rds.statusOf(app.config.standby, instance.id) === 'creating';
+      const isSilent = isDown && canRoute && operation !== undefined && !isWaitingForPeople(operation) && !isCreating;
       if (countMinutes(isSilent) <= 12) return;
       const ends_ms = [...(operation?.steps.values() ?? [])].map(({ endedAt }) => Date.parse(endedAt ?? '') || 0);
       if (at_ms - Math.max(...ends_ms) > 3 * MINUTE_MS)

@@ -1,4 +1,6 @@
 import { getSide } from '../../../core/base/side.ts';
+import { getAddedInstance } from '../../../core/data/aurora-global/instances.ts';
+import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
 import { findOwnStep } from '../../../core/plan/own-steps.ts';
 import { LAST_LOOK_MS } from '../../rehearsal/invariants/armed-vote.ts';
 import { MINUTE_MS } from '../stage.ts';
@@ -176,6 +178,19 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
       }
     },
   }),
+
+  /** Muster leaves no instance behind if nothing ever moved. */
+  'no-instance-left': ({ stage, app, fail }) => {
+    const { database, home, standby } = app.config;
+    const id = database.kind === 'aurora-global' ? getAddedInstance(database)?.id : undefined;
+    return {
+      onEnd: ({ routedTo }, operation) => {
+        const mayHaveMoved = stage.listOperations(app).some(mayHaveMovedApplication) || stage.isChangedByHand();
+        if (id === undefined || mayHaveMoved || operation !== undefined || routedTo !== home) return;
+        if (app.services.rds.statusOf(standby, id) === 'available') fail(`nothing moved, and ${id} is still there`);
+      },
+    };
+  },
 
   /** An application that is home, and that no person changed by hand, has its first records, listeners, workers and capacity. */
   'as-it-was': ({ stage, world, app, setup, fail }) => {

@@ -1,15 +1,21 @@
+import { getAddedInstance } from '../../../core/data/aurora-global/instances.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { countApprovals } from './approvals.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
 
+/** It may delete the instance of `database.addInstance`, which holds no data. */
+const RECONCILER = 'muster-reconciler';
 const DELETER = 'muster-step-delete-stale';
 /** Each takes something away from home's old cluster that only a new one brings back. */
 const TAKES_AWAY = ['RemoveFromGlobalCluster', 'DeleteDBInstance', 'DeleteDBCluster'];
 
-/** Is it a call of the one function that may delete, of the kind that this rule judges? */
+/** Is it a call of a function that may delete, of the kind that this rule judges? */
 export const isDeletion = ({ service, action, caller }: FaultPoint): boolean =>
-  caller.name === DELETER && service === 'rds' && [...TAKES_AWAY, 'DeleteGlobalCluster'].includes(action);
+  service === 'rds' &&
+  (caller.name === DELETER
+    ? [...TAKES_AWAY, 'DeleteGlobalCluster'].includes(action)
+    : caller.name === RECONCILER && action === 'DeleteDBInstance');
 
 export const deletionGuarded: Rule = {
   name: 'deletion-guarded',
@@ -18,9 +24,23 @@ export const deletionGuarded: Rule = {
     if (happened.what !== 'arrival' || !isMusters(happened.at) || !isDeletion(happened.at)) return NOTHING;
     // AWS takes a global cluster away only when nothing is in it.
     if (happened.at.action === 'DeleteGlobalCluster') return NOTHING;
-    return faultsOf(happened.at, scene).map((why) => `${named(happened.at)}: ${why}`);
+    const listFaults = happened.at.caller.name === RECONCILER ? listAddedInstanceFaults : faultsOf;
+    return listFaults(happened.at, scene).map((why) => `${named(happened.at)}: ${why}`);
   },
 };
+
+function listAddedInstanceFaults({ input, region }: FaultPoint, { world }: Scene): readonly string[] {
+  const id = input['DBInstanceIdentifier'];
+  const running = world.applications.find(
+    ({ config: { database, standby } }) =>
+      database.kind === 'aurora-global' && standby === region && getAddedInstance(database)?.id === id,
+  );
+  const creation = world.calls.findLast(
+    (call) => call.action === 'CreateDBInstance' && call.input['DBInstanceIdentifier'] === id,
+  );
+  if (running === undefined || creation === undefined || !isMusters(creation)) return [`Muster did not add ${id}`];
+  return running.writerRegion() === region ? [`${id} is what users write to`] : NOTHING;
+}
 
 function faultsOf(at: FaultPoint, scene: Scene): readonly string[] {
   const { world } = scene;

@@ -14,6 +14,7 @@ const NAMED: readonly (readonly [path: string, name: string, arn: string])[] = [
   ['database.globalCluster', 'shop', `arn:aws:rds::${ACCOUNT}:global-cluster:Shop`],
   ['database.home', 'shop-use1', `arn:aws:rds:${HOME}:${ACCOUNT}:cluster:shop-use1`],
   ['database.standby', 'shop-usw2', `arn:aws:rds:${STANDBY}:${ACCOUNT}:cluster:shop-usw2`],
+  ['database.addInstance.parameterGroup', 'shop', `arn:aws:rds:${STANDBY}:${ACCOUNT}:pg:shop`],
   ['database.recreate.terraform.project', 'apply', `arn:aws:codebuild:${STANDBY}:${ACCOUNT}:project/apply`],
   ['services.0.home.cluster', 'shop', `arn:aws:ecs:${HOME}:${ACCOUNT}:cluster/shop`],
   ['services.0.home.service', 'web', `arn:aws:ecs:${HOME}:${ACCOUNT}:service/shop/web`],
@@ -67,6 +68,7 @@ function written(form: 'name' | 'arn', change: (shop: ReturnType<typeof parse>) 
   raw.breakGlass = {
     rolesWithNamedSessions: [form === 'name' ? 'deploy' : `arn:aws:iam::999988887777:role/ci/deploy`],
   };
+  shop.database.addInstance = { class: 'db.r6g.large' };
   shop.database.recreate = { terraform: { region: STANDBY } };
   shop.services = [shop.services[0], { kind: 'ec2', name: 'legacy', ...both({ group: 'legacy' }), ...capacity }];
   shop.workers = [

@@ -121,7 +121,7 @@ const SEE_BOTH: readonly Permission[] = [
   'read-replication:to',
 ];
 const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
-  prewarm: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
+  prewarm: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to', 'read-instance-cluster', 'add-instance'],
   'request-approval': ['wake-execution', 'page-people', 'ask-approve', 'read-view'],
   'read-approval': [
     'page-people',
@@ -156,6 +156,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'read-replication:to',
     'read-lock',
     'move-database',
+    'add-instance',
     'verify-votes',
     'read-running:from',
     'set-capacity:from',
@@ -264,6 +265,8 @@ describe('the rights of a step', () => {
     ).flatMap(({ permissions }) => permissions);
     const changing = early.filter((right) => !/^(see|read)-/.test(right));
     expect([...new Set(changing)].sort()).toEqual([
+      // A reader of a cluster that has none.
+      'add-instance',
       // `approve` reads every fact from the ledger itself.
       'ask-approve',
       // A name that no user resolves.

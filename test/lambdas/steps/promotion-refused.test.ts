@@ -13,7 +13,7 @@ describe('AWS refuses the failover', () => {
   const first = decidePromotion(before, at(100));
   const tried = remembered('promote-database', first, 100);
   const [change] = changesOf(first);
-  const action = change?.action ?? { plan: {} as never };
+  const action = change !== undefined && 'plan' in change.action ? change.action : { plan: {} as never };
   const answer = (code: string, seconds: number, events: Events = tried, from = lost) =>
     handlePromotionRefusal(action, refused(code), at(seconds, events, from));
 

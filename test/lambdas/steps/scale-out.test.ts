@@ -18,7 +18,10 @@ const decide = (
   seen: readonly Observed<ServiceObserved>[],
   options: Options = {},
   seconds = 100,
-) => step.decide(seen, { ...contextOf(step.definition.id, seconds, options) } as StepContext);
+) => {
+  const context = { ...contextOf(step.definition.id, seconds, options) } as StepContext;
+  return step === prewarm ? prewarm.decide({ services: seen }, context) : scaleOut.decide(seen, context);
+};
 
 const web = (change: Partial<ServiceObserved> = {}) => known(service(change));
 const orders = (change: Partial<ServiceObserved> = {}) =>

@@ -9,6 +9,7 @@ const Cluster = v.object({
   DbClusterResourceId: v.optional(v.string()),
   Status: v.optional(v.string(), '?'),
   DBClusterMembers: v.optional(v.array(v.object({ DBInstanceIdentifier: v.string() })), []),
+  Engine: v.optional(v.string()),
   EngineVersion: v.string(),
   StorageEncrypted: v.optional(v.boolean(), false),
   KmsKeyId: v.optional(v.string()),

@@ -12,6 +12,8 @@ interface StatusOptions {
 export interface RdsControls {
   /** Whether there is a cluster or instance of that name in the region, or, without a region, a global cluster. */
   knows(region: string | undefined, id: string): boolean;
+  /** The true status of a cluster or instance, whatever it shows. Undefined if there is none. */
+  statusOf(region: string, id: string): string | undefined;
   /** The cluster that an instance belongs to, by its identifier. */
   clusterWith(region: string, instance: string): string | undefined;
   /** Makes a cluster or instance of the region show this status. With null it shows its own status again. */
@@ -42,6 +44,7 @@ export function controls(state: RdsState, cancel: (global: GlobalState) => void)
   return {
     knows: (region, id) =>
       (region === undefined ? state.findGlobal(id) : findResource(state, region, id)) !== undefined,
+    statusOf: (region, id) => findResource(state, region, id)?.status,
     clusterWith: (region, instance) =>
       [...state.clusters.values()].find(
         (one) => one.region === region && one.instances.some(({ id }) => id === instance.toLowerCase()),

@@ -59,6 +59,8 @@ export interface RdsFaults {
     readonly times?: number;
     readonly status?: string;
   };
+  /** CreateDBInstance is refused with `InsufficientDBInstanceCapacity` (RDS API reference, CreateDBInstance). */
+  readonly 'no-instance-capacity': Readonly<Record<string, never>>;
   /** RemoveFromGlobalCluster is taken while a failover or switchover is under way, and ends it. Undocumented either way. */
   readonly 'detach-ends-transfer': Readonly<Record<string, never>>;
 }

@@ -90,6 +90,10 @@ function create(state: RdsState, input: CreateDBInstanceMessage, call: Call): Fo
   }
   requireClass(state, call.region, [instanceClass, engine, cluster.engineVersion]);
   requireGroup(state, call.region, input.DBParameterGroupName, 'DBParameterGroupNotFoundFault');
+  if (state.faults.of('no-instance-capacity') !== undefined) {
+    const message = `There is not enough capacity for the DB instance class ${instanceClass} in ${call.region}.`;
+    throw new AwsError('InsufficientDBInstanceCapacityFault', message);
+  }
   const settings = instanceSettings({ ...input });
   requireMonitoringRole(settings);
   const instance = newInstance(state, cluster, {

@@ -12,7 +12,9 @@ const PUBLISH_DELAY_MS = 60_000;
 export function publishLag(state: RdsState, metrics: MetricSink): void {
   state.clusterListeners.push((cluster) => {
     const sample = (at_ms: number): number | undefined => {
-      const lag = cluster.instances.length === 0 ? undefined : cluster.lag.findLast((one) => one.from_ms <= at_ms);
+      // Whether a headless cluster has the metric is not documented. The worse case is simulated.
+      const hasInstance = cluster.instances.some(({ created_ms }) => created_ms <= at_ms);
+      const lag = hasInstance ? cluster.lag.findLast((one) => one.from_ms <= at_ms) : undefined;
       return lag?.lag && Math.round(lagAt(lag.lag, at_ms - lag.from_ms));
     };
     for (const metricName of ['AuroraGlobalDBReplicationLag', 'AuroraGlobalDBRPOLag']) {

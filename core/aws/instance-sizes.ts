@@ -1,0 +1,59 @@
+/** How large a database instance is. */
+export interface InstanceSize {
+  readonly class: string;
+  /** The maximum of its cluster. Left out unless the instance is serverless. */
+  readonly maxAcu?: number | undefined;
+}
+
+export const SERVERLESS_CLASS = 'db.serverless';
+/** "Each ACU is a combination of approximately 2 GiB of memory" (Aurora User Guide, "How Aurora Serverless v2 works"). */
+export const ACU_GIB = 2;
+
+/** The memory of a `large` (Aurora User Guide, "Hardware specifications for DB instance classes"). */
+const FAMILIES = [
+  [/^t\d/, 8],
+  [/^r\d/, 16],
+  [/^x2g$/, 32],
+] as const;
+const SIZE_FACTORS: Readonly<Record<string, number>> = { micro: 1 / 8, small: 1 / 4, medium: 1 / 2, large: 1 };
+
+export const toInstanceSize = (instanceClass: string, maxAcu: number | undefined): InstanceSize =>
+  instanceClass === SERVERLESS_CLASS ? { class: instanceClass, maxAcu } : { class: instanceClass };
+
+/** Returns undefined for a family or size that Muster does not know. */
+export function findMemory_GiB(size: InstanceSize): number | undefined {
+  if (size.class === SERVERLESS_CLASS) return size.maxAcu === undefined ? undefined : size.maxAcu * ACU_GIB;
+  const [, family = '', name = ''] = size.class.split('.');
+  const large_GiB = FAMILIES.find(([pattern]) => pattern.test(family))?.[1];
+  const multiple = /^(\d*)xlarge$/.exec(name);
+  const factor = multiple === null ? SIZE_FACTORS[name] : 2 * Number(multiple[1] || 1);
+  return large_GiB === undefined || typeof factor !== 'number' ? undefined : large_GiB * factor;
+}
+
+/** Returns undefined if the memory of either is unknown, unless they are the same. */
+export function isSmaller(size: InstanceSize, other: InstanceSize): boolean | undefined {
+  if (size.class === other.class && size.maxAcu === other.maxAcu) return false;
+  const [memory, otherMemory] = [findMemory_GiB(size), findMemory_GiB(other)];
+  return memory === undefined || otherMemory === undefined ? undefined : memory < otherMemory;
+}
+
+/** One whose memory is unknown may be the largest, so it is returned first. */
+export const findLargest = <Size extends InstanceSize>(sizes: readonly (Size | undefined)[]): Size | undefined =>
+  sizes
+    .filter((size) => size !== undefined)
+    .toSorted((a, b) => (findMemory_GiB(b) ?? Number.MAX_VALUE) - (findMemory_GiB(a) ?? Number.MAX_VALUE))[0];
+
+/** Returns the smallest provisioned class that is as large as `wanted`, in the family of `size` if that has one. */
+export function chooseProvisionedClass(size: InstanceSize, wanted: InstanceSize): string {
+  if (wanted.class !== SERVERLESS_CLASS) return wanted.class;
+  const family = /^db\.(r\d\w*|x2g)\./.exec(size.class)?.[1] ?? 'r6g';
+  const classes = ['', 'x', '2x', '4x', '8x', '12x'].map((multiple) => `db.${family}.${multiple}large`);
+  return classes.find((name) => isSmaller({ class: name }, wanted) === false) ?? `db.${family}.16xlarge`;
+}
+
+/** `16 GiB (db.r6g.large)`, `256 GiB (serverless, up to 128 ACU)` */
+export function formatInstanceSize(size: InstanceSize): string {
+  const name = size.maxAcu === undefined ? size.class : `serverless, up to ${size.maxAcu} ACU`;
+  const memory_GiB = findMemory_GiB(size);
+  return memory_GiB === undefined ? name : `${memory_GiB} GiB (${name})`;
+}

@@ -1,0 +1,40 @@
+import type { ClusterObserved, InstanceObserved } from '../aws/topology.ts';
+
+/** The one instance that Muster may create in the standby's cluster, and delete again (`database.addInstance`). */
+export interface AddedInstance {
+  readonly id: string;
+  readonly cluster: string;
+  readonly class: string;
+  readonly parameterGroup?: string;
+}
+
+export interface PlannedInstance extends AddedInstance {
+  /** A cluster without another instance needs it before the writer moves. A small one gets it after the users. */
+  readonly when: 'before-move' | 'after-move';
+  /** An earlier operation left it, so the move need not wait for it. */
+  readonly isPresent?: true;
+}
+
+/** A guess: AWS documents no duration. */
+export const CREATE_INSTANCE_S = [240, 600] as const;
+
+export const findPlannedInstance = (
+  { database: { addInstance } }: { readonly database: { readonly addInstance?: PlannedInstance | undefined } },
+  when: PlannedInstance['when'],
+): PlannedInstance | undefined => (addInstance?.when === when ? addInstance : undefined);
+
+export const findInstance = (cluster: ClusterObserved, id: string): InstanceObserved | undefined =>
+  cluster.instances.find((instance) => instance.id === id);
+
+export const formatDeleteInstanceCommand = (region: string, id: string): string =>
+  `aws rds delete-db-instance --region ${region} --db-instance-identifier ${id}`;
+
+export const formatFailoverCommand = (region: string, { cluster, id }: AddedInstance): string =>
+  `aws rds failover-db-cluster --region ${region} --db-cluster-identifier ${cluster} --target-db-instance-identifier ${id}`;
+
+export const formatCreateInstanceCommand = (
+  region: string,
+  { cluster, id, class: instanceClass }: AddedInstance,
+  engine = 'ENGINE',
+): string =>
+  `aws rds create-db-instance --region ${region} --db-cluster-identifier ${cluster} --db-instance-identifier ${id} --engine ${engine} --db-instance-class ${instanceClass}`;

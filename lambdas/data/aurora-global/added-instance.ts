@@ -1,0 +1,38 @@
+import { CreateDBInstanceCommand, DeleteDBInstanceCommand } from '@aws-sdk/client-rds';
+import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
+import type { Aurora } from '../../../core/data/aurora-global/config.ts';
+import type { Regions } from '../../../core/data/database-rules.ts';
+import type { ClientOptions } from '../../base/clients.ts';
+import { toCallFailure } from '../../base/errors.ts';
+import type { AddedInstanceClient } from '../database-client.ts';
+import { databaseClient, getRdsClient } from './database.ts';
+
+export function createAddedInstanceClient(
+  database: Aurora,
+  { standby }: Regions,
+  clientOptions: ClientOptions,
+): AddedInstanceClient {
+  const rds = getRdsClient(standby, clientOptions);
+  return {
+    observeCluster: () => databaseClient(standby, clientOptions).cluster(database.standby),
+    create: async (instance, { engine }, operation) => {
+      const command = new CreateDBInstanceCommand({
+        DBInstanceIdentifier: instance.id,
+        DBClusterIdentifier: instance.cluster,
+        DBInstanceClass: instance.class,
+        DBParameterGroupName: instance.parameterGroup,
+        Engine: engine,
+        // Aurora prefers the lowest tier when it needs a new writer.
+        PromotionTier: 0,
+        Tags: [{ Key: OPERATION_TAG, Value: operation }],
+      });
+      await rds.send(command).catch((error: unknown) => {
+        const failure = toCallFailure(error);
+        if (failure.kind !== 'refused' || !failure.code.startsWith('DBInstanceAlreadyExists')) throw error;
+      });
+    },
+    delete: async (id) => {
+      await rds.send(new DeleteDBInstanceCommand({ DBInstanceIdentifier: id }));
+    },
+  };
+}

@@ -1,0 +1,28 @@
+import type { ClusterObserved } from '../../core/aws/topology.ts';
+import type { AddedInstance } from '../../core/data/added-instance.ts';
+import { getClientOptions } from '../base/client-options.ts';
+import { STANDARD_RETRY } from '../base/clients.ts';
+import { getAddedInstanceClient } from '../data/kinds.ts';
+import type { StepChange, StepContext } from '../engine/runner/step.ts';
+
+export interface InstanceAction {
+  readonly instance: AddedInstance;
+  readonly cluster: ClusterObserved;
+}
+
+export const createInstanceChange = (
+  instance: AddedInstance,
+  cluster: ClusterObserved,
+  region: string,
+): StepChange<InstanceAction> => ({
+  action: { instance, cluster },
+  act: { kind: 'create-instance', instance: instance.id, cluster: instance.cluster },
+  change: { resource: { kind: 'db-instance', name: instance.id }, region, before: 'absent', after: instance.class },
+});
+
+export const getInstanceClient = ({ configured }: Pick<StepContext, 'configured'>) =>
+  getAddedInstanceClient(configured, getClientOptions(configured, STANDARD_RETRY));
+
+export async function createInstance({ instance, cluster }: InstanceAction, context: StepContext): Promise<void> {
+  await getInstanceClient(context)?.create(instance, cluster, context.operation.id);
+}

@@ -1,0 +1,115 @@
+import { describe, expect, test } from 'vitest';
+import {
+  ANA,
+  approve,
+  approveAgain,
+  askForPromote,
+  BO,
+  HOME,
+  promoteByTwo,
+  runningOperation,
+  STANDBY,
+  watchFor,
+} from '../../sandbox/rehearsal/actions.ts';
+import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
+import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
+import { HEADLESS, withAddInstance } from '../../sandbox/rehearsal/scenarios/standby-instance.ts';
+import { INSTANCE_RUNS } from './expected-runs.ts';
+import { expectRun, play, playScenario, type Run } from './runs.ts';
+import { expectWay, INSTANCE_WAY } from './ways-home.ts';
+
+const ID = 'shop-usw2-muster';
+const REASON = { reason: 'we have to leave us-east-1' };
+const operationOf = ({ world, result }: Run) => world.operation(result.operation ?? '');
+const listCalls = ({ world }: Run, action: string) => world.calls.filter((call) => call.action === action);
+const listCreators = (run: Run) => listCalls(run, 'CreateDBInstance').map(({ caller }) => caller.name);
+const channelOf = ({ result }: Run) => JSON.stringify(result.channel);
+
+const MORE: Record<string, (run: Run) => void> = {
+  headless: (run) => {
+    expect(listCreators(run)).toEqual(['muster-step-prewarm']);
+    expect(listCalls(run, 'CreateDBInstance')[0]?.input).toMatchObject({
+      DBInstanceIdentifier: ID,
+      DBInstanceClass: 'db.r6g.2xlarge',
+      DBParameterGroupName: 'shop',
+      PromotionTier: 0,
+    });
+    expect(listCalls(run, 'FailoverGlobalCluster')).toHaveLength(1);
+    expect(operationOf(run)?.facts.warnings?.join()).toContain('adds 4 to 10 minutes');
+  },
+  'headless-declined': (run) => {
+    expect(listCalls(run, 'DeleteDBInstance')).toHaveLength(1);
+    expect(run.world.services.rds.knows(STANDBY, ID)).toBe(false);
+    expect(channelOf(run)).not.toMatch(/yourself|does not roll back/);
+  },
+  'headless-no-capacity': (run) => {
+    expect(channelOf(run)).toMatch(/is paused and needs a decision.*not enough capacity.*aws rds create-db-instance/);
+  },
+  'small-standby': (run) => {
+    expect(listCreators(run)).toEqual(['muster-reconciler']);
+    const verified_ms = Date.parse(operationOf(run)?.steps.get('verify')?.endedAt ?? '');
+    expect(listCalls(run, 'CreateDBInstance')[0]?.at_ms).toBeGreaterThan(verified_ms);
+    expect(channelOf(run)).toContain(
+      `aws rds failover-db-cluster --region us-west-2 --db-cluster-identifier shop-usw2 --target-db-instance-identifier ${ID}`,
+    );
+  },
+};
+
+test.each(INSTANCE_RUNS)('$scenario: $outcome, and no instance is modified', async (row) => {
+  const run = await play(row.scenario);
+  expectRun(row, run);
+  MORE[row.scenario]?.(run);
+  expect(['ModifyDBInstance', 'RebootDBInstance', 'FailoverDBCluster'].flatMap((one) => listCalls(run, one))).toEqual(
+    [],
+  );
+});
+
+test('the report of a failback prints the command that deletes the instance', async () => {
+  const run = await play(INSTANCE_WAY.scenario);
+  expectWay(INSTANCE_WAY, run);
+  const command = `aws rds delete-db-instance --region us-west-2 --db-instance-identifier ${ID}`;
+  expect(operationOf(run)?.ended?.report?.failback?.join()).toContain(command);
+  expect(channelOf(run)).toContain(command);
+  expect(listCalls(run, 'DeleteDBInstance')).toEqual([]);
+});
+
+describe('while the instance starts', () => {
+  const headless = { name: 'headless-unlisted', says: '', application: 'shop', changes: HEADLESS };
+
+  test('without a pre-warm, the step creates it, and a healthy home serves users meanwhile', async () => {
+    const scenario: Scenario = {
+      ...headless,
+      config: (config) =>
+        changeShop(withAddInstance(config), (shop) => ({
+          ...shop,
+          prewarm: false,
+        })),
+      people: async (world, script) => {
+        await askForPromote(script, world.person(ANA), REASON);
+        await approve(script, world.person(BO));
+      },
+    };
+    const run = await playScenario(scenario, '1');
+    expect(run.result).toMatchObject({ outcome: 'succeeded', violations: [] });
+    expect(listCreators(run)).toEqual(['muster-step-promote-database']);
+    expect(operationOf(run)?.ended?.report?.rto_s).toBeLessThan(240);
+  });
+
+  test('a lost home that wakes up is not left by force: people are asked again', async () => {
+    const scenario: Scenario = {
+      ...headless,
+      config: withAddInstance,
+      disaster: (world) => world.lose(HOME),
+      people: async (world, script) => {
+        await promoteByTwo(world, script, REASON);
+        await watchFor(world, 'the step waits', () => runningOperation(world)?.steps.has('promote-database') === true);
+        world.wake(HOME);
+        await watchFor(world, 'a second round', () => runningOperation(world)?.rounds.length === 2);
+        await approveAgain(world, script);
+      },
+    };
+    const run = await playScenario(scenario, '1');
+    expect(run.result).toMatchObject({ outcome: 'succeeded', violations: [], trueLoss_s: 0 });
+    expect(listCalls(run, 'FailoverGlobalCluster')).toEqual([]);
+  });
+});
