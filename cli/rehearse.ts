@@ -17,6 +17,7 @@ import { exploreCommand, isExploring } from './explore.ts';
 import { LiveView } from './live-view.ts';
 import { withOwnAnswers } from './own-answers.ts';
 import { rehearseDetect } from './rehearse-detect.ts';
+import { rehearseNeeds } from './rehearse-needs.ts';
 import { rehearseReminders } from './rehearse-reminders.ts';
 import { formatRehearsalReport } from './report-text.ts';
 import { chooseApplication, chooseGroup, loadSimulatedConfig, parseSeed } from './simulated.ts';
@@ -26,6 +27,7 @@ const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario N
 
   Without options: a promote after the loss of the home region, slow enough to watch.
   reminders: months of reminders to rehearse (muster rehearse reminders --help).
+  needs: which endpoints of AWS a forced promote needs (muster rehearse needs --help).
   detect: the time to detect each kind of outage, and the false-alarm rate (muster rehearse detect --help).
   --scenario NAME  the scenario to play
   --explore N      play N drawn runs with faults, and judge them (muster rehearse --explore --help)
@@ -66,6 +68,7 @@ const OPTIONS = {
 /** `muster rehearse ...`: runs one scenario of the functions in the simulated world. */
 export async function rehearseCommand(args: readonly string[]): Promise<number> {
   if (args[0] === 'reminders') return rehearseReminders(args.slice(1));
+  if (args[0] === 'needs') return rehearseNeeds(args.slice(1));
   if (args[0] === 'detect') return rehearseDetect(args.slice(1));
   if (isExploring(args)) return exploreCommand(args);
   return withUsage('rehearse', USAGE, async () => {

@@ -15,7 +15,10 @@ const READING_MS = 20_000;
  * Plays the approver who decides about the team's own steps, beside the scenario's people. Returns only when nothing that
  * they could do would end a pause.
  */
-export async function attendOwnPauses(world: World, { changes, atOwnPause = 'retry' }: Scenario): Promise<void> {
+export async function attendOwnPauses(
+  world: World,
+  { changes, atOwnPause = 'retry' }: Pick<Scenario, 'changes' | 'atOwnPause'>,
+): Promise<void> {
   const answers = changes?.ownAnswers ?? {};
   const { others, requester } = rolesOf(world.config);
   const person = others.at(-1) ?? requester;

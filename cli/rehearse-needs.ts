@@ -1,0 +1,37 @@
+import { parseArgs } from 'node:util';
+import { formatNeeds, measureNeeds } from '../sandbox/needs/needs.ts';
+import { loadArtifacts } from './artifacts.ts';
+import { chooseApplication, loadSimulatedConfig, parseSeed } from './simulated.ts';
+import { withUsage } from './usage.ts';
+
+const USAGE = `usage: muster rehearse needs [--config FILE] [--app NAME] [--seed N] [--json]
+
+  Shows which endpoints of AWS a forced promote needs. It plays one promote for each, with that endpoint silent.
+  --config FILE  the configuration (default: muster.yaml here, else the example)
+  --app NAME     the application (default: the first)
+  --seed N       draws the durations (default 1)
+  --json         print one JSON object and nothing else
+
+exit status: 0 the plan names all that is needed outside the standby, 1 anything else, 2 wrong usage`;
+
+const OPTIONS = {
+  config: { type: 'string' },
+  app: { type: 'string' },
+  seed: { type: 'string' },
+  json: { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
+} as const;
+
+export const rehearseNeeds = (args: readonly string[]): Promise<number> =>
+  withUsage('rehearse needs', USAGE, async () => {
+    const { values } = parseArgs({ args: [...args], options: OPTIONS });
+    if (values.help) {
+      console.log(USAGE);
+      return 0;
+    }
+    const config = await loadSimulatedConfig(values.config);
+    const target = { config, application: chooseApplication(config, values.app), seed: parseSeed(values.seed) };
+    const needs = await measureNeeds({ ...target, artifacts: await loadArtifacts(config, 'direct') });
+    console.log(values.json ? JSON.stringify(needs) : formatNeeds(needs));
+    return needs.problems.length === 0 ? 0 : 1;
+  });
