@@ -115,7 +115,10 @@ function planRestoreFromLedger(
     const { after } = move;
     const now = own.find((set) => getSetKey(set) === getSetKey(after));
     const old = getSetToRestore(move, traffic);
-    if (now !== undefined && isSameSet(now, after)) return { moves: [{ before: now, after: old }] };
+    // `force-home.sh` has no ledger. It points a set home, and cannot give it its health check back.
+    const isBare =
+      now !== undefined && isSameSet(now, withTarget(after, traffic.standby, traffic)) && !isSameSet(now, old);
+    if (now !== undefined && (isBare || isSameSet(now, after))) return { moves: [{ before: now, after: old }] };
     // A person has led it home, with this or another weight.
     if (now !== undefined && (isSameSet(now, old) || isAtStandby(now, traffic))) return NO_MOVES;
     // Another set stands in its place, such as one alias for a pair.

@@ -178,7 +178,7 @@ export interface EventData {
   'deploy-forced': { readonly stack: string };
   /** Rollback of an operation that ended without a move. `left` are the changes that could not be rolled back. */
   'operation-undone': Adjustments;
-  /** Written before the reconciler stops something, with what was there before. `runsTwice`: a worker, in either region. */
+  /** Written before the reconciler stops something, with what was there before. `runsTwice`: a worker in the wrong region. */
   'fence-acting': { readonly act: Act; readonly change: Change; readonly runsTwice?: true };
   /** People have to act: something was moved outside Muster, or the guard goes on refusing a change. */
   'intent-blocked': { readonly cause: 'moved' | 'refused'; readonly command: string; readonly says: string };

@@ -4,6 +4,7 @@ import { formatResource } from '../engine/format/resources.ts';
 import { getIntent, hasMoved, isMoving } from '../engine/intent.ts';
 import type { EventData } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
+import type { RecordedPlacement } from '../engine/placement-history.ts';
 import { isWorker } from '../plan/capacity-calls.ts';
 import { getRegion, listUserRegions, type Placement } from '../plan/placement.ts';
 import { formatCommand } from '../plan/requests.ts';
@@ -31,12 +32,41 @@ function listActiveWorkers(placement: Placement, region: string, { services, wor
 const countWorkers = ({ services, workers }: Workers): number => services.length + workers.length;
 
 /** Returns the workers that run in both regions and where to stop them, or undefined if there is nothing to stop. Pure. */
-export function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: string }) | undefined {
+function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: string }) | undefined {
   const { app, placement } = facts;
   const inBothRegions = listActiveWorkers(placement, app.home, listActiveWorkers(placement, app.standby, app));
   const kept = chooseWorkersRegion(facts);
   if (countWorkers(inBothRegions) === 0 || (kept !== app.home && kept !== app.standby)) return undefined;
   return { ...inBothRegions, region: kept === app.home ? app.standby : app.home };
+}
+
+/**
+ * Returns the workers to stop, and where. Those of the region that people have left stop also if they run only there, but
+ * only until Muster has posted the move: people may want them. Pure.
+ */
+export function findWorkersToStop(facts: GuardFacts): ReturnType<typeof findDuplicateWorkers> {
+  const { app, holder, placement, running } = facts;
+  if (holder === undefined || running !== undefined || holder.home.blocked?.cause === 'moved' || !isWholeMove(facts))
+    return findDuplicateWorkers(facts);
+  const { workers: region } = getIntent(holder);
+  const leftBehind = listActiveWorkers(placement, region, app);
+  return countWorkers(leftBehind) === 0 ? undefined : { ...leftBehind, region };
+}
+
+/** Returns whether people have moved the users, and the writer if there is one. */
+const isWholeMove = (facts: GuardFacts): boolean =>
+  findExternalMove(facts)?.moved.length === (facts.placement.writer === undefined ? 1 : 2);
+
+/** People move the writer first and users some minutes later. Their move is one message. */
+const PARTIAL_MOVE_GRACE_MS = 6 * 60_000;
+
+/** Returns whether a move outside Muster is half done, and the watch has not seen it so for long. Pure. */
+export function mayMoveGoOn(facts: GuardFacts, recorded: RecordedPlacement | undefined, now_ms: number): boolean {
+  if (recorded === undefined || findExternalMove(facts) === undefined || isWholeMove(facts)) return false;
+  return (
+    now_ms - Date.parse(recorded.outage?.since ?? recorded.placement.at) < PARTIAL_MOVE_GRACE_MS ||
+    findExternalMove({ ...facts, placement: recorded.placement }) === undefined
+  );
 }
 
 /** A move that runs decides. Otherwise workers belong to the writer, or without one to the users. */
@@ -62,17 +92,18 @@ export function describeExternalMove(name: string, facts: GuardFacts, stopped?: 
   const move = findExternalMove(facts);
   const writer = getWriterRegion(placement);
   if (holder === undefined || move === undefined || writer === null) return undefined;
-  const isWhole = writer === undefined || move.moved.length === 2;
-  const what = isWhole
+  const what = isWholeMove(facts)
     ? `${name} was`
     : move.moved[0] === 'writer'
       ? `The writer of ${name} was`
       : `Users of ${name} were`;
   const { workers: region } = getIntent(holder);
   const working = listActiveWorkers(placement, region, app);
-  const state = stopped !== undefined && countWorkers(stopped) >= countWorkers(working) ? 'are stopped' : 'still run';
-  const workers =
-    countWorkers(working) > 0 && (writer ?? move.to) === move.to ? ` Its workers in ${region} ${state}.` : '';
+  const state =
+    countWorkers(working) <= (stopped === undefined ? 0 : countWorkers(stopped)) ? 'are stopped' : 'still run';
+  const wereStopped = holder.home.fenceActed.some(({ change, runsTwice }) => runsTwice && change.region === region);
+  const hasWorkers = wereStopped || countWorkers(working) > 0;
+  const workers = hasWorkers && (writer ?? move.to) === move.to ? ` Its workers in ${region} ${state}.` : '';
   const command = formatMoveCommand(writer ?? move.to, name, app);
   return { cause: 'moved', command, says: `${what} moved to ${move.to} outside Muster.${workers}` };
 }

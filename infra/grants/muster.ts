@@ -212,7 +212,7 @@ export const allowExportRunbooks = (deployment: DeploymentTarget): readonly Gran
     resources: [...new Set([deployment.region, ...listHomeRegions(deployment)])].map((region) =>
       globalArn('s3', `${runbookBucketName(deployment.prefix, ACCOUNT_ID, region)}/*`),
     ),
-    pattern: 'a page and two scripts for each application',
+    pattern: 'a page and three scripts for each application',
   },
 ];
 

@@ -26,6 +26,7 @@ import { type ApplicationHistory, isStillNewest, type ReconcilerDependencies } f
 import { applyFenceAction, observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
 import { restoreHome, restoreHomeAfter } from './adjust.ts';
+import { isWriterDisputed } from './disputed-writer.ts';
 
 /** Time limit for each check and each change at home. */
 const HOME_CALL_MS = 3_000;
@@ -56,6 +57,7 @@ export async function enforceFence(
   if (fenceLift !== undefined) return recordLiftAndRestore(fenceLift, operation, history, deps, guard);
   // An operation holds a fence only while its call that moves the application stands.
   if (operation !== holder) return;
+  if (canEnd && decision.changes.length > 0 && (await isWriterDisputed(app, await guard.observe()))) return;
   const check = () => guard.check({ kind: 'fence', region: operation.plan.from, holder });
   const refusal = await applyFenceChanges(decision.changes, operation, scope, check, deps);
   if (refusal === undefined) await recordFenceState(operation, decision, deps);

@@ -1,16 +1,23 @@
+import { isSameAct } from '../../core/aws/acts.ts';
 import { decideFence, type FenceScope } from '../../core/engine/fence/decide.ts';
 import { findFenceHolder, findIntentHolder, getIntent, isMoving } from '../../core/engine/intent.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
-import { describeExternalMove, describeGuardRefusal, findDuplicateWorkers } from '../../core/reconciler/divergence.ts';
+import {
+  describeExternalMove,
+  describeGuardRefusal,
+  findWorkersToStop,
+  mayMoveGoOn,
+} from '../../core/reconciler/divergence.ts';
 import { type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
 import { loadOperation } from '../engine/ledger.ts';
 import { readPlacement } from '../engine/placement-history.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
+import { isWriterDisputed } from './disputed-writer.ts';
 import { applyFenceChanges } from './keep-fence.ts';
 
 const CALL_MS = 3_000;
@@ -41,12 +48,14 @@ export async function reconcileIntent(
   };
   const toGuardFacts = (placement: Placement): GuardFacts => ({ app, placement, holder, running });
   if (
-    findDuplicateWorkers(toGuardFacts(first)) !== undefined ||
+    findWorkersToStop(toGuardFacts(first)) !== undefined ||
     findEventToRecord(name, toGuardFacts(first)) !== undefined
   ) {
     const facts = toGuardFacts(await guard.observeAgain());
-    const stopped = await stopDuplicateWorkers(facts, operation, history, deps, guard);
-    await record(operation, findEventToRecord(name, facts, stopped));
+    if (await isWriterDisputed(app, facts.placement)) return;
+    const stopped = await stopWorkers(facts, operation, history, deps, guard);
+    if (stopped !== 'stopping' && !mayMoveGoOn(facts, await readPlacement(ledger, name), deps.now_ms))
+      await record(operation, findEventToRecord(name, facts, stopped));
   }
   // Only a duty that has just tried again knows that the guard still refuses.
   const describeRefusal = (candidate: Operation) => describeGuardRefusal(candidate, toGuardFacts(first), deps.now_ms);
@@ -57,7 +66,7 @@ export async function reconcileIntent(
 }
 
 /** People who have asked for an operation read in its plan where the application is. */
-function findEventToRecord(name: string, facts: GuardFacts, stopped?: DuplicateWorkers): NewEvent | undefined {
+function findEventToRecord(name: string, facts: GuardFacts, stopped?: WorkersToStop): NewEvent | undefined {
   const { holder, placement, running } = facts;
   if (holder === undefined || running !== undefined) return undefined;
   const { blocked } = holder.home;
@@ -69,25 +78,28 @@ function findEventToRecord(name: string, facts: GuardFacts, stopped?: DuplicateW
   return blocked?.cause === 'moved' && isMet ? { type: 'intent-met', by, data: {} } : undefined;
 }
 
-type DuplicateWorkers = ReturnType<typeof findDuplicateWorkers>;
+type WorkersToStop = ReturnType<typeof findWorkersToStop>;
 
-/** Returns the workers that are off now. */
-async function stopDuplicateWorkers(
+/** Returns the workers that are off now, or `stopping` if the next run has to tell. */
+async function stopWorkers(
   facts: GuardFacts,
   operation: Operation,
   history: ApplicationHistory,
   deps: ReconcilerDependencies,
   guard: Guard,
-): Promise<DuplicateWorkers> {
-  const duplicates = findDuplicateWorkers(facts);
+): Promise<WorkersToStop | 'stopping'> {
+  const toStop = findWorkersToStop(facts);
   // A fence stops them itself.
-  if (duplicates === undefined || findFenceHolder(history.recent)?.plan.from === duplicates.region) return undefined;
-  const { region, ...workers } = duplicates;
+  if (toStop === undefined || findFenceHolder(history.recent)?.plan.from === toStop.region) return undefined;
+  const { region, ...workers } = toStop;
   const plan = { ...operation.plan, from: region };
   const scope: FenceScope = { plan, app: { ...history.app, ...workers }, parts: ['services', 'workers'] };
   const { changes } = decideFence(await observeFence(scope, deps.config, CALL_MS), scope);
   const marked = changes.map((change) => ({ ...change, runsTwice: true }) as const);
   await applyFenceChanges(marked, operation, scope, () => guard.check({ kind: 'stop-worker', region }), deps);
-  const placement = await guard.observe();
-  return findDuplicateWorkers({ ...facts, placement }) === undefined ? duplicates : undefined;
+  const left = findWorkersToStop({ ...facts, placement: await guard.observe() });
+  if (left === undefined) return toStop;
+  // Lambda needs some seconds to disable a mapping.
+  const isFirstTry = changes.some(({ act }) => !operation.home.fenceActed.some((done) => isSameAct(done.act, act)));
+  return isFirstTry && left.workers.some(({ kind }) => kind === 'event-source-mapping') ? 'stopping' : undefined;
 }

@@ -23,6 +23,8 @@ export interface SwitchProgress {
   readonly wereRoutedEarly: boolean;
   /** Seconds since Route 53 accepted a change. Undefined if it has accepted none. */
   readonly acceptedAgo_s: number | undefined;
+  /** Returns the seconds since the step last changed something that had this value, or undefined if it has not. */
+  changedAgo_s(before: string): number | undefined;
   hasArrived(): Promise<boolean>;
   recordAccepted(changeId: string): Promise<void>;
 }
@@ -40,6 +42,8 @@ export interface SwitchState {
   readonly changes: readonly SwitchChange[];
   /** It leads there, and only a best-effort change may be left. */
   readonly isSet: boolean;
+  /** It was set a moment ago, and today's answers of the resolvers may not last. */
+  readonly isSettling?: boolean;
   /** Ends the step's result. */
   readonly note: string;
   /** Why Muster cannot move the switch, and what people do about it. */
@@ -96,7 +100,7 @@ export interface TrafficReader {
   readonly isHeld: (() => Promise<boolean>) | null;
   /** Muster's own health check. Null if the strategy has none. */
   readonly healthCheck: {
-    isPinned(limit_ms: number): Promise<boolean>;
+    readMode(limit_ms: number): Promise<'watching' | 'pinned' | 'held-home'>;
     countCheckers(limit_ms: number): Promise<{ readonly seesFlag: number; readonly checkers: number }>;
   } | null;
 }

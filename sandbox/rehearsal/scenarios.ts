@@ -83,6 +83,7 @@ import {
 } from './scenarios/loss.ts';
 import { MACHINE_SCENARIOS } from './scenarios/machines.ts';
 import { MADE_AGAIN_SCENARIOS } from './scenarios/made-again.ts';
+import { movedBackInTheBake, standbyWakesAfterForceHome } from './scenarios/moved-home.ts';
 import { lambdaThrottled, slackDownMidRun, stepLambdaDies, twoEngineersAtOnce } from './scenarios/muster-faults.ts';
 import { sharedCache, sharedLoadBalancer } from './scenarios/neighbours.ts';
 import { onCall, picked } from './scenarios/on-call.ts';
@@ -199,6 +200,8 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   patchLevelDiffers,
   hiddenPatches,
   movedBackByHand,
+  standbyWakesAfterForceHome,
+  movedBackInTheBake,
   adoptThenAbort,
   twoEngineersAtOnce,
   homeWakesUpLater,

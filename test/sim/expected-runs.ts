@@ -242,6 +242,8 @@ export const ELSEWHERE: readonly string[] = [
   'two-accounts-one-person',
   'home-wakes-up-later',
   'execution-dies',
+  'standby-wakes-after-force-home',
+  'moved-back-in-the-bake',
   'only-apis-dead',
   'locked-by-people',
   'one-region-table',

@@ -26,7 +26,8 @@ export function planAuroraFailback(app: AuroraApp, topology: FailbackFacts): Fai
         : []),
     ],
     isHome: homeState.state === 'home-writes',
-    loss_s: known(0),
+    // A failover by hand loses writes, and leaves no trace of how many.
+    loss_s: homeState.state === 'home-writes' ? unknown('the writer was moved home before this failback') : known(0),
   };
 }
 

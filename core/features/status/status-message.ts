@@ -187,6 +187,7 @@ function formatHealthCheck({ healthCheck }: ApplicationStatus): readonly string[
   if (healthCheck === null) return [];
   const { isPinned, seesFlag, checkers, why } = healthCheck;
   if (isPinned === null) return [`• *Health check:* unknown: ${quoteText(why ?? '')}.`];
+  if (why !== null) return [`• *Health check:* does not follow the flag: ${quoteText(why)}.`];
   const flag =
     seesFlag === null || checkers === null
       ? 'what its checkers see is unknown'

@@ -149,6 +149,7 @@ function formatCostLines(operation: Operation, isShort: boolean, hasReason: bool
 export const willWaitForStores = ({ facts, plan, rounds }: Operation): boolean =>
   KIND_TRAITS[plan.kind].needsSecondApproval &&
   rounds.length < 2 &&
+  plan.database.method !== 'adopt' &&
   formatStoreLosses(facts.data) !== '' &&
   !hasUnreplicatedDeletions(facts);
 

@@ -183,7 +183,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
       return formatRollback(event.data);
     case 'fence-acting':
       if (event.data.runsTwice)
-        return `*A worker runs in both regions.* Muster stops one: ${quoteText(formatAct(event.data.act), 300)}`;
+        return `*A worker runs in both regions, or away from the application.* Muster stops it: ${quoteText(formatAct(event.data.act), 300)}`;
       return `Muster keeps ${event.data.change.resource.kind === 'record' ? `users away from ${operation.plan.from}` : `${operation.plan.from} fenced`}: ${quoteText(formatAct(event.data.act), 300)}`;
     case 'fence-observed':
       return `*${operation.plan.from} is ${formatFenceState(event.data.fence)}*: ${quoteText(event.data.detail, 400)}`;
@@ -198,6 +198,8 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'fence-lifted':
       return `*${operation.plan.from} is no longer fenced*, by ${event.by === 'muster:reconciler' ? 'Muster' : formatPersonName(config, event.by)}: ${quoteText(event.data.why, 400)}. ${event.data.restores ? 'Muster starts again what it had stopped there.' : 'Muster changes nothing there.'}`;
     case 'side-scaled-in':
+      // A move outside Muster has a message of its own.
+      if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'moved')) return undefined;
       return `*The bake is over*: ${event.data.region} ${event.data.left.some(isRefusedByGuard) ? 'keeps its capacity' : 'scales in to its idle capacity'}. ${formatRollback(event.data)}`;
     case 'rescue-observed':
       return `${MANUAL_RESCUE_STATES.includes(event.data.state) ? formatEndMentions(operation, config) : ''}*${RESCUE_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;

@@ -19,7 +19,7 @@ const healthCheck: ReadinessCheck = {
   run: async ({ app: { traffic }, read, isAway }) => {
     if (traffic.strategy !== 'stop') return [];
     const found = await readHealthCheck(read, traffic.healthCheckId, HealthCheckConfig);
-    return evaluateHealthCheck(traffic, { ...found, Disabled: found.Disabled && isAway !== true });
+    return evaluateHealthCheck(traffic, { ...found, Disabled: found.Disabled && !(found.Inverted && isAway) });
   },
 };
 
@@ -29,8 +29,13 @@ function evaluateHealthCheck(
   found: v.InferOutput<typeof HealthCheckConfig>,
 ): readonly CheckOutcome[] {
   const update = `aws route53 update-health-check --health-check-id ${id}`;
-  if (!found.Inverted)
-    return [fail(`not-inverted ${id}`, `the health check ${id} is not inverted`, `${update} --inverted`)];
+  if (!found.Inverted) {
+    // `force-home.sh` leaves it disabled too. Inverting it would then lead all users to the standby.
+    const fix = found.Disabled
+      ? 'it holds users at home: `/dr failback` deletes the flag and restores it'
+      : `${update} --inverted`;
+    return [fail(`not-inverted ${id}`, `the health check ${id} is not inverted`, fix)];
+  }
   // A disabled check counts as healthy, and an inverted one then as unhealthy. A promote pins it in this way
   // (docs/deploy.md#the-traffic-strategy-stop).
   if (found.Disabled) {

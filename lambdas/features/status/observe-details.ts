@@ -40,11 +40,13 @@ async function readHealthCheck(
   check: NonNullable<TrafficReader['healthCheck']>,
   limit_ms: number,
 ): Promise<HealthCheckStatus> {
-  const [pinned, checkerCounts] = await Promise.all([
-    tryCall(check.isPinned(limit_ms)),
+  const [mode, checkerCounts] = await Promise.all([
+    tryCall(check.readMode(limit_ms)),
     tryCall(check.countCheckers(limit_ms)),
   ]);
   const { seesFlag, checkers } = checkerCounts.ok ? checkerCounts.value : { seesFlag: null, checkers: null };
-  const why = pinned.ok ? null : pinned.failure.text;
-  return { isPinned: pinned.ok ? pinned.value : null, seesFlag, checkers, why };
+  if (!mode.ok) return { isPinned: null, seesFlag, checkers, why: mode.failure.text };
+  const why =
+    mode.value === 'held-home' ? 'it is disabled and not inverted, so users stay at home until a failback' : null;
+  return { isPinned: mode.value === 'pinned', seesFlag, checkers, why };
 }

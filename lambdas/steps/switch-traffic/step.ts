@@ -42,6 +42,10 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
       wasSet: last?.observation.isSet === true,
       wereRoutedEarly: (operation.steps.get('early-traffic')?.acted.length ?? 0) > 0,
       acceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
+      changedAgo_s: (before) => {
+        const at = state?.acted.findLast(({ change }) => change?.before === before)?.at;
+        return at === undefined ? undefined : (now_ms - Date.parse(at)) / 1000;
+      },
       hasArrived: () => pendingRouting.then((answer) => answer.known && answer.value.answer === 'standby'),
       recordAccepted: (change) => recordAccepted(context, change),
     };
@@ -57,6 +61,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     const pending = observation.changes.filter((change) => !(change.isBestEffort && wasTried(context, change)));
     if (pending.length > 0)
       return { do: 'change', changes: pending.map((change) => withAbortOrdering(change, context)) };
+    if (observation.isSettling) return { do: 'wait', why: 'Route 53 has no new result of the health check yet' };
     if (!observation.answer.known) return { do: 'wait', why: observation.answer.why };
     const { answer, addresses } = observation.answer.value;
     if (answer !== 'standby' && isSharedAgain(context)) {

@@ -1,7 +1,7 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { flagUri, isSameResource } from '../../../core/base/resources.ts';
-import type { StopTraffic } from '../../../core/traffic/stop/pair.ts';
+import { getSettleTime_s, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
   pendingSwitchState,
@@ -15,7 +15,7 @@ import {
 } from '../client.ts';
 import { previewSets } from '../preview.ts';
 import { deleteFlag, flagExists, setFlag } from './flag.ts';
-import { countCheckersSeeingFlag, isPinned, pinHealthCheck, unpinHealthCheck } from './pin.ts';
+import { countCheckersSeeingFlag, isPinned, pinHealthCheck, readCheckMode, unpinHealthCheck } from './pin.ts';
 
 /** The pin is only mentioned in the step's result, so reading it must not delay that. */
 const PIN_READ_MS = 1_000;
@@ -59,9 +59,9 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
    * Flag and pin go only when the writer is home, because AWS does not document what a health check shows first when it
    * is enabled again (docs/architecture.md, "Failback").
    */
-  async function observeMoveHome(move: UserMove): Promise<SwitchState> {
+  async function observeMoveHome(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     const region = move.configured.standby;
-    const [exists, pinned] = await Promise.all([hasFlag(move), isPinned(app, healthCheck)]);
+    const [exists, mode] = await Promise.all([hasFlag(move), readCheckMode(app, healthCheck)]);
     const removeFlagChange: SwitchChange = {
       act: { kind: 'remove-flag', flag: address },
       change: { resource: flagResource, region, before: 'present', after: 'absent' },
@@ -69,15 +69,17 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     };
     const unpinChange: SwitchChange = {
       act: { kind: 'unpin-health-check', healthCheck },
-      change: { resource: checkResource, region: 'global', before: 'pinned', after: 'watching' },
+      change: { resource: checkResource, region: 'global', before: mode, after: 'watching' },
       apply: () => unpinHealthCheck(app, healthCheck),
     };
-    const changes = [...(exists ? [removeFlagChange] : []), ...(pinned ? [unpinChange] : [])];
-    return { isSet: changes.length === 0, changes, note: '; the health check watches the flag again' };
+    const changes = [...(exists ? [removeFlagChange] : []), ...(mode === 'watching' ? [] : [unpinChange])];
+    // A disabled check may keep its last result, and then leads users to the standby once more.
+    const isSettling = (progress.changedAgo_s('held-home') ?? Number.POSITIVE_INFINITY) < getSettleTime_s(traffic);
+    return { isSet: changes.length === 0, changes, isSettling, note: '; the health check watches the flag again' };
   }
 
   return {
-    observe: (move, progress) => (move.isWayHome ? observeMoveHome(move) : observeMoveAway(move, progress)),
+    observe: (move, progress) => (move.isWayHome ? observeMoveHome(move, progress) : observeMoveAway(move, progress)),
     observeEarly: async (move) => ((await hasFlag(move)) ? SWITCH_SET : planPutFlag(move)),
     routeHome: () => deleteFlag(app, app.standby, flag),
     preview: async (sets, move) => {
@@ -86,9 +88,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       return { ...preview, failsOverEarly: failsOver && !move.isWayHome };
     },
     readBack: ({ resource, region }, limit_ms) => {
-      if (isSameResource(resource, checkResource)) {
-        return isPinned(app, healthCheck, limit_ms).then((pinned) => (pinned ? 'pinned' : 'watching'));
-      }
+      if (isSameResource(resource, checkResource)) return readCheckMode(app, healthCheck, limit_ms);
       if (!isSameResource(resource, flagResource)) return undefined;
       return flagExists(app, region, flag).then((exists) => (exists ? 'present' : 'absent'));
     },
@@ -107,7 +107,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
 export const createStopReader = ({ flag, healthCheckId }: StopTraffic, app: ApplicationConfig): TrafficReader => ({
   isHeld: () => flagExists(app, app.standby, flag),
   healthCheck: {
-    isPinned: (limit_ms) => isPinned(app, healthCheckId, limit_ms),
+    readMode: (limit_ms) => readCheckMode(app, healthCheckId, limit_ms),
     countCheckers: (limit_ms) => countCheckersSeeingFlag(app, healthCheckId, limit_ms),
   },
 });

@@ -17,16 +17,24 @@ export const createRoute53Client = (app: Owner, limit_ms: number): Route53Client
   new Route53Client(createClientConfig('us-east-1', getClientOptions(app, bestEffort(limit_ms))));
 
 /**
- * Returns whether the health check is pinned. `Disabled` counts as healthy, and `Inverted` turns that into always
- * unhealthy. So PRIMARY stays out even if the flag's endpoint is lost (Route 53 API reference, UpdateHealthCheck).
+ * `Disabled` counts as healthy, and `Inverted` turns that into always unhealthy (Route 53 API reference, UpdateHealthCheck).
+ * So a `pinned` check keeps PRIMARY out even if the flag's endpoint is lost. `force-home.sh` leaves it `held-home`.
  */
-export async function isPinned(app: Owner, healthCheckId: string, limit_ms = ROUTE53_TIMEOUT_MS): Promise<boolean> {
+export async function readCheckMode(
+  app: Owner,
+  healthCheckId: string,
+  limit_ms = ROUTE53_TIMEOUT_MS,
+): Promise<'watching' | 'pinned' | 'held-home'> {
   const answer = await createRoute53Client(app, limit_ms).send(
     new GetHealthCheckCommand({ HealthCheckId: healthCheckId }),
   );
   const config = answer.HealthCheck?.HealthCheckConfig;
-  return config?.Disabled === true && config.Inverted === true;
+  if (config?.Disabled !== true) return 'watching';
+  return config.Inverted === true ? 'pinned' : 'held-home';
 }
+
+export const isPinned = async (app: Owner, healthCheckId: string, limit_ms?: number): Promise<boolean> =>
+  (await readCheckMode(app, healthCheckId, limit_ms)) === 'pinned';
 
 /**
  * Returns how many of Route 53's checkers find the flag that moves users to the standby. Each reports the endpoint's

@@ -32,6 +32,9 @@ function twoWriters({ world }: Scene, last: ReadonlyMap<string, FaultPoint>, tol
     const isForced =
       FORCED.includes(by.action) && (by.action !== 'FailoverGlobalCluster' || by.input['AllowDataLoss'] === true);
     if (isForced || !rds.acceptsWrites(home, database.home) || !rds.acceptsWrites(standby, database.standby)) return [];
+    // People have forced a move since then, and Aurora's fence of the old writer is best effort.
+    if (rds.writerChanges(database.globalCluster).at(-1)?.how === 'failover' && by.action === 'SwitchoverGlobalCluster')
+      return [];
     told.add(name);
     return [`${name}: both ${home} and ${standby} take writes after ${named(by)}, which was to lose nothing`];
   });

@@ -5,6 +5,7 @@ import {
   planRecordMoves,
   planRecordRestore,
   retarget,
+  withTarget,
 } from '../../../core/aws/record-moves.ts';
 import type { RecordSet } from '../../../core/aws/record-sets.ts';
 import { config } from '../fixture.ts';
@@ -173,4 +174,11 @@ describe('after home’s load balancer was rebuilt', () => {
   ])('a set stays whole that %s', (_, before, now) => {
     expect(retarget({ before, after }, home, now)).toEqual({ before, after });
   });
+});
+
+test('a set that force-home.sh pointed home gets its health check back', () => {
+  const before = alias(home.target, { SetIdentifier: 'home', Failover: 'PRIMARY', HealthCheckId: 'h' });
+  const moves = planRecordMoves([before], traffic);
+  const bare = moves.map(({ after }) => withTarget(after, home, traffic));
+  expect(planRecordRestore(bare, moves, back).moves).toEqual([{ before: bare[0], after: before }]);
 });

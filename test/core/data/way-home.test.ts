@@ -84,6 +84,7 @@ describe('the plan of a failback', () => {
   });
   test('adopts a writer that is home while users are not', () => {
     expect(plannedHome(WRITES_AT_HOME).plan.database).toMatchObject({ method: 'adopt', writerArn: HOME_CLUSTER });
+    expect(plannedHome(WRITES_AT_HOME).facts.expectedLoss_s.known).toBe(false);
   });
   test('has no database to move where the application has none', () => {
     const app = { ...shop(), database: { kind: 'none' } as const };

@@ -107,6 +107,23 @@ describe('a move outside Muster', () => {
     await minute(where);
     expect(messages()).toEqual([message]);
   });
+  test('stops the workers that were left behind, until people have read of it', async () => {
+    const { minute } = await stage();
+    const leftBehind = { ...AT_HOME, standby: WORKING };
+    expect(await minute(leftBehind)).toEqual([`${STANDBY} nightly`, `${STANDBY} orders`]);
+    expect(await minute(leftBehind)).toEqual([]);
+  });
+  test.each([
+    [4_900, 0],
+    [4_500, 1],
+  ])('of the writer alone, seen since second %i, gives users time to follow', async (seconds, count) => {
+    vi.useFakeTimers({ now: Date.parse(later(5_000)), toFake: ['Date'] });
+    const { minute, ledger, messages } = await stage();
+    const half = { ...AWAY, writer: HOME };
+    for (let at = seconds; at <= 5_000; at += 100) await recordPlacement(ledger, 'shop', placed(half, at));
+    await minute(half);
+    expect(messages()).toHaveLength(count);
+  });
   test('is one message that mentions the people of the move', async () => {
     const { minute, ledger, watch, world } = await stage();
     await minute(AT_HOME);

@@ -15,6 +15,7 @@ export const FIRST_TRY: SwitchProgress = {
   wasSet: false,
   wereRoutedEarly: false,
   acceptedAgo_s: undefined,
+  changedAgo_s: () => undefined,
   hasArrived: async () => false,
   recordAccepted: async () => undefined,
 };

@@ -186,6 +186,12 @@ describe('a failback', () => {
     expect(changes.map(({ act }) => act.kind)).toEqual(kinds);
     expect(namesOf(calls)).toContain(`${STANDBY} HeadObject`);
   });
+  test('restores a health check that force-home.sh has disabled', async () => {
+    connect();
+    fakeAws({ HeadObject: {}, GetHealthCheck: { HealthCheck: { HealthCheckConfig: { Disabled: true } } } });
+    const { changes } = await switchTraffic.observe(contextAt(130));
+    expect(changes.map(({ change }) => change?.before)).toEqual(['present', 'held-home']);
+  });
   test('deletes the flag in the standby, and lets the inverted check watch it again', async () => {
     connect();
     const HealthCheck = { HealthCheckConfig: { Disabled: true, Inverted: true } };

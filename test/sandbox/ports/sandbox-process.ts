@@ -38,8 +38,8 @@ export interface RunningSandbox {
 }
 
 /** A sandbox in a process of its own on whatever ports are free. */
-export async function startSandbox(speed: number): Promise<RunningSandbox> {
-  const child = muster('sandbox', '--port-base', '0', '--json', '--speed', String(speed));
+export async function startSandbox(speed: number, ...args: string[]): Promise<RunningSandbox> {
+  const child = muster('sandbox', '--port-base', '0', '--json', '--speed', String(speed), ...args);
   const ports = JSON.parse(await firstLine(child)) as PortNumbers;
   const url = `http://127.0.0.1:${ports.control}`;
   return {

@@ -1,0 +1,29 @@
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
+import { getWriterRegion } from '../../core/steps/guard.ts';
+import { getClientOptions } from '../base/client-options.ts';
+import { bestEffort } from '../base/clients.ts';
+import { tryCall } from '../base/errors.ts';
+import { getDatabaseClient } from '../data/kinds.ts';
+
+const CALL_MS = 3_000;
+
+/**
+ * Returns whether users are home, and each region names itself as the writer. A standby that wakes up after
+ * `force-home.sh` may do so for a while. A home that was left by force does too, but the standby then knows that it is
+ * not in sync.
+ */
+export async function isWriterDisputed(app: ApplicationConfig, placement: Placement): Promise<boolean> {
+  const { home, standby } = app;
+  if (getWriterRegion(placement) !== standby || listUserRegions(placement).join() !== home) return false;
+  const observeHomeFrom = async (region: string) => {
+    const view = await tryCall(
+      getDatabaseClient(app).observeMembers(region, getClientOptions(app, bestEffort(CALL_MS))),
+    );
+    return view.ok ? view.value?.members.find((member) => member.region === home) : undefined;
+  };
+  return (
+    (await observeHomeFrom(home))?.isWriter === true &&
+    (await observeHomeFrom(standby))?.synchronization === 'connected'
+  );
+}

@@ -1,0 +1,174 @@
+import { getHost } from '../../core/aws/alias.ts';
+import { withTarget } from '../../core/aws/record-moves.ts';
+import { type RecordSet, ROUTE_53_REGION, shouldMoveSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.ts';
+import { swapSides } from '../../core/base/side.ts';
+import { isWorker } from '../../core/plan/capacity-calls.ts';
+import type { Service } from '../../simulator/aws/service.ts';
+import type { RunningApplication } from '../world/applications.ts';
+import type { World } from '../world/world.ts';
+import { watchFor } from './actions.ts';
+import { recordsOf } from './led.ts';
+import { capacityIsUp } from './measure.ts';
+
+/** The script gives up after this long, at each of its waits. */
+const WAIT_S = 900;
+
+/**
+ * A person who brings an application home outside Muster, with the calls of `force-home.sh`. The script itself needs
+ * real processes, and test/cli/runbook-scripts.slow.test.ts plays it. Each method rejects where the script would stop.
+ */
+export class WayHomeByHand {
+  readonly #world: World;
+  readonly #app: RunningApplication;
+  readonly #firstSets: readonly RecordSet[];
+
+  /** `firstSets` are the record sets before the promote. From them, the person knows which ones led home. */
+  constructor(world: World, app: RunningApplication, firstSets: readonly unknown[]) {
+    this.#world = world;
+    this.#app = app;
+    this.#firstSets = firstSets as readonly RecordSet[];
+  }
+
+  /** A `switchover` is what people choose in the console while both regions work. */
+  async move(method: 'failover' | 'switchover'): Promise<void> {
+    const { config, services } = this.#app;
+    const { home } = config;
+    await this.#startDatabaseMove(method);
+    for (const service of config.services.filter((one) => !isWorker(one))) await this.#scaleOut(service);
+    await watchFor(
+      this.#world,
+      'the writer',
+      () => (this.#app.writerRegion() ?? this.#writerIfNone()) === home,
+      WAIT_S,
+    );
+    await this.#liftFence();
+    for (const service of config.services.filter(isWorker)) await this.#scaleOut(service);
+    for (const worker of config.workers) await this.#enable(worker);
+    const forUsers = { ...swapSides(config), services: config.services.filter((one) => !isWorker(one)).map(swapSides) };
+    await watchFor(this.#world, 'the capacity', () => capacityIsUp({ config: forUsers, services }), WAIT_S);
+    for (const cache of config.caches ?? []) {
+      if (services.caches.primaryOf(cache.globalDatastore) === home) continue;
+      await this.#call(services.caches.service, 'FailoverGlobalReplicationGroup', {
+        GlobalReplicationGroupId: cache.globalDatastore,
+        PrimaryRegion: home,
+        PrimaryReplicationGroupId: cache.home,
+      });
+    }
+    await this.#routeHome();
+  }
+
+  #writerIfNone(): string | undefined {
+    const { database, home } = this.#app.config;
+    return database.kind === 'none' ? home : undefined;
+  }
+
+  async #call<T>(service: Service, action: string, input: object, region = this.#app.config.home): Promise<T> {
+    const { clock, random, accounts, environment, staleReads } = this.#world;
+    if (!environment.regionServes(region)) throw new Error(`${region} is lost`);
+    const caller = { name: 'person:on-call', region: undefined };
+    const accountId = accounts.of(this.#app.config).id;
+    return (await staleReads.run(service, action, input, { clock, random, accountId, region, caller })) as T;
+  }
+
+  async #startDatabaseMove(method: 'failover' | 'switchover'): Promise<void> {
+    const { config, services } = this.#app;
+    const { database, home, standby } = config;
+    if (database.kind === 'none') return;
+    if (database.kind !== 'aurora-global' || !services.rds.isMember(standby, database.standby))
+      throw new Error('home’s database is stale');
+    if (this.#app.writerRegion() === home) return;
+    const input = {
+      GlobalClusterIdentifier: database.globalCluster,
+      TargetDbClusterIdentifier: `arn:aws:rds:${home}:${this.#world.accounts.of(config).id}:cluster:${database.home}`,
+    };
+    if (method === 'switchover') await this.#call(services.rds.service, 'SwitchoverGlobalCluster', input, standby);
+    else await this.#call(services.rds.service, 'FailoverGlobalCluster', { ...input, AllowDataLoss: true });
+  }
+
+  async #scaleOut(service: ServiceConfig): Promise<void> {
+    const { ecs, groups, scaling } = this.#app.services;
+    const { min, desired, max } = service.active;
+    if (service.kind === 'ec2') {
+      const group = { AutoScalingGroupName: service.home.group };
+      const size = { MinSize: min, DesiredCapacity: desired, MaxSize: max };
+      await this.#call(groups.service, 'UpdateAutoScalingGroup', { ...group, ...size });
+      await this.#call(groups.service, 'ResumeProcesses', group);
+      return;
+    }
+    const { cluster, service: name } = service.home;
+    const ResourceId = `service/${cluster}/${name}`;
+    const desiredCount = Math.max(desired, ecs.desired(this.#app.config.home, ResourceId) ?? 0);
+    await this.#call(scaling.service, 'RegisterScalableTarget', {
+      ServiceNamespace: 'ecs',
+      ResourceId,
+      ScalableDimension: 'ecs:service:DesiredCount',
+      MinCapacity: min,
+      MaxCapacity: Math.max(max, desiredCount),
+      SuspendedState: {
+        DynamicScalingInSuspended: false,
+        DynamicScalingOutSuspended: false,
+        ScheduledScalingSuspended: false,
+      },
+    });
+    await this.#call(ecs.service, 'UpdateService', { cluster, service: name, desiredCount });
+  }
+
+  async #liftFence(): Promise<void> {
+    const { config, services } = this.#app;
+    for (const ListenerArn of config.fence?.listeners ?? []) {
+      type Answer = { Rules: { RuleArn: string; Actions: unknown }[] };
+      const { Rules } = await this.#call<Answer>(services.elb.service, 'DescribeRules', { ListenerArn });
+      const own = Rules.filter(({ Actions }) => JSON.stringify(Actions).includes(`muster-fence ${getHost(config)})`));
+      for (const { RuleArn } of own) await this.#call(services.elb.service, 'DeleteRule', { RuleArn });
+    }
+  }
+
+  async #enable(worker: WorkerConfig): Promise<unknown> {
+    const { config, services } = this.#app;
+    switch (worker.kind) {
+      case 'eventbridge-rule':
+        return this.#call(services.eventbridge.service, 'EnableRule', {
+          Name: worker.home.name,
+          EventBusName: worker.home.bus,
+        });
+      case 'schedule': {
+        const id = { Name: worker.home.name, GroupName: worker.home.group };
+        const schedule = await this.#call<object>(services.scheduler.service, 'GetSchedule', id);
+        return this.#call(services.scheduler.service, 'UpdateSchedule', { ...schedule, State: 'ENABLED' });
+      }
+      case 'event-source-mapping':
+        return this.#call(this.#world.accounts.of(config).lambda.service, 'UpdateEventSourceMapping', {
+          UUID: worker.home.uuid,
+          Enabled: true,
+        });
+    }
+  }
+
+  async #routeHome(): Promise<unknown> {
+    const { traffic } = this.#app.config;
+    const { route53, recoveryCluster } = this.#world.accounts.of(this.#app.config);
+    switch (traffic.strategy) {
+      case 'stop': {
+        const input = { HealthCheckId: traffic.healthCheckId, Disabled: true, Inverted: false };
+        return this.#call(route53.service, 'UpdateHealthCheck', input, ROUTE_53_REGION);
+      }
+      case 'arc':
+        return this.#call(recoveryCluster.service, 'UpdateRoutingControlStates', {
+          UpdateRoutingControlStateEntries: [
+            { RoutingControlArn: traffic.controls.home, RoutingControlState: 'On' },
+            { RoutingControlArn: traffic.controls.standby, RoutingControlState: 'Off' },
+          ],
+        });
+      case 'record': {
+        const toKey = ({ Name, Type, SetIdentifier }: RecordSet): string => `${Name} ${Type} ${SetIdentifier}`;
+        const ledHome = this.#firstSets.filter((set) => shouldMoveSet(summarizeRecordSet(set), traffic)).map(toKey);
+        const Changes = (recordsOf(this.#world, this.#app, this.#world.clock.now_ms()) as RecordSet[])
+          .filter((set) => ledHome.includes(toKey(set)))
+          .map((set) => ({ Action: 'UPSERT', ResourceRecordSet: withTarget(set, traffic.home, traffic) }));
+        const input = { HostedZoneId: traffic.hostedZoneId, ChangeBatch: { Changes } };
+        return this.#call(route53.service, 'ChangeResourceRecordSets', input, ROUTE_53_REGION);
+      }
+    }
+  }
+}
