@@ -86,7 +86,16 @@ export function drawRun(target: Target, seed: string): Run {
     troubles: repeat(pick(random, [0, 1, 1, 2, 3]), drawTrouble),
   });
   const acts = repeat(pick(random, [1, 1, 1, 1, 2, 2, 2, 3]), drawAct);
-  return { seed, setup, acts: app.drill?.isolate ? withLiveDrillFirst(acts, random.split('isolate')) : acts };
+  const ordered = app.drill?.isolate ? withLiveDrillFirst(acts, random.split('isolate')) : acts;
+  return { seed, setup, acts: ordered.map((act, nth) => drawLostStandby(random.split(`standby-${nth}`), act)) };
+}
+
+/** People force an application home only after a move, which even draws would seldom meet. The next act waits for the standby. */
+function drawLostStandby(random: Random, act: Act): Act {
+  if (random.next() >= 1 / 12) return act;
+  const [after_s, lasts_min] = [pick(random, [0, 90, 240, 900]), pick(random, [5, 12, 25, 25, 90])];
+  const troubles = [...act.troubles, { what: 'standby-lost', at: 'ended', after_s, lasts_min } as const];
+  return { ...act, troubles, rest_min: act.rest_min + Math.ceil(after_s / 60) + lasts_min };
 }
 
 /** Returns the names by which `--with` finds a run: `fence`, `traffic=arc`, `ecs-silent`, `people=abort`. */

@@ -1,0 +1,30 @@
+import { WayHomeByHand } from '../rehearsal/force-home.ts';
+import { MINUTE_MS, type Stage, type Trouble } from './stage.ts';
+import { readTruth } from './truth.ts';
+
+/** Until people have noticed, and have the script at hand. */
+const NOTICE_MS = 3 * MINUTE_MS;
+
+async function forceHome(stage: Stage): Promise<void> {
+  const { world, app } = stage;
+  const { home, standby } = app.config;
+  await world.clock.sleep(NOTICE_MS);
+  const { writer = home, routedTo } = readTruth(world, app);
+  // The script refuses a standby that answers.
+  if (stage.serves(standby) || (writer === home && routedTo === home && !stage.isMovedAway(app))) return;
+  stage.note('people run force-home.sh', 'hand');
+  await new WayHomeByHand(world, app, stage.firstRecords).move('failover');
+  stage.note('force-home.sh has ended', 'hand');
+}
+
+/** Muster's own region is lost between two operations. If the application runs there, people bring it home by force. */
+export const STANDBY_LOST: Trouble = {
+  hinders: ['capacity', 'database', 'routing', 'slack', 'observing'],
+  begin: (stage) => {
+    const { standby } = stage.app.config;
+    if (stage.world.applications.some((app) => stage.findOpenOperation(app))) throw new Error('an operation is open');
+    stage.world.lose(standby);
+    forceHome(stage).catch((error: Error) => stage.note(`force-home.sh stops: ${error.message}`, 'hand'));
+    return () => stage.world.wake(standby);
+  },
+};
