@@ -58,4 +58,5 @@ run_own_served
 print_heading 'DONE'
 log "$APP runs in $TO, and there is NO STANDBY. Write down the time."
 log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
+log "If an operation of Muster was running, it continues then: stop its execution in $FROM at once."
 `;
