@@ -18,7 +18,8 @@ export const TUNED: ScriptStyle = { databasePoll_s: 5, capacityPoll_s: 5, isPara
 /** Promotes an application on ECS with the traffic strategy `stop`. It moves users once the writer and the tasks are there. */
 export async function runScript(world: World, app: ApplicationConfig, style: ScriptStyle): Promise<void> {
   const { database, listener, standby, traffic } = app;
-  if (database.kind === 'none' || traffic.strategy !== 'stop') throw new Error('the script needs Aurora and a flag');
+  if (database.kind !== 'aurora-global' || traffic.strategy !== 'stop')
+    throw new Error('the script needs Aurora and a flag');
   const call = <Output>(service: string, action: string, input: object): Promise<Output> =>
     world.endpoint.invoke(standby, service, action, input, {
       name: 'person:script',

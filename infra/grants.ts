@@ -115,6 +115,7 @@ const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
   ],
   readiness: (deployment) => [
     ...allowReadinessChecks(deployment),
+    ...allowDatabases('check')(deployment),
     ...allowFindOwnFunctions(deployment),
     ...allowIsolationCheck(deployment),
     ...allowDatabases('checkInstance')(deployment),

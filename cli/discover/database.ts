@@ -1,3 +1,4 @@
+import { REPLICA_ENGINES } from '../../core/data/rds-replica/instance.ts';
 import type { DatabaseCluster, GlobalCluster, Inventory, RegionInventory } from './inventory.ts';
 import { createLookup, indexBy, memoize } from './lookup.ts';
 import { listPrefixes, listWordRuns, toNameStem } from './names.ts';
@@ -10,8 +11,10 @@ import {
   undetermined,
 } from './search-result.ts';
 
-/** An Aurora global cluster, whose members may be known or not. */
+/** An Aurora global cluster, whose members may be known or not, or an instance with its read replica. */
 export interface DatabaseDraft {
+  readonly isReplica?: true;
+  /** For a replica, the name of its source. */
   readonly globalCluster: string;
   readonly home: SearchResult<string>;
   readonly standby: SearchResult<string>;
@@ -38,17 +41,36 @@ export function findDatabase(inventory: Inventory, { words, only }: DatabaseHint
   return toSearchResult<DatabaseDraft>(undefined, globals, listUsableNames(inventory));
 }
 
-const listUsableNames = memoize((inventory: Inventory) =>
-  listUsableDatabases(inventory).map((draft) => draft.globalCluster),
-);
+const listUsableNames = memoize((inventory: Inventory) => listUsableDatabases(inventory).map(formatDatabaseName));
+
+export const REPLICA_LABEL = ' (rds-replica)';
+export const formatDatabaseName = ({ globalCluster, isReplica }: DatabaseDraft): string =>
+  isReplica ? `${globalCluster}${REPLICA_LABEL}` : globalCluster;
+
 const findById = createLookup<DatabaseCluster>((cluster) => cluster.id);
 const findByGlobal = createLookup<DatabaseCluster>((cluster) => cluster.globalCluster ?? []);
 const findGlobals = createLookup<GlobalCluster>((cluster) => cluster.id);
 const findCluster = (id: SearchResult<string>, { clusters }: RegionInventory): DatabaseCluster | undefined =>
   id.is === 'known' ? findById(clusters.items, id.value)[0] : undefined;
 
+export const listUsableDatabases = memoize((inventory: Inventory): readonly DatabaseDraft[] => [
+  ...listUsableGlobalClusters(inventory),
+  ...listReplicaPairs(inventory),
+]);
+
+/** The standby's read replicas of an instance at home that is no replica itself. A source in another region is an ARN. */
+function listReplicaPairs({ home, standby }: Inventory): readonly DatabaseDraft[] {
+  return standby.unmoved.items.flatMap(({ name, source = '', engine = '' }) => {
+    const id = getArnClusterId(source);
+    const atHome = home.unmoved.items.find((item) => item.kind === 'aws_db_instance' && item.name.toLowerCase() === id);
+    const isSupported = [engine, atHome?.engine].every((named) => !named || REPLICA_ENGINES.includes(named));
+    if (getArnRegion(source) !== home.region || !source.includes(':db:') || atHome?.source || !isSupported) return [];
+    return [{ isReplica: true, globalCluster: id, home: foundValue(id), standby: foundValue(name.toLowerCase()) }];
+  });
+}
+
 /** The Aurora global clusters that may have a member in both regions. */
-export const listUsableDatabases = memoize((inventory: Inventory): readonly DatabaseDraft[] =>
+const listUsableGlobalClusters = memoize((inventory: Inventory): readonly DatabaseDraft[] =>
   listGlobalClusters(inventory)
     .items.filter(isAurora)
     .flatMap((cluster) => {
@@ -131,7 +153,7 @@ const getArnClusterId = (arn: string): string => (arn.split(':')[6] ?? '').toLow
 
 export function listDatabaseNotes(database: SearchResult<DatabaseDraft>, inventory: Inventory): readonly string[] {
   const { home, globals } = inventory;
-  if (database.is !== 'known') return [];
+  if (database.is !== 'known' || database.value.isReplica) return [];
   const writer = findGlobals(globals.items, database.value.globalCluster)[0]?.writer;
   return [
     ...(writer === undefined || getArnRegion(writer) === home.region

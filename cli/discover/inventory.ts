@@ -163,6 +163,9 @@ export interface Edge {
 export interface UnmovedResource {
   readonly kind: UnmovedKind;
   readonly name: string;
+  /** Of a DB instance: the instance that it follows, and its engine. Empty if it has none, or the source does not say. */
+  readonly source?: string;
+  readonly engine?: string;
 }
 export interface Zone {
   readonly id: string;

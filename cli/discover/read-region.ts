@@ -88,7 +88,12 @@ async function listInstances(rds: RDSClient): Promise<readonly UnmovedResource[]
   });
   return found
     .filter((each) => each.DBClusterIdentifier === undefined)
-    .map((each) => ({ kind: 'aws_db_instance', name: each.DBInstanceIdentifier ?? '' }));
+    .map((each) => ({
+      kind: 'aws_db_instance',
+      name: each.DBInstanceIdentifier ?? '',
+      source: each.ReadReplicaSourceDBInstanceIdentifier ?? '',
+      engine: each.Engine ?? '',
+    }));
 }
 
 async function readDatabaseClusters(rds: RDSClient): Promise<readonly DatabaseCluster[]> {

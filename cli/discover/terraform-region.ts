@@ -192,7 +192,16 @@ function listTriggers(byType: ResourcesByType): readonly Trigger[] {
 export const listUnmoved = (resources: readonly TerraformResource[]): readonly UnmovedResource[] =>
   resources.flatMap(({ type, of }) =>
     isUnmovedKind(type) && type !== 'aws_rds_cluster'
-      ? [{ kind: type, name: asString(of[UNMOVED_TYPES[type].nameKey]) || asString(of['id']) || getResourceArn(of) }]
+      ? [
+          {
+            kind: type,
+            name: asString(of[UNMOVED_TYPES[type].nameKey]) || asString(of['id']) || getResourceArn(of),
+            ...(type === 'aws_db_instance' && {
+              source: asString(of['replicate_source_db']),
+              engine: asString(of['engine']),
+            }),
+          },
+        ]
       : [],
   );
 

@@ -27,7 +27,7 @@ export const UNMOVED_TYPES = {
   aws_db_instance: defineDatabaseType(
     'RDS instance',
     'identifier',
-    'Muster moves only Aurora global clusters, and promotes no read replica',
+    'Muster needs a PostgreSQL, MySQL or MariaDB instance at home with its own read replica in the standby',
   ),
   aws_rds_cluster: defineDatabaseType(
     'RDS cluster',

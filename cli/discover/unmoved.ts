@@ -20,7 +20,9 @@ const listUnmoved = memoize((inventory: Inventory): readonly UnmovedResource[] =
       ...clusters.items
         .filter(({ id }) => !members.has(id))
         .map(({ id, engine }) => ({ kind: getClusterKind(engine), name: id })),
-      ...unmoved.items.filter(({ kind, name }) => kind !== 'aws_elasticache_replication_group' || !cached.has(name)),
+      ...unmoved.items
+        .filter(({ kind, name }) => kind !== 'aws_elasticache_replication_group' || !cached.has(name))
+        .filter(({ kind, name }) => kind !== 'aws_db_instance' || !members.has(name.toLowerCase())),
     ].map(({ kind, name }) => ({ kind, name: `${name} in ${region}` }));
   };
   const all = [...listIn('home'), ...listIn('standby'), ...(inventory.unmoved ?? [])];

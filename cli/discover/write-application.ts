@@ -1,5 +1,6 @@
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../core/aws/aurora-instances.ts';
 import type { RegionPair } from '../usage.ts';
+import { REPLICA_LABEL } from './database.ts';
 import type { ApplicationDraft, WorkerDraft } from './draft.ts';
 import type { SearchResult } from './search-result.ts';
 import type { Capacity, ServiceDraft } from './services.ts';
@@ -124,13 +125,25 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
       return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupported}`, 4)];
     return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
   }
+  const isReplica =
+    database.is === 'known'
+      ? database.value.isReplica
+      : database.candidates.length > 0 && database.candidates.every((name) => name.endsWith(REPLICA_LABEL));
   const renderDatabaseBlock = (lines: readonly string[], loss: string): string[] => [
     '    database:',
-    '      kind: aurora-global',
+    `      kind: ${isReplica ? 'rds-replica' : 'aurora-global'}`,
     ...lines,
     `      maxLoss_s: 60 # CHECK: ${loss}`,
   ];
   const loss = 'the data loss in seconds that your business accepts';
+  if (database.is === 'not seen' && isReplica) {
+    const home = renderFillIn(
+      'home',
+      `the identifier of its instance in ${pair.home}${formatCandidates(database.candidates)}`,
+      6,
+    );
+    return renderDatabaseBlock([home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)], loss);
+  }
   if (database.is === 'not seen') {
     const none = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
     const what = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmoved === '' ? none : `. ${unsupported}`}`;
@@ -150,7 +163,7 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
   const others = listUnpermittedInstances(names, database.value.instances ?? []);
   return renderDatabaseBlock(
     [
-      `      globalCluster: ${toYamlScalar(globalCluster)}`,
+      ...(isReplica ? [] : [`      globalCluster: ${toYamlScalar(globalCluster)}`]),
       renderMember('home', home),
       renderMember('standby', standby),
       ...(others.length === 0

@@ -1,7 +1,7 @@
 import { storeName } from '../../core/base/config/data-rules.ts';
 import { findBalancersForGroups } from './balancers.ts';
 import { findOnlyEnd, listRegionalNames } from './chains.ts';
-import { listUsableDatabases } from './database.ts';
+import { formatDatabaseName, listUsableDatabases } from './database.ts';
 import type { ApplicationDraft } from './draft.ts';
 import { listEdgeNotes } from './edges.ts';
 import type { Inventory } from './inventory.ts';
@@ -117,9 +117,9 @@ function listUnclaimedDatabases(drafts: readonly ApplicationDraft[], inventory: 
   // The candidates of any application are all of them.
   if (drafts.some(({ database }) => database.is === 'not seen')) return [];
   const taken = new Set(
-    drafts.flatMap(({ database }) => (database.is === 'known' ? [database.value.globalCluster] : [])),
+    drafts.flatMap(({ database }) => (database.is === 'known' ? [formatDatabaseName(database.value)] : [])),
   );
   return listUsableDatabases(inventory)
-    .map((draft) => draft.globalCluster)
+    .map(formatDatabaseName)
     .filter((id) => !taken.has(id));
 }

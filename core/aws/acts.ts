@@ -25,6 +25,8 @@ export type Act =
       readonly globalCluster: string;
       /** The ARN of the cluster that becomes the writer. */
       readonly target: string;
+      /** The target is a read replica, which is promoted by any method. */
+      readonly isReplica?: true;
     }
   | { readonly kind: 'put-flag' | 'remove-flag'; readonly flag: string }
   /** ARNs of routing controls. */
@@ -70,6 +72,7 @@ export type Act =
   | { readonly kind: 'create-global-cluster'; readonly globalCluster: string; readonly source: string }
   | { readonly kind: 'create-cluster'; readonly cluster: string; readonly source: string }
   | { readonly kind: 'create-instance'; readonly instance: string; readonly cluster: string }
+  | { readonly kind: 'create-replica'; readonly instance: string; readonly source: string }
   | { readonly kind: 'apply-code'; readonly cluster: string; readonly attempt: number }
   | { readonly kind: 'plan-code'; readonly project: string; readonly region: string; readonly attempt: number }
   | { readonly kind: 'call-function'; readonly name: string; readonly region: string }

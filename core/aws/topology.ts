@@ -1,5 +1,6 @@
 import type { Observed } from '../base/observed.ts';
 import type { InstanceSize } from './instance-sizes.ts';
+import type { ReplicaObserved } from './rds-instance.ts';
 
 export interface GlobalMember {
   readonly clusterArn: string;
@@ -13,6 +14,11 @@ export interface LagPoint {
   readonly lag_ms: number;
   /** The age of the data point when it was read. */
   readonly age_s: number;
+  /**
+   * The data point's own value, if `lag_ms` is the largest of some time. Such a metric may go on after its source is
+   * lost, so a later point proves no later write.
+   */
+  readonly newest_ms?: number;
 }
 
 export interface InstanceObserved {
@@ -78,6 +84,8 @@ export interface DatabaseObserved {
   readonly lag: Observed<LagPoint>;
   /** Home's lag, from CloudWatch there. Left out unless the standby writes and home was asked. */
   readonly homeLag?: Observed<LagPoint>;
+  /** Left out unless the standby's part is a DB instance outside Aurora. */
+  readonly replica?: ReplicaObserved;
 }
 
 /** The whole database as one region's control plane has it. */

@@ -3,6 +3,7 @@ export const CHECK_IDS = [
   'record-sets',
   'health-check',
   'routing-controls',
+  'read-replica',
   'engine-versions',
   'kms-keys',
   'home-references',

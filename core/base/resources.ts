@@ -7,6 +7,7 @@ export type ResourceKind =
   | 'listener'
   | 'global-cluster'
   | 'db-instance'
+  | 'database'
   | 'flag'
   | 'health-check'
   | 'record'

@@ -52,8 +52,8 @@ export const EC2_ACTIONS = [
   'ec2:DescribeLaunchTemplateVersions',
 ] as const;
 
-/** Only with the keys that need them (infra/grants/own-steps.ts, infra/grants/isolation.ts). */
-type OptionalAction = 'lambda:GetFunctionConcurrency' | 'ec2:DescribeRouteTables';
+/** Only with the keys that need them (infra/grants/own-steps.ts, infra/grants/isolation.ts, infra/grants/database-kinds.ts). */
+type OptionalAction = 'lambda:GetFunctionConcurrency' | 'ec2:DescribeRouteTables' | 'cloudwatch:GetMetricData';
 
 /** Only a deployment with `database.addInstance` may make these (infra/grants/aurora-global-instance.ts). */
 type AddedInstanceAction = 'rds:DescribeDBParameterGroups' | 'rds:DescribeOrderableDBInstanceOptions';

@@ -10,6 +10,8 @@ const SHARING_RISKS: Readonly<Partial<Record<SharedKind, string>>> = {
     'A fence of one application would turn away the users of both. Give each application a target group of its own',
   'database cluster':
     'A database cluster belongs to one global cluster, so Muster could move only one of the applications. Correct the name',
+  'database instance':
+    'A move of one application would leave the other on a stale database. Give each application its own',
   'Global Datastore':
     'After a move of one application the other could no longer write to this cache. Give each application its own, or move them together',
   table:

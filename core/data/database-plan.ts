@@ -20,6 +20,7 @@ export interface DatabasePlan {
   readonly method: Exclude<DatabaseMethod, 'none'>;
   /** The method that Muster proposes to people if the first one is stuck. Null if there is none. */
   readonly fallback: 'failover' | 'detach' | null;
+  /** The name of the whole database. */
   readonly globalCluster: string;
   /** The cluster that becomes the writer. */
   readonly targetArn: string;
@@ -31,6 +32,8 @@ export interface DatabasePlan {
   readonly rebuild?: Rebuild;
   /** Left out unless the move adds an instance to the cluster that takes over. */
   readonly addInstance?: PlannedInstance;
+  /** What people run afterwards to have a standby again. Left out if Muster or AWS does that. */
+  readonly standbyCommands?: readonly string[];
 }
 
 export type PlannedDatabase =
@@ -50,6 +53,8 @@ export interface PromoteFacts extends Facts {
   readonly proposal: Proposal;
   /** Home's largest instance, now or at the last readiness check. */
   readonly homeInstance?: InstanceSize | undefined;
+  readonly at: string;
+  readonly since?: { readonly homeLost?: string | undefined } | undefined;
 }
 
 export interface FailbackFacts extends Facts {

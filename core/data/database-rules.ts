@@ -1,5 +1,5 @@
 import type { Act } from '../aws/acts.ts';
-import type { DatabaseObserved } from '../aws/topology.ts';
+import type { DatabaseObserved, LagPoint } from '../aws/topology.ts';
 import type { StepCheck } from '../base/check-results.ts';
 import type { ApplicationConfig, Contradiction, DatabaseConfig } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
@@ -12,7 +12,7 @@ export type Regions = Pick<ApplicationConfig, Side>;
 
 /** One side's half of a database. */
 export interface DatabasePart {
-  readonly kind: 'database cluster';
+  readonly kind: 'database cluster' | 'database instance';
   readonly side: Side;
   readonly region: string;
   readonly name: string;
@@ -40,9 +40,13 @@ export interface DatabaseRules {
   readonly stuckAfter_s: number;
   /** Who creates home's part again. Null if a failback never deletes it. */
   readonly recreate: Extract<DatabaseConfig, { recreate: unknown }>['recreate'] | null;
+  /** How long AWS may take to create home's part. */
+  readonly creationLimit_s: number;
   /** When home follows well enough for a failback. Null if nothing is copied. */
   readonly sync: SyncRules | null;
   planPromote(facts: Planning.PromoteFacts, choice: Planning.MethodChoice): Planning.DatabaseDecision | Refusal;
+  /** Returns the lag that bounds the loss if home has been silent for so long. */
+  findLagBefore(observed: DatabaseObserved, homeSilentFor_s: number): Observed<LagPoint>;
   /** Returns the loss that people accept, or null if it cannot be measured. */
   acceptLoss_s(decision: Planning.DatabaseDecision, expected_s: Observed<number>): number | null;
   /** Returns why tasks in the standby may write to the old writer, or null if they cannot. */
@@ -73,6 +77,12 @@ export interface SyncRules {
 export interface MoveRules {
   /** Who moves the writer, as messages name it. */
   readonly service: string;
+  /** The method in a dialog. Null if its usual title fits. */
+  readonly title: string | null;
+  /** The move in a sentence: `switchover`, `promotion`. */
+  readonly noun: string;
+  /** How long Muster repeats a call that AWS refuses because of a state. Then it asks people. */
+  readonly retryRefusal_s: number;
   /** The call that moves the writer. Null if the plan needs none. */
   readonly call: {
     readonly action: string;
@@ -94,9 +104,14 @@ export interface MoveRules {
   readonly changesEndpoint: boolean;
   /** After a failover, AWS tries to keep the old writer's last writes in a snapshot. */
   readonly mayRescueWrites: boolean;
+  /** What people run afterwards to have a standby again. */
+  readonly standbyCommands: readonly string[];
   /** What people are asked about if the call is stuck or refused. Null if nothing is left. */
   readonly fallback: Planning.Fallback | null;
-  /** Returns what the call still waits for. `fencedAt` is undefined unless the old region was seen to stop. */
+  /**
+   * Returns what the call still waits for. `fencedAt` is undefined unless the old region was seen to stop. Null if AWS
+   * stops the old writer in a planned move. Otherwise Muster stops everything there first.
+   */
   readonly findCallObstacle:
     | ((observed: DatabaseObserved, fencedAt: string | undefined) => CallObstacle | undefined)
     | null;

@@ -108,7 +108,7 @@ export function formatInstances(instances: readonly InstanceObserved[]): string 
 }
 
 export const formatLag = (lag: DatabaseObserved['lag']): string =>
-  lag.known ? `${formatDuration(lag.value.lag_ms / 1000)} behind` : 'lag unknown';
+  lag.known ? `${formatDuration((lag.value.newest_ms ?? lag.value.lag_ms) / 1000)} behind` : 'lag unknown';
 
 /** In a planned move of tasks that write to the writer, wherever it is. */
 export const SERVED_ANYWHERE_REASON = 'users are served in either region until the writer moves';

@@ -7,22 +7,28 @@ import type { DatabasePlan, PlannedDatabase } from './database-plan.ts';
 import type { DatabaseRules, DatabaseRunbook, MoveRules, Regions } from './database-rules.ts';
 import { NO_DATABASE_RULES, NO_MOVE_RULES } from './none/rules.ts';
 import { createEmptyRunbook } from './none/runbook.ts';
+import { createReplicaMoveRules } from './rds-replica/moves.ts';
+import { createReplicaRules } from './rds-replica/rules.ts';
+import { createReplicaRunbook } from './rds-replica/runbook.ts';
 
 type App = Pick<ApplicationConfig, 'database'> & Regions;
 
 const RULES: ByKind<DatabaseConfig, 'kind', DatabaseRules, [Regions]> = {
   'aurora-global': createAuroraRules,
+  'rds-replica': createReplicaRules,
   none: () => NO_DATABASE_RULES,
 };
 
 const MOVE_RULES: Readonly<Record<DatabaseConfig['kind'], (plan: DatabasePlan) => MoveRules>> = {
   'aurora-global': createAuroraMoveRules,
+  'rds-replica': createReplicaMoveRules,
   none: () => NO_MOVE_RULES,
 };
 
 /** A table of its own, so that no function's bundle contains the scripts. */
 const RUNBOOKS: ByKind<DatabaseConfig, 'kind', DatabaseRunbook, [Regions]> = {
   'aurora-global': createAuroraRunbook,
+  'rds-replica': createReplicaRunbook,
   none: createEmptyRunbook,
 };
 
@@ -31,5 +37,9 @@ export const getDatabaseRules = (app: App): DatabaseRules => bindKind(RULES, 'ki
 /** A rehearsal and an unfence move no database, whatever its kind. */
 export const getMoveRules = ({ database }: { readonly database: PlannedDatabase }): MoveRules =>
   database.method === 'none' ? NO_MOVE_RULES : MOVE_RULES[database.kind ?? 'aurora-global'](database);
+
+/** Returns whether AWS leaves the old writer running, so that a planned move stops all that writes there first. */
+export const needsWritesStopped = (plan: { readonly database: PlannedDatabase }): boolean =>
+  plan.database.method === 'switchover' && getMoveRules(plan).findCallObstacle !== null;
 
 export const getDatabaseRunbook = (app: App): DatabaseRunbook => bindKind(RUNBOOKS, 'kind', app.database, app);

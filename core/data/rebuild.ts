@@ -1,3 +1,6 @@
+import type { ServiceObserved, TrafficObserved } from '../aws/topology.ts';
+import type { Observed } from '../base/observed.ts';
+
 /**
  * How home's half of the database is recreated before the writer can move there. After a detach, home has a separate
  * writer with diverged data, or no cluster at all. AWS can only create a follower, and not convert a cluster into one.
@@ -49,4 +52,23 @@ export const parseClusterName = (arn: string): string => arn.split(':')[6] ?? ''
 export function clusterArn(siblingArn: string, region: string, name: string): string {
   const [arn, partition, rds, , account] = siblingArn.split(':');
   return [arn, partition, rds, region, account, 'cluster', name.toLowerCase()].join(':');
+}
+
+/** Returns whether AWS did not bring up a cluster or an instance. */
+export const isFailedStatus = (status: string): boolean => /^(failed|inaccessible-.+|incompatible-.+)$/.test(status);
+
+/** Returns why home's database may be taking writes, or undefined if there is no sign of it. */
+export function describeHomeUse({
+  traffic,
+  homeServices,
+}: {
+  readonly traffic: Observed<TrafficObserved>;
+  readonly homeServices: readonly Observed<ServiceObserved>[];
+}): string | undefined {
+  if (traffic.known && (traffic.value.answer === 'home' || traffic.value.answer === 'mixed'))
+    return 'users are led there';
+  const running = homeServices.flatMap((service) =>
+    service.known && service.value.running > 0 ? [service.value.name] : [],
+  );
+  return running.length === 0 ? undefined : `tasks run there (${running.join(', ')})`;
 }

@@ -1,5 +1,4 @@
 import type { FailureCause } from '../base/observed.ts';
-import type { DatabaseMethod } from '../data/database-plan.ts';
 
 /** A remark by a step or by the reconciler. `format/notes.ts` turns it into words. */
 export type Note =
@@ -7,7 +6,7 @@ export type Note =
   | { readonly kind: 'not-approved' }
   | { readonly kind: 'approvals-not-verified' }
   /** Muster retries the call for so many minutes. Left out while people are asked about the fallback. */
-  | ({ readonly kind: 'move-refused'; readonly method: DatabaseMethod; readonly minutes?: number } & FailureCause)
+  | ({ readonly kind: 'move-refused'; readonly method: string; readonly minutes?: number } & FailureCause)
   | { readonly kind: 'failover-waits-for-switchover' }
   /** People are being asked about a detach, and need not decide any more. */
   | { readonly kind: 'failover-accepted-late' }

@@ -17,7 +17,7 @@ export type Permission =
   | `${'read-scaling' | 'read-schedules' | 'read-workers' | 'suspend-scaling'}:${PlanSide}`
   | `${'read-block' | 'set-block' | 'lift-block'}:${PlanSide}`
   | `${'read-tables' | 'read-replication' | 'read-bucket-keys'}:${PlanSide}`
-  | `${'read-database' | 'read-clusters' | 'stop-workers' | 'start-workers' | 'replace-tasks' | 'keep-snapshots'}:${PlanSide}`
+  | `${'read-database' | 'read-clusters' | 'stop-workers' | 'stop-writers' | 'start-workers' | 'replace-tasks' | 'keep-snapshots'}:${PlanSide}`
   | 'observe-placement'
   | 'read-global-cluster'
   | 'read-home-snapshot'

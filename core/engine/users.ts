@@ -1,4 +1,5 @@
 import { byTime } from '../base/order.ts';
+import { needsWritesStopped } from '../data/kinds.ts';
 import { isServedByWorkers } from '../plan/capacity-calls.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import type { Operation } from './operation.ts';
@@ -18,7 +19,7 @@ export function listInterruptions(operation: Operation): readonly string[] {
   const { steps, plan } = operation;
   const app = getApprovedApp(operation);
   // A fence stops the workers of a planned move, too: users notice if only workers serve them.
-  const stopsUsers = plan.forced || (app !== undefined && isServedByWorkers(app));
+  const stopsUsers = plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedByWorkers(app));
   const calls = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
     (step) => steps.get(step)?.acted.find(({ act }) => act.kind !== 'create-instance')?.at,
   );

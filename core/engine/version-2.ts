@@ -112,7 +112,13 @@ const ACT_PATTERNS = {
   'writer-seen': /^the writer is in (?<region>\S+)$/,
   'end-operation': /^the operation ended$/,
 } as const satisfies Readonly<
-  Record<Exclude<Act['kind'], 'unknown' | 'set-routing-controls' | 'call-function' | `${string}-experiment`>, RegExp>
+  Record<
+    Exclude<
+      Act['kind'],
+      'unknown' | 'set-routing-controls' | 'call-function' | 'create-replica' | `${string}-experiment`
+    >,
+    RegExp
+  >
 >;
 
 function parseAct(words: string): Act {

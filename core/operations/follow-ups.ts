@@ -1,4 +1,5 @@
 import { KIND_TRAITS } from '../base/kinds.ts';
+import { getMoveRules } from '../data/kinds.ts';
 import { findFenceHolder, findIntentHolder } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
@@ -14,7 +15,11 @@ const FOLLOW_UP_KINDS = ['fence', 'code', 'snapshot', 'pin', 'standby'] as const
 
 /** `operation` is the move that left it, and `region` the one that this move left. */
 export type FollowUp =
-  | (Pick<Rescue, 'operation' | 'region'> & { readonly kind: Exclude<(typeof FOLLOW_UP_KINDS)[number], 'snapshot'> })
+  | (Pick<Rescue, 'operation' | 'region'> & {
+      readonly kind: Exclude<(typeof FOLLOW_UP_KINDS)[number], 'snapshot'>;
+      /** What people run to end it. Left out if a command of Muster does. */
+      readonly commands?: readonly string[];
+    })
   | (Rescue & { readonly kind: 'snapshot' });
 
 declare module '../engine/ledger.ts' {
@@ -42,6 +47,7 @@ export function listFollowUps(
     operation?.ended !== undefined && isOpen(operation)
       ? [{ kind, operation: operation.id, region: operation.plan.from }]
       : [];
+  const commands = holder === undefined ? [] : getMoveRules(holder.plan).standbyCommands;
   const followUps: readonly FollowUp[] = [
     ...entryIfOpen('fence', fenced, isUnfenced),
     ...entryIfOpen('code', holder, isCodeOutdated),
@@ -51,7 +57,10 @@ export function listFollowUps(
       holder,
       (operation) => getTrafficMove(operation.plan)?.needsPin === true && isUnpinned(operation),
     ),
-    ...entryIfOpen('standby', holder, hasNoStandby),
+    ...entryIfOpen('standby', holder, hasNoStandby).map((entry) => ({
+      ...entry,
+      ...(commands.length > 0 && { commands }),
+    })),
   ];
   const dismissed = lockEvents.flatMap((event) => (event.type === 'follow-up-dismissed' ? [event.data] : []));
   return followUps.filter(

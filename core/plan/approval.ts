@@ -36,7 +36,12 @@ export const targetRegionConfirmation = ({ to }: Pick<Plan, 'to'>): TypedConfirm
 /** Returns what the approvers of a plan type. Undefined if the plan gives up nothing and risks nothing. */
 export function getTypedConfirmation(plan: Plan): TypedConfirmation | undefined {
   const name = findDeletedName(plan);
-  if (name !== undefined) return { field: 'cluster', what: 'the name of the cluster that is deleted', name };
+  if (name !== undefined)
+    return {
+      field: 'cluster',
+      what: `the name of the ${plan.database.targetArn?.includes(':db:') ? 'instance' : 'cluster'} that is deleted`,
+      name,
+    };
   return losesData(plan) || plan.losing !== undefined || risksTwoWriters(plan)
     ? targetRegionConfirmation(plan)
     : undefined;

@@ -2,7 +2,7 @@ import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts'
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { COMPUTE_RULES, getComputeRules } from '../compute/kinds.ts';
 import type { ComputeRules } from '../compute/rules.ts';
-import { getDatabaseRules } from '../data/kinds.ts';
+import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
 import type { Plan } from './plan.ts';
 
 /** Returns whether the service must run in one region only. */
@@ -24,10 +24,12 @@ export function isServedByWorkers({ services }: Pick<ApplicationConfig, 'service
  */
 export function getStartingStep(
   service: ServiceConfig,
-  { kind, without = [], oneRegion }: Pick<Plan, 'kind' | 'without' | 'oneRegion'>,
+  { kind, without = [], oneRegion, database }: Pick<Plan, 'kind' | 'without' | 'oneRegion' | 'database'>,
 ): 'scale-out' | 'switch-workers' | undefined {
   if (without.includes(service.name)) return undefined;
-  const waitsForFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegion !== undefined;
+  // Such a database's fence waits for the scale-out.
+  const fencesLate = getMoveRules({ database }).findCallObstacle !== null;
+  const waitsForFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegion !== undefined || fencesLate;
   return isWorker(service) && waitsForFence ? 'switch-workers' : 'scale-out';
 }
 

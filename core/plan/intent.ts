@@ -18,5 +18,5 @@ export const deriveIntent = ({ from, to, forced, database, capacity }: Plan): In
   users: to,
   workers: to,
   capacity: { region: to, services: capacity },
-  fenced: { region: from, parts: forced ? 'everything' : 'workers' },
+  fenced: { region: from, parts: forced || getMoveRules({ database }).oldSide === 'stale' ? 'everything' : 'workers' },
 });

@@ -49,7 +49,17 @@ export function getReplicatedUntil(lag: Observed<LagPoint>, readAt: string): Obs
 /** Returns whether home wrote after that instant although it was silent. The standby has received such a write. */
 export function hasWriteAfter(instant: string, lag: Observed<LagPoint>, readAt: string): boolean {
   const copied = getReplicatedUntil(lag, readAt);
-  return copied.known && copied.value > instant;
+  return !mayOutliveSource(lag) && copied.known && copied.value > instant;
+}
+
+const mayOutliveSource = (lag: Observed<LagPoint>): boolean => lag.known && lag.value.newest_ms !== undefined;
+
+/** Returns until when the standby has everything by a later check than the plan's, or else by the plan's own. */
+export function getLatestReplicated(first: PlanObservation, lag: Observed<LagPoint>, at: string): Observed<string> {
+  const planned = getReplicatedUntil(first.lag, first.observedAt);
+  return first.verdict === 'lost' && mayOutliveSource(lag)
+    ? planned
+    : pickLatestReplicated(planned, getReplicatedUntil(lag, at));
 }
 
 /** Returns the latest of several checks, because copied data stays copied. */
@@ -112,10 +122,7 @@ export function findHomeSilentSince(first: PlanObservation, second: PreflightObs
 
 /** Returns what may be lost if the move is called now. The standby keeps what it had at the first check. */
 export function currentLossBound_s(first: PlanObservation, second: PreflightObservation): Observed<number> {
-  const copied = pickLatestReplicated(
-    getReplicatedUntil(first.lag, first.observedAt),
-    getReplicatedUntil(second.lag, second.at),
-  );
+  const copied = getLatestReplicated(first, second.lag, second.at);
   return lossBound_s(copied, findHomeSilentSince(first, second) ?? second.at);
 }
 

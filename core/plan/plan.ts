@@ -9,7 +9,7 @@ import { known, type Observed, unknown } from '../base/observed.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import type { DatabaseDecision, MethodChoice, PlannedDatabase } from '../data/database-plan.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
-import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
+import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../data/kinds.ts';
 import type { StoreLoss } from '../data/store.ts';
 import { findDeclaredStores, largestLoss_s } from '../data/stores.ts';
 import { getTrafficRules, needsApiIn } from '../traffic/kinds.ts';
@@ -131,7 +131,7 @@ export function planPromote(
     (topology.database?.known ? topology.database.value.homeInstance : undefined) ?? topology.homeInstance;
   const database = rules.planPromote({ ...topology, homeInstance, proposal: proposeForTopology(topology) }, choice);
   if ('code' in database) return { ok: false, refusal: database };
-  const lag = getLag(topology.database);
+  const lag = getLagBeforeSilence(app, topology);
   const users = summarizeUsers(toPlacement(topology, app));
   const outageSince = users.canWrite === 'all' ? undefined : topology.since?.outage;
   const lostSince = findLostSince(topology, lag);
@@ -233,6 +233,12 @@ function estimateLoss_s(
   return plannedLoss_s(topology.home.verdict, lag, topology.at, findLostSince(topology, lag));
 }
 
+function getLagBeforeSilence(app: ApplicationConfig, { at, database, home, since }: Topology): Observed<LagPoint> {
+  if (database?.known !== true || home.verdict !== 'lost') return getLag(database);
+  const silentFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
+  return getDatabaseRules(app).findLagBefore(database.value, silentFor_s);
+}
+
 /** Returns since when the watch has found home silent, unless home answers now or the standby has a later write of it. */
 function findLostSince({ at, home, since }: Topology, lag: Observed<LagPoint>): string | undefined {
   const lostAt = since?.homeLost;
@@ -255,6 +261,7 @@ export function formatSourceDependencies(plan: Plan): string | undefined {
   if (plan.database.method === 'switchover' && plan.database.callRegion === plan.from) {
     needs.push("RDS (a switchover is called in the primary's region)");
   }
+  if (needsWritesStopped(plan)) needs.push('its APIs (Muster stops the tasks there first)');
   return needs.length === 0 ? undefined : needs.join(' and ');
 }
 

@@ -5,6 +5,7 @@ import type { Observed } from '../base/observed.ts';
 import { isSameResource } from '../base/resources.ts';
 import { isSameData } from '../base/same.ts';
 import { getSide } from '../base/side.ts';
+import { getMoveRules } from '../data/kinds.ts';
 import { findIntentHolder } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { type DesiredSetting, getPreviousCapacity } from '../engine/undo.ts';
@@ -26,6 +27,11 @@ export function findBake(newestFirst: readonly Operation[], app: ApplicationConf
   if (operation?.ended === undefined || operation.plan.forced) return undefined;
   // A skipped verification proves nothing, and the old side may be the one that still serves.
   if (operation.ended.outcome !== 'succeeded' || operation.steps.get('verify')?.outcome !== 'done') return undefined;
+  // A stale side stays fenced. It gets its idle capacity when it has a database that follows.
+  if (getMoveRules(operation.plan).oldSide === 'stale') {
+    const lifted = operation.home.fenceLifted;
+    return lifted?.cause === 'rejoined' ? { operation, until: lifted.at } : undefined;
+  }
   const until_ms = Date.parse(operation.ended.at) + app.bake_minutes * 60_000;
   return { operation, until: new Date(until_ms).toISOString() };
 }
@@ -53,16 +59,16 @@ export function planScaleIn(
 }
 
 /**
- * Returns the idle capacity of a service that `stop-writes` stopped, with its scaling as it was before. Workers stay off.
+ * Returns the idle capacity of a service that the move stopped, with its scaling as it was before. Workers stay off.
  */
 function getRestartCapacity(
   { steps }: Operation,
   service: ServiceConfig,
   observed: ServiceObserved,
 ): Capacity | undefined {
-  const change = steps
-    .get('stop-writes')
-    ?.acted.find((entry) => entry.change !== undefined && isSameResource(entry.change.resource, service))?.change;
+  const change = (['fence', 'stop-writes'] as const)
+    .flatMap((step) => steps.get(step)?.acted ?? [])
+    .find((entry) => entry.change !== undefined && isSameResource(entry.change.resource, service))?.change;
   if (change === undefined || isWorker(service) || observed.desired > 0) return undefined;
   const { min, max, suspended = [] } = getPreviousCapacity(change);
   const { idle } = service;

@@ -1,6 +1,7 @@
 import { RESCUE_COPY_PREFIX, RESCUE_SNAPSHOT_PREFIX, snapshotPattern } from '../../core/aws/snapshots.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { AuroraApp } from '../../core/data/aurora-global/config.ts';
+import type { Regions } from '../../core/data/database-rules.ts';
 import { arn } from '../deployment-target.ts';
 import { type Grant, grantIfAny, unique } from './grant.ts';
 
@@ -63,8 +64,8 @@ export function allowKeepSnapshots(apps: Apps, sides: readonly Side[]): readonly
  * RDS uses a customer key with the caller's rights, to create a cluster and to copy a snapshot (Aurora User Guide, "AWS
  * KMS key management").
  */
-export function allowDatabaseKeys(apps: Apps, sides: readonly Side[]): readonly Grant[] {
-  const regions = unique(mapClusters(apps, sides, (region) => region));
+export function allowDatabaseKeys(apps: readonly Regions[], sides: readonly Side[]): readonly Grant[] {
+  const regions = unique(apps.flatMap((app) => sides.map((side) => app[side])));
   return grantIfAny({
     sid: 'UseKeys',
     actions: ['kms:CreateGrant', 'kms:DescribeKey'],

@@ -7,6 +7,7 @@ import * as aurora from './aurora-global.ts';
 import * as auroraHome from './aurora-global-home.ts';
 import * as auroraInstance from './aurora-global-instance.ts';
 import { type Grant, grantOnAllResources, listApplications } from './grant.ts';
+import * as replica from './rds-replica.ts';
 
 /** `list` reads many applications' databases in one call, in which IAM sees no names. */
 type Access =
@@ -14,6 +15,7 @@ type Access =
   | 'readParts'
   | 'readInstances'
   | 'list'
+  | 'check'
   | 'move'
   | 'rescue'
   | 'readSnapshot'
@@ -35,6 +37,7 @@ const GRANTS: { readonly [Database in DatabaseConfig as Database['kind']]: Row<D
     readParts: aurora.allowReadClusters,
     readInstances: aurora.allowReadInstances,
     list: aurora.allowListClusters,
+    check: () => [],
     move: aurora.allowMoveWriter,
     rescue: aurora.allowKeepSnapshots,
     readSnapshot: auroraHome.allowReadHomeSnapshots,
@@ -45,6 +48,19 @@ const GRANTS: { readonly [Database in DatabaseConfig as Database['kind']]: Row<D
     addInstance: auroraInstance.allowCreateInstance,
     deleteInstance: auroraInstance.allowDeleteInstance,
     checkInstance: auroraInstance.allowCheckInstance,
+  },
+  'rds-replica': {
+    readMembers: replica.allowReadInstances,
+    readParts: replica.allowReadInstances,
+    readInstances: replica.allowReadInstances,
+    list: replica.allowReadInstances,
+    check: () => allowReadMetrics(true),
+    move: replica.allowPromote,
+    rescue: () => [],
+    readSnapshot: replica.allowReadSnapshots,
+    snapshot: replica.allowSnapshotHome,
+    delete: replica.allowDeleteHome,
+    recreate: replica.allowRecreateHome,
   },
   none: null,
 };
@@ -65,11 +81,15 @@ export const allowReadDatabase = (deployment: DeploymentTarget, sides: readonly 
 ];
 
 /** How far one region is behind the other, in databases, tables and buckets. */
-export function allowReadLag(deployment: DeploymentTarget): readonly Grant[] {
-  return grantOnAllResources(
+export const allowReadLag = (deployment: DeploymentTarget): readonly Grant[] =>
+  allowReadMetrics(
+    listApplications(deployment).some((app) => getDatabaseRules(app).parts.length + listStores(app).length > 0),
+  );
+
+const allowReadMetrics = (isNeeded: boolean): readonly Grant[] =>
+  grantOnAllResources(
     'SeeMetrics',
     ['cloudwatch:GetMetricData'],
-    listApplications(deployment).some((app) => getDatabaseRules(app).parts.length + listStores(app).length > 0),
+    isNeeded,
     'GetMetricData has no resource-level permission',
   );
-}

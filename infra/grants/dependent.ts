@@ -24,7 +24,7 @@ export const DEPENDENT_ACTIONS = [
     on: 'the user pool of an authenticate-cognito action',
     source: 'https://docs.aws.amazon.com/elasticloadbalancing/latest/application/listener-authenticate-users.html',
   },
-  ...['rds:CopyDBClusterSnapshot', 'rds:CreateDBCluster'].map((action) => ({
+  ...['rds:CopyDBClusterSnapshot', 'rds:CreateDBCluster', 'rds:CreateDBInstanceReadReplica'].map((action) => ({
     action,
     needs: ['kms:CreateGrant', 'kms:DescribeKey'],
     on: 'the customer key of the database, through RDS',

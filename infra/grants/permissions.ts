@@ -43,7 +43,13 @@ import {
   allowSwitchListeners,
 } from './traffic.ts';
 import { allowTraffic } from './traffic-kinds.ts';
-import { allowReadWorkers, allowRestoreWorkers, allowStartWorkers, allowStopWorkers } from './workers.ts';
+import {
+  allowReadWorkers,
+  allowRestoreWorkers,
+  allowStartWorkers,
+  allowStopWorkers,
+  allowStopWriters,
+} from './workers.ts';
 
 /** Rights to the applications of one account: by the function's own role in Muster's, by a role there in another. */
 type SideGrantBuilder = (deployment: DeploymentTarget, sides: readonly Side[]) => readonly Grant[];
@@ -99,6 +105,7 @@ const STATEMENTS: Readonly<
   'read-instance-cluster': allowDatabases('readInstanceCluster'),
   'add-instance': allowDatabases('addInstance'),
   'stop-workers': allowStopWorkers,
+  'stop-writers': allowStopWriters,
   'start-workers': allowStartWorkers,
   'keep-snapshots': allowDatabases('rescue'),
   'read-home-snapshot': allowDatabases('readSnapshot'),

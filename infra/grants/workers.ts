@@ -1,5 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
+import { getDatabaseRules } from '../../core/data/kinds.ts';
+import { listOneRegionTables } from '../../core/data/stores.ts';
 import { isWorker } from '../../core/plan/capacity-calls.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowReadCapacity, allowSetCapacity } from './compute-kinds.ts';
@@ -64,20 +66,40 @@ const allowSwitchWorkers = (
 export const allowStopWorkers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
   allowSwitchWorkers(deployment, sides, 'Off');
 
-/** A failback starts the services marked `worker` after its fence (`getStartingStep`), so always at home. A promote's `scale-out` has rights of its own. */
-const WORKER_SERVICE_SIDES: readonly Side[] = ['home'];
+/** Returns the deployment with each application as `select` returns it, and without those for which it returns undefined. */
+function selectApplications(
+  deployment: DeploymentTarget,
+  select: (app: ApplicationConfig) => ApplicationConfig | undefined,
+): DeploymentTarget {
+  const selected = Object.entries(deployment.config.applications).flatMap(([name, app]) => {
+    const kept = select(app);
+    return kept === undefined ? [] : [[name, kept] as const];
+  });
+  return { ...deployment, config: { ...deployment.config, applications: Object.fromEntries(selected) } };
+}
 
-/** Crons and consumers, and the services marked `worker`; no other service. */
+const ifFencedFirst = (app: ApplicationConfig) =>
+  getDatabaseRules(app).plannedFence === 'everything' ? app : undefined;
+
+/** The fence stops crons and consumers itself only where the database does not stop its old writer. */
+export const allowStopWriters = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
+  allowStopWorkers(selectApplications(deployment, ifFencedFirst), sides);
+
+/**
+ * Crons and consumers, and the services marked `worker` that start after the fence (`getStartingStep`). Otherwise a
+ * promote's `scale-out` starts them, with rights of its own.
+ */
 export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
-  const { config } = deployment;
-  const applications = Object.entries(config.applications).map(
-    ([name, app]) => [name, { ...app, services: app.services.filter(isWorker) }] as const,
+  const workers = selectApplications(deployment, (app) => ({ ...app, services: app.services.filter(isWorker) }));
+  const inStandby = selectApplications(workers, (app) =>
+    listOneRegionTables(app).length > 0 ? app : ifFencedFirst(app),
   );
-  const workers = { ...deployment, config: { ...config, applications: Object.fromEntries(applications) } };
   return [
     ...allowSwitchWorkers(deployment, sides, 'On'),
-    ...allowReadCapacity(workers, WORKER_SERVICE_SIDES),
-    ...allowSetCapacity(workers, WORKER_SERVICE_SIDES),
+    ...allowReadCapacity(workers, ['home']),
+    ...allowSetCapacity(workers, ['home']),
+    ...allowReadCapacity(inStandby, ['standby']),
+    ...allowSetCapacity(inStandby, ['standby']),
   ];
 }
 

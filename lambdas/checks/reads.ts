@@ -9,6 +9,7 @@ import {
   DescribeAutoScalingGroupsCommand,
   DescribeScheduledActionsCommand as DescribeGroupScheduleCommand,
 } from '@aws-sdk/client-auto-scaling';
+import { CloudWatchClient, GetMetricDataCommand } from '@aws-sdk/client-cloudwatch';
 import {
   CognitoIdentityProviderClient,
   DescribeUserPoolCommand,
@@ -106,6 +107,7 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
   ),
   'autoscaling:DescribeAutoScalingGroups': sdkCall(AutoScalingClient, DescribeAutoScalingGroupsCommand),
   'autoscaling:DescribeScheduledActions': sdkCall(AutoScalingClient, DescribeGroupScheduleCommand),
+  'cloudwatch:GetMetricData': sdkCall(CloudWatchClient, GetMetricDataCommand),
   'cognito-idp:DescribeUserPool': sdkCall(CognitoIdentityProviderClient, DescribeUserPoolCommand),
   'cognito-idp:ListUserPoolReplicas': sdkCall(CognitoIdentityProviderClient, ListUserPoolReplicasCommand),
   'dynamodb:DescribeTable': sdkCall(DynamoDBClient, DescribeTableCommand),

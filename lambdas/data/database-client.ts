@@ -26,12 +26,14 @@ export interface CallCache {
 /** What the clients of many applications share, so that one call answers for all. */
 export type Batches = Map<string, unknown>;
 
-interface ObserveOptions {
+export interface ObserveOptions {
   /** Left out: the lag is not read. */
   readonly now_ms?: number | undefined;
   readonly lagWithin_ms?: number | undefined;
   /** Left out: home is not asked. */
   readonly home?: ClientOptions | undefined;
+  /** Left out: the old writer's region is not asked how much it has sent. */
+  readonly oldWriter?: ClientOptions | undefined;
 }
 
 /** Why the standby does not follow, and the next action. */
@@ -53,8 +55,12 @@ export interface DatabaseClient {
   observePart(part: DatabasePart, clientOptions: ClientOptions): Promise<ClusterObserved>;
   /** The standby's. */
   observeLag(clientOptions: ClientOptions, now_ms: number): Promise<Observed<LagPoint>>;
-  /** The call that cannot be undone. */
-  promote(plan: DatabasePlan, clientOptions: ClientOptions): Promise<void>;
+  /** The call that cannot be undone. `readShape` returns how home's part was set up, if the ledger has that. */
+  promote(
+    plan: DatabasePlan,
+    clientOptions: ClientOptions,
+    readShape?: () => Promise<DatabaseShape | undefined>,
+  ): Promise<void>;
   /** Reads a change's present value in the form in which it was recorded. Undefined if it is not the database's. */
   readBack(change: Change, clientOptions: ClientOptions): Promise<unknown> | undefined;
   /** For the watch: whether the standby has stopped following, and its metrics, which are read with the stores'. */
@@ -83,8 +89,10 @@ export interface ClusterDetails {
   /** RDS's own id. A new one with the same name has a different one. */
   readonly id: string;
   readonly status: string;
-  /** The global cluster that it says it is in. */
+  /** The global cluster that it says it is in, or the instance that it follows. */
   readonly memberOf: string | undefined;
+  /** Its read replicas beside the standby. */
+  readonly followers?: readonly string[] | undefined;
   readonly isProtected: boolean;
   readonly encrypted: boolean;
   readonly instances: readonly InstanceObserved[];
@@ -99,7 +107,8 @@ export interface RebuildCall {
 
 export type RebuildProgress =
   | { readonly do: 'change'; readonly changes: readonly { readonly act: Act; readonly action: RebuildCall }[] }
-  | { readonly do: 'wait' | 'pause'; readonly why: string };
+  | { readonly do: 'wait'; readonly why: string; readonly every_s?: number }
+  | { readonly do: 'pause'; readonly why: string };
 
 /** The database as the writer's region sees it. */
 export type ActiveDatabase = DatabaseObserved & { readonly writer: ClusterObserved };

@@ -7,20 +7,25 @@ import { createAuroraClient } from './aurora-global/client.ts';
 import { createAuroraRebuild } from './aurora-global/rebuild.ts';
 import type { AddedInstanceClient, Batches, DatabaseClient, RebuildClient } from './database-client.ts';
 import { NO_DATABASE_CLIENT } from './none/client.ts';
+import { createReplicaClient } from './rds-replica/client.ts';
+import { createReplicaRebuild } from './rds-replica/rebuild.ts';
 
 const DATABASE_CLIENTS: ByKind<DatabaseConfig, 'kind', DatabaseClient, [Regions, Batches | undefined]> = {
   'aurora-global': createAuroraClient,
+  'rds-replica': createReplicaClient,
   none: () => NO_DATABASE_CLIENT,
 };
 
 /** A table of its own, so that a bundle that only observes has no code that deletes. */
 const REBUILD_CLIENTS: ByKind<DatabaseConfig, 'kind', RebuildClient | null, [Regions, ClientOptions]> = {
   'aurora-global': createAuroraRebuild,
+  'rds-replica': createReplicaRebuild,
   none: () => null,
 };
 
 const ADDED_INSTANCE_CLIENTS: ByKind<DatabaseConfig, 'kind', AddedInstanceClient | null, [Regions, ClientOptions]> = {
   'aurora-global': createAddedInstanceClient,
+  'rds-replica': () => null,
   none: () => null,
 };
 

@@ -34,7 +34,10 @@ export function planChoices(
   const others = getPlanner(kind)
     .methods.filter((choice) => choice !== method)
     .map(plan);
-  return [proposed, ...others.flatMap((other) => (isRefusal(other) ? [] : [other]))];
+  return [
+    proposed,
+    ...others.flatMap((other) => (isRefusal(other) || other.plan.database.method === method ? [] : [other])),
+  ];
 }
 
 const toPlanChoice = (choice: MethodChoice, result: PlanResult): PlanChoice | Refusal =>

@@ -2,6 +2,7 @@ import type { DatabaseObserved } from '../../core/aws/topology.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { known, unknown } from '../../core/base/observed.ts';
+import type { DatabaseShape } from '../../core/data/shape.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { type SnapshotData, snapshotStale } from '../../core/steps/snapshot-stale/definition.ts';
@@ -63,4 +64,10 @@ export async function loadEarlierResults(
     copiedUntil: lastMoveAway === undefined ? null : (getStepData(lastMoveAway, promoteDatabase)?.copiedUntil ?? null),
     kept,
   };
+}
+
+/** Returns the shape that the reconciler recorded while the cluster existed, or undefined if it recorded none. */
+export async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {
+  const [last] = await ledger.newest(ledger.shape(operation.application), 1);
+  return last?.event.type === 'database-shaped' ? last.event.data.shape : undefined;
 }

@@ -2,7 +2,7 @@ import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { recordsOf } from '../rehearsal/led.ts';
-import { hasDatabase } from './faults.ts';
+import { hasAurora, hasDatabase } from './faults.ts';
 import type { Stage, Trouble } from './stage.ts';
 import { readTruth } from './truth.ts';
 
@@ -24,6 +24,12 @@ async function callRds(stage: Stage, region: string, action: string, side: Side,
   const { config, services } = stage.app;
   const { database } = config;
   if (database.kind === 'none') return;
+  if (database.kind === 'rds-replica') {
+    if (action !== 'RemoveFromGlobalCluster') throw new Error('a read replica has no switchover');
+    return stage.callByHand(region, services.rds.service, 'PromoteReadReplica', {
+      DBInstanceIdentifier: database[side],
+    });
+  }
   const arn = `arn:aws:rds:${config[side]}:${stage.world.accounts.of(config).id}:cluster:${database[side]}`;
   const input = { GlobalClusterIdentifier: database.globalCluster, [field]: arn };
   await stage.callByHand(region, services.rds.service, action, input);
@@ -109,7 +115,7 @@ async function startHome(stage: Stage): Promise<void> {
 /** What people do in the console or with their pipelines, without Muster. */
 export const CHANGES_BY_HAND: Readonly<Record<string, Trouble>> = {
   'hand:switchover': {
-    fits: hasDatabase,
+    fits: hasAurora,
     takesOver: true,
     begin: (stage) => switchOver(stage, stage.app.writerRegion() === stage.app.config.home ? 'standby' : 'home'),
   },

@@ -2,12 +2,14 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { FUNCTIONS } from '../../core/operations/functions.ts';
 import type { RdsFaults } from '../../simulator/aws/services/rds/faults.ts';
+import type { Rds } from '../../simulator/aws/services/rds/rds.ts';
 import { type Conditions, createConditions } from '../../simulator/lambda/conditions.ts';
 import type { FaultMode } from '../../simulator/slack/faults.ts';
 import { type ApiFault, failCalls } from '../world/api-faults.ts';
 import type { Ability, Stage, Trouble } from './stage.ts';
 
 export const hasDatabase = ({ database }: ApplicationConfig): boolean => database.kind !== 'none';
+export const hasAurora = ({ database }: ApplicationConfig): boolean => database.kind === 'aurora-global';
 
 const failApi = (fault: Omit<ApiFault, 'region'>, hinders: readonly Ability[], side?: Side): Trouble => ({
   hinders,
@@ -16,7 +18,7 @@ const failApi = (fault: Omit<ApiFault, 'region'>, hinders: readonly Ability[], s
 });
 
 const failRds = <K extends keyof RdsFaults>(name: K, options: RdsFaults[K]): Trouble => ({
-  fits: hasDatabase,
+  fits: hasAurora,
   hinders: ['database'],
   begin: ({ app: { services } }) => {
     services.rds.faults.turnOn(name, options);
@@ -50,6 +52,20 @@ function setStartFailure({ app: { config, services } }: Stage, reason: string | 
     services.ecs.setStartFailure(config.standby, standby.cluster, standby.service, reason);
   }
 }
+
+/** Sets a state of whichever instance is the replica. `set` is called again with false when the trouble ends. */
+const disturbReplica = (set: (rds: Rds, region: string, id: string, isOn: boolean) => void): Trouble => ({
+  fits: ({ database }) => database.kind === 'rds-replica',
+  hinders: ['database'],
+  begin: ({ app }) => {
+    const { config, services } = app;
+    const side = app.writerRegion() === config.home ? 'standby' : 'home';
+    const id = config.database.kind === 'none' ? '' : config.database[side];
+    const apply = (isOn: boolean) => services.rds.knows(config[side], id) && set(services.rds, config[side], id, isOn);
+    apply(true);
+    return () => void apply(false);
+  },
+});
 
 const REGIONAL_APIS = ['rds', 'ecs', 'application-auto-scaling'];
 
@@ -135,6 +151,8 @@ export const FAULTS: Readonly<Record<string, Trouble>> = {
     fits: ({ database }) => 'addInstance' in database,
   },
   'aurora-hangs': failRds('failover-hangs', {}),
+  'replica-backs-up': disturbReplica((rds, region, id, isOn) => rds.setStatus(region, id, isOn ? 'backing-up' : null)),
+  'replica-breaks': disturbReplica((rds, region, id, isOn) => rds.setReplicationBroken(region, id, isOn)),
   /** It passes by itself, so it excuses nothing. */
   'controls-conflict': {
     fits: ({ traffic }) => traffic.strategy === 'arc',

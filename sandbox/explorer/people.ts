@@ -221,7 +221,7 @@ export class People {
 export function followDetach(world: World, app: RunningApplication): void {
   const { config, services } = app;
   const { database, standby } = config;
-  if (database.kind === 'none') return;
+  if (database.kind !== 'aurora-global') return;
   const endpoint = services.rds.endpointOf(standby, database.standby);
   const isDetached = !services.rds.isMember(standby, database.standby) && app.writerRegion() === standby;
   if (!isDetached || endpoint === undefined) world.clock.after(30_000, () => followDetach(world, app));

@@ -14,6 +14,7 @@ import { pageWhileMoving, pairWithFlag, recordTraffic } from '../rehearsal/scena
 import { HEADLESS, SMALL, withAddInstance } from '../rehearsal/scenarios/standby-instance.ts';
 import { WORKERS } from '../rehearsal/scenarios/workers.ts';
 import { growService, sampleLoad } from '../world/capacity.ts';
+import { withReplica } from '../world/databases.ts';
 import type { OwnAnswers } from '../world/own-functions.ts';
 import { PARTIAL_RULES, type PartialRule } from '../world/partial-rules.ts';
 import type { SeedChanges } from '../world/seed.ts';
@@ -103,12 +104,17 @@ const defineOwnAnswers = (key: keyof OwnAnswers, ...more: readonly (keyof typeof
     seed: (value) => ({ ownAnswers: { [key]: OWN_ANSWERS[value] } }),
   });
 
+const REPLICA_VERSIONS: Readonly<Record<string, string>> = { postgres: '16.6', mysql: '8.0.40', mariadb: '10.11.10' };
+
 /** They are applied in this order. The plainest value of each changes nothing. */
 export const SETTINGS: Readonly<Record<string, Setting>> = {
   database: define({
     values: ['global', 'cluster', 'none'],
     configure: inShop(({ database }, value) => ({
-      database: value === 'none' || database.kind === 'none' ? { kind: 'none' } : { ...database, writesThrough: value },
+      database:
+        value === 'none' || database.kind !== 'aurora-global'
+          ? { kind: 'none' }
+          : { ...database, writesThrough: value },
     })),
   }),
   traffic: define({
@@ -247,6 +253,14 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     configure: withAddInstance,
     seed: (value) => (value === 'headless' ? HEADLESS : SMALL),
     prepare: (world) => void sampleLoad(world),
+  }),
+  /** An RDS instance with a read replica of this engine, in place of Aurora. */
+  replica: define({
+    values: [...Array<string>(6).fill('no'), 'postgres', 'mysql', 'mariadb'],
+    fits: (_, { database, standby, traffic }) =>
+      database !== 'none' && standby === undefined && !usesBothRegions(traffic),
+    configure: inShop(withReplica),
+    seed: (engine) => ({ engine: { engine, version: REPLICA_VERSIONS[engine] ?? '' } }),
   }),
   /** Only a detach can then promote the standby. */
   versionsDiffer: define({ values: oneIn(12), fits: hasDatabase, seed: () => ({ standbyVersion: '16.8' }) }),

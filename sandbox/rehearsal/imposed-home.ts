@@ -5,6 +5,7 @@ import { forDirection } from '../../core/plan/direction.ts';
 import { DISCONNECT_TIMEOUT_MINUTES, IDLE_MINUTES } from '../../core/steps/delete-stale/stale.ts';
 import { CACHE_PROMOTION_MS } from '../../simulator/aws/services/elasticache.ts';
 import type { RunningApplication } from '../world/applications.ts';
+import { getSyncedBelow_ms } from '../world/databases.ts';
 import type { World } from '../world/world.ts';
 import { capacityIsUp, propagation_s, round } from './measure.ts';
 import { type Span, total_ms, union } from './spans.ts';
@@ -29,14 +30,11 @@ export function watchHome(world: World, running: RunningApplication): HomeWatch 
   // Workers start after the fence, and users do not need them.
   const forUsers = atHome.services.filter((service) => !isWorker(service));
   const home = { ...running, config: { ...atHome, services: forUsers } };
-  const inRds = (holds: (aurora: Exclude<typeof database, { kind: 'none' }>) => boolean) => (): boolean =>
+  const inRds = (holds: (pair: Exclude<typeof database, { kind: 'none' }>) => boolean) => (): boolean =>
     database.kind !== 'none' && holds(database);
   const up = watched(() => capacityIsUp(home));
   const inStep = watched(
-    inRds(
-      ({ home, syncedBelow_ms }) =>
-        (services.rds.lagOf_ms(app.home, home) ?? Number.POSITIVE_INFINITY) < syncedBelow_ms,
-    ),
+    inRds((pair) => (services.rds.lagOf_ms(app.home, pair.home) ?? Number.POSITIVE_INFINITY) < getSyncedBelow_ms(pair)),
   );
   const unused = watched(
     inRds(({ home }) => services.rds.acceptsReads(app.home, home) && services.rds.clientsOf(app.home, home) === 0),
@@ -160,6 +158,10 @@ const led_s = (world: World, running: RunningApplication, operation: Operation):
 export function cutOff_s(world: World, running: RunningApplication, operation: Operation): number | null {
   const moved_s = switchover_s(world, operation);
   if (moved_s === null) return null;
+  // A replica's users are cut off from the fence on.
+  if (running.config.database.kind === 'rds-replica') {
+    return round(stopping_ms(operation) / 1000 + moved_s + led_s(world, running, operation));
+  }
   if (running.databaseEndpointUsedAt_ms() !== undefined) return round(moved_s + led_s(world, running, operation));
   return round(moved_s + getEndpointDelay_s(world));
 }
@@ -177,5 +179,10 @@ function getEndpointDelay_s({ environment }: World): number {
 export function switchover_s(world: World, { plan, steps }: Operation): number | null {
   if (plan.database.method !== 'switchover') return null;
   const isCalled = steps.get('promote-database')?.acted.some((act) => act.acceptedAt !== undefined) === true;
-  return isCalled ? round((world.environment.drawn('rds.switchover').at(-1) ?? 0) / 1000) : null;
+  const isReplica = plan.database.kind === 'rds-replica';
+  const took_ms = world.environment.drawn(isReplica ? 'rds.promote-replica' : 'rds.switchover').at(-1) ?? 0;
+  // A replica is promoted when CloudWatch shows that it has the last writes.
+  const step = steps.get('promote-database');
+  const proof_ms = isReplica ? Math.min(PUBLISHED_WITHIN_MS, at(step?.acted[0]?.at) - at(step?.startedAt)) : 0;
+  return isCalled ? round((took_ms + proof_ms) / 1000) : null;
 }

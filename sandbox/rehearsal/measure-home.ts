@@ -2,6 +2,7 @@ import { getHost } from '../../core/aws/alias.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { outage } from '../application/user.ts';
 import type { RunningApplication } from '../world/applications.ts';
+import { getDatabaseId } from '../world/databases.ts';
 import type { World } from '../world/world.ts';
 import { cutOff_s, type HomeWatch, imposed_s, switchover_s, took_s } from './imposed-home.ts';
 import { round } from './measure.ts';
@@ -80,11 +81,11 @@ function rowsOf(world: World, running: RunningApplication): Rows | null {
     `arn:aws:rds:${region}:${world.accounts.of(app).id}:cluster:${region === app.home ? database.home : database.standby}`;
   const written = rowsWritten(application, arnIn);
   // If two clusters take writes, the one that became the writer last counts.
-  const survivor = rds.writerChanges(database.globalCluster).at(-1)?.toArn ?? arnIn(app.home);
+  const survivor = rds.writerChanges(getDatabaseId(database)).at(-1)?.toArn ?? arnIn(app.home);
   const held = rds.rowsOf(survivor.split(':')[3] ?? '', survivor.split(':')[6] ?? '') ?? [];
   const missing = rowsMissing(written, held);
   const inSnapshots = rds.snapshotsOf(app.home, database.home).flatMap((id) => rds.rowsOfSnapshot(app.home, id) ?? []);
-  const since = lastForced(rds.writerChanges(database.globalCluster));
+  const since = lastForced(rds.writerChanges(getDatabaseId(database)));
   const ofSurvivor = missing.flatMap((row) =>
     since.flatMap((one) => (one.arn === row.clusterArn ? overlap(row, one) : [])),
   );

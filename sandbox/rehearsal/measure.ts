@@ -6,6 +6,7 @@ import { firstAnswered } from '../../simulator/aws/services/route-53/answers.ts'
 import type { Application } from '../application/application.ts';
 import { firstServedWrite } from '../application/user.ts';
 import { groupsWithTasks, type RunningApplication } from '../world/applications.ts';
+import { getDatabaseId } from '../world/databases.ts';
 import { waysIn } from '../world/origin.ts';
 import { CHECKED_EVERY_S } from '../world/seed.ts';
 import type { World } from '../world/world.ts';
@@ -74,7 +75,7 @@ export function measure(
   const write = moved ? firstServedWrite(user, { resolver, after_ms: from_ms, until_ms }) : undefined;
   return {
     rto_s: write === undefined ? null : seconds(write.at_ms - zero_ms),
-    loss_s: database.kind === 'none' || !moved ? null : seconds(lost_ms(running, database.globalCluster)),
+    loss_s: database.kind === 'none' || !moved ? null : seconds(lost_ms(running, getDatabaseId(database))),
     lowerBound_s: operation === undefined || !moved ? null : lowerBound_s(world, running, operation, upAt_ms),
   };
 }
@@ -152,7 +153,7 @@ function lowerBound_s(
     const verified_s = seconds(world.environment.drawn('rds.switchover-verify').at(-1) ?? 0);
     const all_s = forced ? Math.max(ready_s, scale_s + led_s) : scale_s + Math.max(ready_s, verified_s + led_s);
     // Behind a page, users are there before the global writer endpoint leads to the new writer. No write is served until then.
-    const isGlobal = app.database.kind !== 'none' && app.database.writesThrough === 'global';
+    const isGlobal = app.database.kind === 'aurora-global' && app.database.writesThrough === 'global';
     const endpoint_s = isGlobal ? seconds(world.environment.drawn('rds.global-dns').at(-1) ?? 0) : 0;
     return round(fence_s + Math.max(all_s + verify_s, database_s + endpoint_s));
   }
@@ -216,6 +217,9 @@ function fenceTook_s({ steps }: Operation, votedAt_ms: number): number {
 function databaseDrawn_s(world: World, running: RunningApplication, operation: Operation): number {
   const { method } = operation.plan.database;
   const drawn = (name: string): number => world.environment.drawn(`rds.${name}`).at(-1) ?? 0;
+  if (running.config.database.kind === 'rds-replica' && method !== 'adopt') {
+    return heldUp_s(operation) + seconds(drawn('promote-replica'));
+  }
   switch (method) {
     // Over when the target is the writer.
     case 'switchover':
@@ -231,6 +235,16 @@ function databaseDrawn_s(world: World, running: RunningApplication, operation: O
     default:
       return 0;
   }
+}
+
+/** How long a replica's promotion could not begin: the tasks drained and CloudWatch had no proof, or AWS refused it. */
+function heldUp_s({ plan, steps }: Operation): number {
+  const acted = steps.get('promote-database')?.acted ?? [];
+  const since = plan.forced
+    ? acted.find(({ refusedAt }) => refusedAt !== undefined)?.at
+    : steps.get('fence')?.acted[0]?.at;
+  const acceptedAt = acted.findLast((call) => call.acceptedAt !== undefined)?.acceptedAt;
+  return since === undefined || acceptedAt === undefined ? 0 : seconds(Date.parse(acceptedAt) - Date.parse(since));
 }
 
 /** From the call that AWS took until the writer moved: as drawn, or longer where it hung. */
@@ -253,10 +267,9 @@ function retried_s({ services }: RunningApplication, operation: Operation): numb
 }
 
 /** Returns how long a failover that was begun outside Muster still took after the approval. */
-function adopted_s({ services }: RunningApplication, operation: Operation): number {
-  const { plan } = operation;
-  if (plan.database.method !== 'adopt') return 0;
-  const change = services.rds.writerChanges(plan.database.globalCluster).at(-1);
+function adopted_s({ config: { database }, services }: RunningApplication, operation: Operation): number {
+  if (database.kind === 'none' || operation.plan.database.method !== 'adopt') return 0;
+  const change = services.rds.writerChanges(getDatabaseId(database)).at(-1);
   return change === undefined ? 0 : Math.max(0, seconds(change.at_ms - approvedAt_ms(operation)));
 }
 

@@ -111,6 +111,13 @@ const missing =
   };
 
 const OF_APPLICATION: readonly Cause[] = [
+  ({ app, operation }) =>
+    app.database.kind === 'rds-replica' && app.services.length === 0 && isOpen(operation, 'promote-database')
+      ? {
+          key: 'services',
+          says: 'Muster must stop all that writes before it promotes a replica without loss. Name the services.',
+        }
+      : undefined,
   ({ world, app, operation }) =>
     app.traffic.strategy === 'record' &&
     app.home === ROUTE_53_REGION &&
@@ -123,7 +130,7 @@ const OF_APPLICATION: readonly Cause[] = [
       : undefined,
   ({ running, app, operation }) => {
     const { database } = app;
-    if (database.kind === 'none' || !isOpen(operation, 'await-sync')) return undefined;
+    if (database.kind !== 'aurora-global' || !isOpen(operation, 'await-sync')) return undefined;
     const lag_ms = running.services.rds.lagOf_ms(app.home, database.home);
     if (lag_ms === undefined) return undefined;
     return {

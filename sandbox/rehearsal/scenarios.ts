@@ -97,6 +97,7 @@ import {
   twoAccountsOnePerson,
 } from './scenarios/people.ts';
 import { executionDies, homeWakesUpLater, rescueCopyRefused } from './scenarios/reconciler.ts';
+import { REPLICA_SCENARIOS, REPLICA_WAYS_HOME } from './scenarios/replica.ts';
 import {
   apiGatewayHomeLost,
   cnameHomeLost,
@@ -134,6 +135,7 @@ export const FAILBACK_SCENARIOS: readonly Scenario[] = [
   workersHome,
   ...STALE_SCENARIOS,
   withoutSlackHome,
+  ...REPLICA_WAYS_HOME,
   ...MADE_AGAIN_SCENARIOS,
   ...STORE_WAYS_HOME,
   pairWayHome,
@@ -271,6 +273,7 @@ export const PROMOTE_SCENARIOS: readonly Scenario[] = [
   picked,
   onCall,
   ...STORE_SCENARIOS,
+  ...REPLICA_SCENARIOS,
   ...OWN_STEP_SCENARIOS,
   ...LOAD_SCENARIOS,
   ...INSTANCE_SCENARIOS,

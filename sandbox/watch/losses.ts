@@ -3,6 +3,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
 import { failCalls } from '../world/api-faults.ts';
 import type { RunningApplication } from '../world/applications.ts';
+import { getDatabaseId } from '../world/databases.ts';
 import { ACCOUNT, type World } from '../world/world.ts';
 
 /** Something at home that breaks and stays so. */
@@ -65,15 +66,15 @@ export const LOSSES: readonly Loss[] = [
     says: 'the standby’s database falls an hour behind',
     fits: hasDatabase,
     begin: (_, { config: { database }, services }) => {
-      if (database.kind !== 'none') services.rds.setLag_ms(database.globalCluster, 3_600_000);
+      if (database.kind !== 'none') services.rds.setLag_ms(getDatabaseId(database), 3_600_000);
     },
   },
   {
     name: 'database-detached',
     says: 'the standby’s cluster was taken out of the global cluster',
-    fits: hasDatabase,
+    fits: ({ database }) => database.kind === 'aurora-global',
     begin: (world, { config: { database, standby }, services }) => {
-      if (database.kind === 'none') return;
+      if (database.kind !== 'aurora-global') return;
       const call = { clock: world.clock, random: world.random, accountId: ACCOUNT, region: standby };
       services.rds.service.operations['RemoveFromGlobalCluster']?.(
         {
@@ -116,8 +117,8 @@ export const BLIPS: readonly Blip[] = [
     high_s: 290,
     begin: (_, { config: { database }, services }) => {
       if (database.kind === 'none') return () => undefined;
-      services.rds.setLag_ms(database.globalCluster, 3_600_000);
-      return () => services.rds.setLag_ms(database.globalCluster, USUAL_LAG_MS);
+      services.rds.setLag_ms(getDatabaseId(database), 3_600_000);
+      return () => services.rds.setLag_ms(getDatabaseId(database), USUAL_LAG_MS);
     },
   },
   {

@@ -15,6 +15,7 @@ import {
 import type { ApplicationFault } from '../application/fault.ts';
 import { pagesOf } from '../application/pages.ts';
 import type { Accounts } from './accounts.ts';
+import { getDatabaseId } from './databases.ts';
 import { isBehindSame, type SeedChanges } from './seed.ts';
 import { frontOf, hostsOf, urlsOf } from './seed-balancers.ts';
 import type { RegionalServices } from './services.ts';
@@ -71,21 +72,22 @@ export function createApplications(
   return Object.entries(config.applications).map(([name, app]) => {
     const { database } = app;
     const { services } = accounts.of(app);
-    const hasDatabase = database.kind === 'aurora-global';
+    const hasDatabase = database.kind !== 'none';
     const clusterIn = (region: string): string =>
       hasDatabase ? (region === app.home ? database.home : database.standby) : '';
     const writerRegion = (): string | undefined => {
       if (!hasDatabase) return undefined;
       // A detached standby is in no global cluster: it takes writes beside the writer that is still shown there.
-      if (!services.rds.isMember(app.standby, database.standby)) {
+      if (database.kind === 'aurora-global' && !services.rds.isMember(app.standby, database.standby)) {
         return services.rds.acceptsWrites(app.standby, database.standby) ? app.standby : undefined;
       }
-      return services.rds.writerOf(database.globalCluster)?.split(':')[3];
+      return services.rds.writerOf(getDatabaseId(database))?.split(':')[3];
     };
     const endpoints = new Map<string, string>();
     let way: WritesThrough = changes.writesThrough ?? configuredWay(database);
     let usedAt_ms: number | undefined;
-    const globalEndpoint = hasDatabase ? services.rds.globalEndpointOf(database.globalCluster) : undefined;
+    const globalEndpoint =
+      database.kind === 'aurora-global' ? services.rds.globalEndpointOf(database.globalCluster) : undefined;
     const writesTo = (region: string): string | undefined => {
       if (!hasDatabase) return region;
       const ownCluster = way === 'global-endpoint' ? undefined : services.rds.endpointOf(region, clusterIn(region));
@@ -202,7 +204,9 @@ export function hostAt(applications: readonly RunningApplication[], address: str
 
 /** Without a database there is nothing to write through. */
 const configuredWay = (database: DatabaseConfig): WritesThrough =>
-  database.kind !== 'none' && database.writesThrough === 'cluster' ? 'own-cluster' : 'global-endpoint';
+  database.kind === 'none' || (database.kind === 'aurora-global' && database.writesThrough === 'global')
+    ? 'global-endpoint'
+    : 'own-cluster';
 
 /** The team's alarms on its standby: in ALARM while no target there is healthy. */
 export function seedAlarms(applications: readonly RunningApplication[]): void {

@@ -1,9 +1,12 @@
 import type { ApplicationConfig, Config, ServiceConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
+import type { ReplicaApp } from '../../core/data/rds-replica/config.ts';
 import type { Call } from '../../simulator/aws/service.ts';
+import type { SeedReplica } from '../../simulator/aws/services/rds/replicas.ts';
 import type { WritesThrough } from '../application/application.ts';
 import type { FrontDoor } from '../application/front-door.ts';
 import type { Accounts } from './accounts.ts';
+import { getDatabaseId } from './databases.ts';
 import type { OwnAnswers } from './own-functions.ts';
 import type { PartialRule } from './partial-rules.ts';
 import type { RecordShape } from './records.ts';
@@ -22,6 +25,8 @@ export interface SeedChanges {
   /** The class of each instance of the standby cluster. Without any, it is headless. */
   readonly standbyClasses?: readonly string[];
   readonly lag_ms?: number;
+  /** The replication of every read replica failed so long before the start. */
+  readonly replicaBrokenFor_ms?: number;
   /** What the team's own steps answer. */
   readonly ownAnswers?: OwnAnswers;
   /** How the applications write, where not as `muster.yaml` says; with `write-forwarding` their clusters forward. */
@@ -149,6 +154,10 @@ export function seedDatabaseKeys(config: Config, accounts: Accounts): void {
 function seedDatabase(app: ApplicationConfig, account: string, { rds }: RegionalServices, changes: SeedChanges): void {
   const { database } = app;
   if (database.kind === 'none') return;
+  if (database.kind === 'rds-replica') {
+    rds.seedReplica(describeReplica({ ...app, database }, account, changes));
+    return;
+  }
   const { engine = ENGINE } = changes;
   const forwarding = { writeForwarding: changes.writesThrough === 'write-forwarding' };
   rds.seedGlobal({
@@ -180,6 +189,36 @@ function seedDatabase(app: ApplicationConfig, account: string, { rds }: Regional
   for (const side of SIDES) showStatuses(rds, app[side], database[side], changes.statuses?.[side]);
   const status = changes.statuses?.globalCluster;
   if (status !== undefined) rds.setGlobalStatus(database.globalCluster, status);
+}
+
+function describeReplica(
+  app: ReplicaApp,
+  account: string,
+  { engine, lag_ms, replicaBrokenFor_ms }: SeedChanges,
+): SeedReplica {
+  const describe = (side: Side) => ({
+    region: app[side],
+    id: app.database[side],
+    kmsKeyId: KEY(account, app[side]),
+    instanceClass: 'db.r6g.large',
+    subnetGroup: `${app.database[side]}-private`,
+    securityGroupIds: ['sg-0123456789abcdef0'],
+    backupRetention_days: 0,
+  });
+  return {
+    id: getDatabaseId(app.database),
+    ...(engine && { engine: { engine: engine.engine, engineVersion: engine.version } }),
+    ...(lag_ms === undefined ? {} : { lag_ms }),
+    ...(replicaBrokenFor_ms === undefined ? {} : { brokenFor_ms: replicaBrokenFor_ms }),
+    source: {
+      ...describe('home'),
+      backupRetention_days: 7,
+      deletionProtection: true,
+      parameterGroup: 'team',
+      tags: OWN_TAGS,
+    },
+    replica: describe('standby'),
+  };
 }
 
 function showStatuses(rds: RegionalServices['rds'], region: string, cluster: string, shown: SideStatuses = {}): void {

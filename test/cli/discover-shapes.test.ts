@@ -210,6 +210,20 @@ describe('what does not move', () => {
     expect((await draft(...APP, replica)).text).not.toContain('kind: none');
   });
 
+  test('a read replica of an instance at home is the database, unless Muster cannot move it', async () => {
+    const source = `arn:aws:rds:${HOME}:111122223333:db:main`;
+    const pair = (home: object): Part[] => [
+      ['aws_db_instance', { region: HOME, identifier: 'main', engine: 'mysql', ...home }],
+      ['aws_db_instance', { region: STANDBY, identifier: 'copy', replicate_source_db: source }],
+    ];
+    const { text, notes } = await draft(...APP, ...pair({}));
+    expect(text).toMatch(/kind: rds-replica\n +home: main\n +standby: copy\n +maxLoss_s/);
+    expect(notes).not.toContain('RDS instance');
+    for (const unsupported of [{ engine: 'oracle-ee' }, { replicate_source_db: 'top' }]) {
+      expect((await draft(...APP, ...pair(unsupported))).notes).toContain('does not move the RDS instances main');
+    }
+  });
+
   test('a secondary without an instance', async () => {
     expect((await draft(...APP, ...aurora('desk', [HOME]))).notes).toContain(
       'has no instance, so a promote is refused',

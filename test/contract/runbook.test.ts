@@ -135,7 +135,7 @@ describe('values of muster.yaml', () => {
 
   test('stand in a script only where they are set', () => {
     const evil = "x'; echo BROKEN OUT; '$(echo BROKEN OUT)\n```\necho BROKEN OUT";
-    if (full.database.kind === 'none') throw new Error('it has a database');
+    if (full.database.kind !== 'aurora-global') throw new Error('it has a database');
     const app: ApplicationConfig = {
       ...full,
       database: { ...full.database, globalCluster: evil, standby: evil, home: evil },

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
 import { ROOT } from '../contract/sources.ts';
-import type { Strategy } from './shop.ts';
+import type { DatabaseKind, Strategy } from './shop.ts';
 import { execute } from './support.ts';
 import { MissingError } from './tools.ts';
 
@@ -16,10 +16,15 @@ export async function checkHistory(commit: string): Promise<void> {
 }
 
 /** Runs `muster package` of a commit, or of this checkout. Returns the package's folder, which is new in `parent`. */
-export async function writePackage(parent: string, strategy: Strategy, commit: string | undefined): Promise<string> {
+export async function writePackage(
+  parent: string,
+  strategy: Strategy,
+  database: DatabaseKind,
+  commit: string | undefined,
+): Promise<string> {
   const folder = mkdtempSync(join(parent, 'package-'));
   const config = join(folder, 'muster.yaml');
-  writeFileSync(config, formatConfig(strategy));
+  writeFileSync(config, formatConfig(strategy, database));
   const cwd = commit === undefined ? ROOT : await extractCommit(parent, commit);
   const env = { ...process.env, AWS_EC2_METADATA_DISABLED: 'true' };
   await execute(process.execPath, ['cli/muster.ts', 'package', '--config', config, '--out', folder], { cwd, env });
@@ -27,12 +32,16 @@ export async function writePackage(parent: string, strategy: Strategy, commit: s
   return folder;
 }
 
-function formatConfig(strategy: Strategy): string {
+function formatConfig(strategy: Strategy, kind: DatabaseKind): string {
   const config = parseDocument(readFileSync(join(import.meta.dirname, 'muster.yaml'), 'utf8'));
   const traffic = ['applications', 'shop', 'traffic'];
   config.setIn([...traffic, 'strategy'], strategy);
   if (strategy !== 'stop')
     for (const key of ['flag', 'healthCheckId', 'interval_s', 'threshold']) config.deleteIn([...traffic, key]);
+  const database = ['applications', 'shop', 'database'];
+  config.setIn([...database, 'kind'], kind);
+  if (kind === 'rds-replica')
+    for (const key of ['globalCluster', 'syncedBelow_ms']) config.deleteIn([...database, key]);
   return String(config);
 }
 

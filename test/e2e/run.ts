@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { checkNamespaces, playInNamespace } from './namespace.ts';
 import { checkHistory, writePackage } from './packages.ts';
 import { SCENARIOS, type Scenario } from './scenarios.ts';
-import type { Strategy } from './shop.ts';
+import type { DatabaseKind, Strategy } from './shop.ts';
 import { installTools, MissingError, TOOLS } from './tools.ts';
 
 const USAGE = `usage: npm run e2e -- [--jobs N] [--commit COMMIT] [--keep] [SCENARIO...]
@@ -54,19 +54,25 @@ function parseOptions(): Options | 'help' {
 /** Returns a line for each scenario that has failed. */
 async function playAll({ scenarios, jobs, commit }: Options, out: string): Promise<readonly string[]> {
   const packages = new Map<string, string>();
-  const getPackage = async (strategy: Strategy, of: string | undefined): Promise<string> => {
-    const key = `${of ?? 'this checkout'} with the strategy ${strategy}`;
+  const getPackage = async (strategy: Strategy, database: DatabaseKind, of: string | undefined): Promise<string> => {
+    const key = `${of ?? 'this checkout'} with ${database} and the strategy ${strategy}`;
     if (!packages.has(key)) console.log(`Packaging ${key}`);
-    const folder = packages.get(key) ?? (await writePackage(out, strategy, of));
+    const folder = packages.get(key) ?? (await writePackage(out, strategy, database, of));
     packages.set(key, folder);
     return folder;
   };
   const failures: string[] = [];
   const playing = new Set<Promise<void>>();
-  for (const [index, [name, { strategy = 'stop', startsAt = commit }]] of scenarios.entries()) {
-    const [firstPackage, latestPackage] = [await getPackage(strategy, startsAt), await getPackage(strategy, commit)];
+  for (const [
+    index,
+    [name, { strategy = 'stop', database = 'aurora-global', startsAt = commit }],
+  ] of scenarios.entries()) {
+    const [firstPackage, latestPackage] = [
+      await getPackage(strategy, database, startsAt),
+      await getPackage(strategy, database, commit),
+    ];
     while (playing.size >= jobs) await Promise.race(playing);
-    const settings = { strategy, firstPackage, latestPackage, python: TOOLS.python, runtime: TOOLS.runtime };
+    const settings = { strategy, database, firstPackage, latestPackage, python: TOOLS.python, runtime: TOOLS.runtime };
     const [folder, began_ms] = [join(out, `${index + 1}-${name}`), Date.now()];
     // Starting takes most of a scenario's CPU time, so the next one starts when this one is up.
     await new Promise<void>((startNext, reject) => {

@@ -5,7 +5,7 @@ import { countOrders, movePlanned, promoteByForce, recoverHome, waitForOrder } f
 import { readText } from './parts/blocks.ts';
 import { listAliases } from './parts/route53.ts';
 import { operate, printExcerpt, readStatus } from './people.ts';
-import { getBalancerName, HOME, STANDBY, type Strategy } from './shop.ts';
+import { type DatabaseKind, getBalancerName, HOME, STANDBY, type Strategy } from './shop.ts';
 import { waitFor } from './support.ts';
 import type { World } from './world.ts';
 
@@ -13,6 +13,8 @@ export interface Scenario {
   readonly summary: string;
   /** `stop` if left out. */
   readonly strategy?: Strategy;
+  /** `aurora-global` if left out. */
+  readonly database?: DatabaseKind;
   /** The released commit whose package is deployed first. */
   readonly startsAt?: string;
   play(world: World): Promise<void>;
@@ -93,6 +95,19 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     async play(world) {
       await readStatus(world);
       await promoteByForce(world);
+    },
+  },
+  replica: {
+    summary:
+      "home is lost, and PromoteReadReplica promotes PostgreSQL's replica; the lost orders are within Muster's bound",
+    database: 'rds-replica',
+    async play(world) {
+      let promotions = 0;
+      world.front.calls.on('answered', ({ action }) => {
+        if (action === 'PromoteReadReplica') promotions += 1;
+      });
+      await promoteByForce(world);
+      assert.equal(promotions, 1, 'Muster must call PromoteReadReplica once.');
     },
   },
   'slow-lag': {

@@ -24,3 +24,5 @@ export const readCertificate = (): { readonly key: string; readonly cert: string
   key: readFileSync('key.pem', 'utf8'),
   cert: readFileSync('cert.pem', 'utf8'),
 });
+
+export type DatabaseKind = 'aurora-global' | 'rds-replica';

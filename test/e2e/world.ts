@@ -15,11 +15,12 @@ import { startRoute53 } from './parts/route53.ts';
 import { Slack } from './parts/slack.ts';
 import { BOT_TOKEN, SIGNING_SECRET, SlackUser } from './parts/slack-user.ts';
 import { type Order, startUsers } from './parts/users.ts';
-import { HOME, type Region, STANDBY, type Strategy } from './shop.ts';
+import { type DatabaseKind, HOME, type Region, STANDBY, type Strategy } from './shop.ts';
 import { narrate, waitFor } from './support.ts';
 
 export interface WorldSettings {
   readonly strategy: Strategy;
+  readonly database: DatabaseKind;
   /** A Python that has moto. */
   readonly python: string;
   /** The entry point of aws-lambda-ric. */
@@ -53,7 +54,7 @@ export async function startWorld(settings: WorldSettings): Promise<World> {
     startMoto(settings.python),
     databases.start(),
   ]);
-  const balancers = await createAccount(settings.strategy);
+  const balancers = await createAccount(settings.strategy, settings.database);
   lambda.usePackage(settings.firstPackage);
   const url = await connectSlack(await deployStacks(settings.firstPackage, 'CreateStack'));
   const regions = {
@@ -65,7 +66,7 @@ export async function startWorld(settings: WorldSettings): Promise<World> {
   await waitFor('the first order', () => orders.some(({ region }) => region === HOME));
   const listOrders = (): Promise<string> => databases.query(STANDBY, 'select id from orders').catch(() => '');
   await waitFor('the standby to have an order', async () => (await listOrders()) !== '');
-  const lag_ms = publishLag(databases, faults);
+  const lag_ms = publishLag(databases, faults, settings.database);
   await waitFor('a data point of the lag', () => lag_ms.has(STANDBY));
   const ledger = await followLedger(front);
   startTriggers(lambda, ledger);

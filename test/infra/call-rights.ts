@@ -3,6 +3,7 @@ import { listDependentActions } from '../../infra/grants/dependent.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import type { CallRecord } from '../../simulator/aws/faults.ts';
 import { anywhere, arn, ask, CALLED, type Input, type Known, type Rights, text } from './asked.ts';
+import { handedOn, INSTANCE_RIGHTS, tagging } from './instance-rights.ts';
 import type { Asked } from './policy-evaluator.ts';
 import { READINESS_RIGHTS } from './readiness-rights.ts';
 import { ROUTE_53_RIGHTS } from './route-53-rights.ts';
@@ -85,26 +86,6 @@ const snapshot = (name: unknown, region: string): string =>
   text(name).startsWith('arn:') ? text(name) : arn('rds', region, `cluster-snapshot:${text(name)}`);
 const globalCluster = (input: Input): string =>
   arn('rds', '', `global-cluster:${text(input['GlobalClusterIdentifier'])}`);
-/** Tags are asked with the keys that the request sets; nothing is asked of a request without. */
-const tagging = (input: Input, resource: string): readonly Asked[] => {
-  const tags = Array.isArray(input['Tags']) ? (input['Tags'] as { Key?: unknown }[]) : [];
-  if (tags.length === 0) return [];
-  return [ask('rds:AddTagsToResource', resource, { 'aws:TagKeys': tags.map(({ Key }) => text(Key)) })];
-};
-/** The further rights that RDS requires of the caller: for the role that it hands on, and for the key that RDS will use. */
-const handedOn = (input: Input, region: string): readonly Asked[] => {
-  const role = input['MonitoringRoleArn'];
-  const key = input['KmsKeyId'];
-  const viaRds = { 'kms:ViaService': `rds.${region}.amazonaws.com` };
-  return [
-    ...(role === undefined
-      ? []
-      : [ask('iam:PassRole', text(role), { 'iam:PassedToService': 'monitoring.rds.amazonaws.com' })]),
-    ...(key === undefined
-      ? []
-      : ['kms:CreateGrant', 'kms:DescribeKey'].map((action) => ask(action, text(key), viaRds))),
-  ];
-};
 /** Needs the global cluster and the member, both. */
 const globalMove =
   (action: string, member: string): Rights =>
@@ -133,6 +114,7 @@ const scheduleArn = (input: Input, region: string): string =>
   arn('scheduler', region, `schedule/${text(input['GroupName']) || 'default'}/${text(input['Name'])}`);
 
 const RIGHTS: Readonly<Record<string, Rights>> = {
+  ...INSTANCE_RIGHTS,
   ...READINESS_RIGHTS,
   'dynamodb:Query': (input, call, known) => [
     ask('dynamodb:Query', table(input, call), {
@@ -278,8 +260,6 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   'rds:DescribeDBClusters': (input, { region }) => [
     ask('rds:DescribeDBClusters', arn('rds', region, `cluster:${text(input['DBClusterIdentifier']) || '*'}`)),
   ],
-  // Filtered, so that IAM is asked about all of them.
-  'rds:DescribeDBInstances': (_, { region }) => [ask('rds:DescribeDBInstances', arn('rds', region, 'db:*'))],
   'rds:SwitchoverGlobalCluster': globalMove('rds:SwitchoverGlobalCluster', 'TargetDbClusterIdentifier'),
   'rds:FailoverGlobalCluster': globalMove('rds:FailoverGlobalCluster', 'TargetDbClusterIdentifier'),
   'rds:RemoveFromGlobalCluster': globalMove('rds:RemoveFromGlobalCluster', 'DbClusterIdentifier'),

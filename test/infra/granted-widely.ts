@@ -58,6 +58,7 @@ const HOME_INSTANCES = ['orders-and-carts', 'shop-production-orders-and-carts-au
 const STALE_SNAPSHOTS = [
   'rds:us-east-1:111122223333:cluster-snapshot:muster-stale-shop-production-orders-and-carts-auro*',
 ];
+const INSTANCE_SNAPSHOTS = ['rds:us-east-1:111122223333:snapshot:muster-stale-shop-use1-*'];
 const GROUPS = ['us-east-1', 'us-west-2'].flatMap((region) =>
   ['shop-orders', 'shop-web'].map(
     (group) => `autoscaling:${region}:111122223333:autoScalingGroup:*:autoScalingGroupName/${group}`,
@@ -69,6 +70,7 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   AddInstance: ['subgrp:*', 'pg:default*', 'og:default*'].map((group) => `rds:us-west-2:111122223333:${group}`),
   BuildLogs: ['logs:us-east-1:111122223333:log-group:/aws/codebuild/shop-apply:log-stream:*'],
   CreateHome: HOME_INSTANCES,
+  CreateReplica: ['subgrp', 'pg', 'og'].map((type) => `rds:us-east-1:111122223333:${type}:*`),
   DeleteInstances: HOME_INSTANCES,
   FollowExperiments: ['fis:us-west-2:111122223333:experiment/*'],
   KeepSnapshots: [
@@ -89,6 +91,8 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   SeeGroupActivities: ['*'],
   SeeGroupSchedules: ['*'],
   SeeGroups: ['*'],
+  SeeInstanceGroups: ['subgrp', 'pg'].map((type) => `rds:us-east-1:111122223333:${type}:*`),
+  SeeInstanceSnapshots: INSTANCE_SNAPSHOTS,
   SeeListeners: ['*'],
   SeeOffer: ['*'],
   SeeOwnSnapshots: STALE_SNAPSHOTS,
@@ -99,7 +103,9 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   StartExperiments: ['fis:us-west-2:111122223333:experiment/*'],
   SuspendGroups: GROUPS,
   TagHome: HOME_INSTANCES,
+  TagInstanceSnapshots: INSTANCE_SNAPSHOTS,
   TagSnapshots: STALE_SNAPSHOTS,
+  TakeInstanceSnapshots: INSTANCE_SNAPSHOTS,
   TakeSnapshots: STALE_SNAPSHOTS,
 };
 
@@ -116,5 +122,6 @@ export const CONDITIONS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(REVIEWED.map(({ sid, conditions }) => [sid, conditions])),
   FisServiceRole: 'StringEquals iam:AWSServiceName',
   ScheduleRoles: 'StringEquals iam:PassedToService',
+  MarkStale: 'ForAllValues:StringEquals aws:TagKeys',
   ListTasks: 'ArnEquals ecs:cluster',
 };

@@ -27,6 +27,7 @@ const PREVENTING = [
   'approvals.promote.expires_minutes',
   'traffic.strategy',
   'database.syncedBelow_ms',
+  'services',
   'services.*.active.desired',
   'services.*.worker',
   'drill.record',

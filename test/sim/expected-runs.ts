@@ -258,6 +258,11 @@ export const ELSEWHERE: readonly string[] = [
   'armed-declined',
   'armed-home-returns',
   'armed-short-cut',
+  // replica.test.ts
+  'replica',
+  'replica-planned',
+  'replica-backing-up',
+  'replica-broken',
   // own-steps.test.ts
   'own-steps',
   'own-step-fails',

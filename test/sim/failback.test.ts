@@ -7,6 +7,7 @@ import {
   OWN_WAY,
   playWays,
   RECORD_WAYS,
+  REPLICA_WAYS,
   STALE_WAYS,
   STORE_WAYS,
   WAYS,
@@ -16,6 +17,7 @@ test('each scenario of the way home has its row', () => {
   const rows = [
     ...WAYS,
     ...STALE_WAYS,
+    ...REPLICA_WAYS,
     ...MADE_AGAIN_WAYS,
     ...STORE_WAYS,
     ...RECORD_WAYS,

@@ -52,6 +52,12 @@ export const STALE_WAYS: readonly Way[] = [
   { scenario: 'without-slack-home', ...home },
 ];
 
+/** The database is an instance with a read replica: `replica.test.ts`. */
+export const REPLICA_WAYS: readonly Way[] = [
+  { scenario: 'replica-comes-home', ...home },
+  { scenario: 'replica-creation-fails', ...home },
+];
+
 /** Its names or AWS's offer stand in the way of making it again: `made-again.test.ts`. */
 export const MADE_AGAIN_WAYS: readonly Way[] = [
   { scenario: 'home-cannot-be-made-again', ...home },

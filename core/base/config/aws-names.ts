@@ -86,6 +86,8 @@ const NAMING_RULES = {
     arn: ['rds', 'pg:'],
     inStandby: true,
   },
+  homeInstance: { says: "the identifier of home's DB instance", ...RDS_NAMING, arn: ['rds', 'db:'] },
+  standbyInstance: { says: "the read replica's identifier", ...RDS_NAMING, arn: ['rds', 'db:'] },
   globalDatastore: {
     says: "the Global Datastore's id, such as 'ldgnf-sessions'",
     name: NAME_PATTERN,

@@ -2,6 +2,26 @@ import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
 import { integerSchema, patternSchema, Region } from './values.ts';
 
+/**
+ * Who recreates home's database if it is stale or gone: Muster, from its recorded setup, a CodeBuild project that
+ * applies the infrastructure code, or people, whom Muster asks. Muster always checks that it exists.
+ */
+const Recreate = v.optional(
+  v.union(
+    [
+      v.picklist(['api', 'by-hand']),
+      v.strictObject({
+        terraform: v.strictObject({
+          project: awsNameSchema('project'),
+          region: Region,
+        }),
+      }),
+    ],
+    "write 'api', 'by-hand' or 'terraform: { project, region }'",
+  ),
+  'api',
+);
+
 export const Database = v.variant(
   'kind',
   [
@@ -46,32 +66,24 @@ export const Database = v.variant(
       /** In a failback, home follows when its replication lag has stayed below this for that long. */
       syncedBelow_ms: v.optional(integerSchema(1, 600_000), 1_000),
       syncedFor_minutes: v.optional(integerSchema(1, 120), 5),
-      /**
-       * Who recreates home's cluster if it is stale or gone: Muster, from its recorded setup, a CodeBuild project that
-       * applies the infrastructure code, or people, whom Muster asks. Muster always checks that the cluster exists.
-       */
-      recreate: v.optional(
-        v.union(
-          [
-            v.picklist(['api', 'by-hand']),
-            v.strictObject({
-              terraform: v.strictObject({
-                project: awsNameSchema('project'),
-                region: Region,
-              }),
-            }),
-          ],
-          "write 'api', 'by-hand' or 'terraform: { project, region }'",
-        ),
-        'api',
-      ),
+      recreate: Recreate,
       /**
        * After a forced failover, Aurora tries to save the old writer's unreplicated writes in a snapshot, once its
        * region is back. The snapshot may never come. Muster stops searching so long after home answers again.
        */
       rescueWithin_days: v.optional(integerSchema(1, 35), 7),
     }),
+    v.strictObject({
+      kind: v.literal('rds-replica'),
+      home: awsNameSchema('homeInstance'),
+      standby: awsNameSchema('standbyInstance'),
+      maxLoss_s: integerSchema(0, 86_400),
+      /** A promotion includes a reboot, and AWS names no upper limit for it. */
+      stuckAfter_minutes: v.optional(integerSchema(2, 120), 10),
+      syncedFor_minutes: v.optional(integerSchema(1, 120), 5),
+      recreate: Recreate,
+    }),
     v.strictObject({ kind: v.literal('none') }),
   ],
-  "write 'aurora-global' or 'none' ('rds-replica' is not supported yet)",
+  "write 'aurora-global', 'rds-replica' or 'none'. DocumentDB and Neptune are not supported",
 );

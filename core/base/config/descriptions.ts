@@ -149,12 +149,12 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   'applications.<name>.database': {
-    says: 'Its Aurora Global Database.',
+    says: 'Its Aurora Global Database, or its RDS instance with a read replica in the standby.',
     keys: {
-      kind: '`aurora-global`, or `none` without any other key. `database: none` is short for that.',
+      kind: '`aurora-global`, `rds-replica` (RDS for PostgreSQL, MySQL or MariaDB), or `none` without any other key. `database: none` is short for that.',
       globalCluster: 'The global cluster. It belongs to one application, because it moves with it.',
-      home: 'The identifier of the cluster in home.',
-      standby: 'The identifier of the cluster in the standby, which becomes the writer.',
+      home: 'The identifier of the cluster or DB instance in home.',
+      standby: 'The identifier of the cluster or read replica in the standby, which becomes the writer.',
       homeInstances:
         "Home's instances whose names do not begin with the cluster's, such as those that the CDK names. A name may end in `*`: `application-autoscaling-*` for replicas that Aurora adds. Muster's roles reach no others, and a failback that must delete home's stale database stops before it deletes anything. `muster doctor` prints the line.",
       'addInstance.class':
@@ -166,11 +166,11 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
       writesThrough:
         "The endpoint that the application writes to: `cluster` (each region's tasks write to their own cluster) or `global` (the global writer endpoint). With `global`, tasks in the standby can write to the old writer for a while. So the report bounds the loss only if home was silent throughout. Write forwarding has the same effect; Muster reads that setting from RDS.",
       stuckAfter_minutes:
-        'When a switchover, failover or detach counts as stuck. People are then asked to approve the next method, or to wait.',
+        'When a switchover, failover, detach or promotion counts as stuck. People are then asked to approve the next method, or to wait.',
       syncedBelow_ms: "Before a failback, home's replication lag must stay below this value.",
-      syncedFor_minutes: 'How long it must stay below `syncedBelow_ms`.',
+      syncedFor_minutes: 'How long it must stay below `syncedBelow_ms`, or below 10 s for a read replica.',
       recreate:
-        "How home's cluster is created again after its deletion: `api` (Muster does it, with the old settings), `by-hand` (Muster asks, and continues when it sees the cluster), or `terraform`.",
+        "How home's database is created again after its deletion: `api` (Muster does it, with the old settings), `by-hand` (Muster asks, and continues when it sees the cluster), or `terraform`.",
       'recreate.terraform.project': 'The CodeBuild project that applies the infrastructure code.',
       'recreate.terraform.region': 'Its region.',
       rescueWithin_days:
@@ -178,7 +178,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
     holders: {
       addInstance: 'The instance that Muster adds to a headless or small standby.',
-      'recreate.terraform': "The infrastructure code creates home's cluster.",
+      'recreate.terraform': "The infrastructure code creates home's database.",
     },
   },
   'applications.<name>.data[]': {

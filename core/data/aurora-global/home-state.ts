@@ -3,6 +3,7 @@ import { isNotFound } from '../../base/observed.ts';
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import type { FailbackFacts } from '../database-plan.ts';
 import { findMember, getWriterKind, isHeadless, isStandalone } from '../database-state.ts';
+import { describeHomeUse } from '../rebuild.ts';
 import type { AuroraApp } from './config.ts';
 
 /**
@@ -62,15 +63,10 @@ export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): H
 
 /** Judges a home cluster that does not follow the active writer. The data of the two has diverged. */
 function evaluateDetachedHome(app: AuroraApp, topology: FailbackFacts, home: ClusterObserved): HomeDatabaseState {
-  const { traffic, homeServices } = topology;
   const old = home.memberOf === undefined ? 'a cluster of its own' : 'the writer of the old global cluster';
   const stale = `${home.arn} is ${old}, and does not follow the active writer in ${app.standby}`;
-  const running = homeServices.flatMap((service) =>
-    service.known && service.value.running > 0 ? [service.value.name] : [],
-  );
-  const isRoutedHome = traffic.known && (traffic.value.answer === 'home' || traffic.value.answer === 'mixed');
-  if (running.length === 0 && !isRoutedHome) return { state: 'stale', home, why: stale };
-  const users = isRoutedHome ? 'users are led there' : `tasks run there (${running.join(', ')})`;
+  const users = describeHomeUse(topology);
+  if (users === undefined) return { state: 'stale', home, why: stale };
   return { state: 'two-writers', why: `${stale}; ${users}, so that both may be taking writes` };
 }
 

@@ -18,6 +18,9 @@ export const DETACH_REFUSAL_NOTICE =
 
 export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   service: 'Aurora',
+  title: null,
+  noun: plan.method,
+  retryRefusal_s: 180,
   call: describeCall(plan),
   duration_s: estimateDuration_s(plan),
   isLossless: plan.method === 'switchover',
@@ -26,6 +29,7 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   oldSide: plan.method === 'detach' ? 'stale' : 'follows',
   changesEndpoint: true,
   mayRescueWrites: true,
+  standbyCommands: [],
   fallback: plan.fallback && describeFallback(plan.fallback, `The ${plan.method} did not come to its end`),
   // A switchover itself waits until everything is copied.
   findCallObstacle: null,

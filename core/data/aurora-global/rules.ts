@@ -28,8 +28,12 @@ export function createAuroraRules(database: Aurora, { home, standby }: Regions):
     plannedFence: 'workers',
     stuckAfter_s: database.stuckAfter_minutes * 60,
     recreate: database.recreate,
+    // The step after it waits until the volume is copied.
+    creationLimit_s: 2 * 3600,
     sync: createSyncRules(database, standby),
     planPromote: (facts, choice) => planAuroraPromote(app, facts, choice),
+    // Aurora's metric ends with its source.
+    findLagBefore: ({ lag }) => lag,
     acceptLoss_s: ({ plan }, expected_s) => {
       if (plan.method === 'switchover') return 0;
       return expected_s.known ? Math.max(database.maxLoss_s, Math.ceil(expected_s.value)) : null;

@@ -17,9 +17,11 @@ export const NO_DATABASE_RULES: DatabaseRules = {
   plannedFence: 'workers',
   stuckAfter_s: 600,
   recreate: null,
+  creationLimit_s: 0,
   sync: null,
   planPromote: ({ home }) => ({ ...EMPTY_DECISION, forced: home.verdict !== 'healthy', loss: 'no-database' }),
   // Muster does not ask again about the loss of a store.
+  findLagBefore: ({ lag }) => lag,
   acceptLoss_s: ({ forced }, expected_s) => (!forced || (expected_s.known && expected_s.value === 0) ? 0 : null),
   findWritesAcross: () => null,
   findMisnamed: () => undefined,
@@ -32,6 +34,9 @@ export const NO_DATABASE_RULES: DatabaseRules = {
 
 export const NO_MOVE_RULES: MoveRules = {
   service: 'AWS',
+  title: null,
+  noun: 'move',
+  retryRefusal_s: 0,
   call: null,
   duration_s: [0, 60],
   isLossless: true,
@@ -40,6 +45,7 @@ export const NO_MOVE_RULES: MoveRules = {
   oldSide: 'unchanged',
   changesEndpoint: false,
   mayRescueWrites: false,
+  standbyCommands: [],
   fallback: null,
   findCallObstacle: null,
   describeFence: (from) => ({

@@ -3,6 +3,7 @@ import { type Capacity, DAEMON_STOP_HINT, planStop, toCapacity } from '../../aws
 import type { Change } from '../../aws/changes.ts';
 import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
+import { needsWritesStopped } from '../../data/kinds.ts';
 import { isWorker, listServicesToFence } from '../../plan/capacity-calls.ts';
 import type { Plan } from '../../plan/plan.ts';
 import {
@@ -205,7 +206,7 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { p
   const users = formatListenerDetail(observation);
   switch (fence) {
     case 'fenced':
-      return `${forced ? 'nothing' : 'no worker'} runs in ${from} any more${users}`;
+      return `${forced || needsWritesStopped(plan) ? 'nothing' : 'no worker'} runs in ${from} any more${users}`;
     case 'closed':
       return `users of ${from} get a 503 (confirmed), and its tasks were told to stop; still draining: ${atWork}`;
     case 'draining':

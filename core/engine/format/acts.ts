@@ -11,7 +11,9 @@ export function formatAct(act: Act): string {
       return act.again === true ? `${set} again; it was set back (${act.says ?? ''})` : set;
     }
     case 'move-writer':
-      return `${act.method} of ${act.globalCluster} to ${act.target}`;
+      return act.isReplica
+        ? `promote the read replica ${act.target}`
+        : `${act.method} of ${act.globalCluster} to ${act.target}`;
     case 'put-flag':
       return `put the flag ${act.flag}`;
     case 'remove-flag':
@@ -64,6 +66,8 @@ export function formatAct(act: Act): string {
       return `create the cluster ${act.cluster} as a follower of ${act.source}`;
     case 'create-instance':
       return `create the instance ${act.instance} of ${act.cluster}`;
+    case 'create-replica':
+      return `create ${act.instance} as a read replica of ${act.source}`;
     case 'apply-code':
       return `apply the infrastructure code that makes ${act.cluster}, try ${act.attempt}`;
     case 'plan-code':

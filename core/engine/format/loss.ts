@@ -1,4 +1,5 @@
 import { known } from '../../base/observed.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import { largestLoss_s, NO_STORE_REASON } from '../../data/stores.ts';
 import type { Plan, PlanFacts } from '../../plan/plan.ts';
 import { quoteForReport } from './block-kit.ts';
@@ -25,7 +26,7 @@ export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRo
 
 function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRounded: boolean): string {
   const { method } = plan.database;
-  if (method === 'switchover') return `none: a switchover waits until ${plan.to} has everything`;
+  if (method === 'switchover') return `none: ${getMoveRules(plan).whyComplete} until ${plan.to} has everything`;
   const { expectedLoss_s: loss, lag } = facts;
   if (method === 'adopt') return `unknown: ${loss.known ? 'not measured by Muster' : quoteForReport(loss.why)}`;
   if (!loss.known)

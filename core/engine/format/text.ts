@@ -89,9 +89,12 @@ const METHOD_TITLES: Readonly<Record<DatabaseMethod, string>> = {
 
 export const methodTitle = (method: DatabaseMethod): string => METHOD_TITLES[method];
 
+/** Returns the title of a plan's method, in the words of its kind of database. */
+export const formatMethodTitle = (plan: Plan): string => getMoveRules(plan).title ?? methodTitle(plan.database.method);
+
 /** Returns the title of the plan's method between two texts, or nothing if the plan moves no database. */
-export const formatMethod = ({ database: { method } }: Plan, before: string, after = ''): string =>
-  method === 'none' ? '' : `${before}${methodTitle(method)}${after}`;
+export const formatMethod = (plan: Plan, before: string, after = ''): string =>
+  plan.database.method === 'none' ? '' : `${before}${formatMethodTitle(plan)}${after}`;
 
 /** `3 to 12 minutes`, or `at least 3 minutes`: an estimate needs no seconds. */
 export function formatDowntime({

@@ -4,6 +4,7 @@ import { checkEach, type ReadinessCheck } from '../../checks/check.ts';
 import { EC2_CHECKS } from '../../compute/ec2/checks.ts';
 import { ECS_CHECKS } from '../../compute/ecs/checks.ts';
 import { AURORA_CHECKS } from '../../data/aurora-global/checks.ts';
+import { REPLICA_CHECKS } from '../../data/rds-replica/checks.ts';
 import { ARC_CHECKS } from '../../traffic/arc/checks.ts';
 import { RECORD_CHECKS } from '../../traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../traffic/stop/checks.ts';
@@ -27,7 +28,11 @@ const TRAFFIC_CHECKS: ChecksByKind<TrafficConfig['strategy']> = {
   arc: ARC_CHECKS,
 };
 const COMPUTE_CHECKS: ChecksByKind<ServiceConfig['kind']> = { ecs: ECS_CHECKS, ec2: EC2_CHECKS };
-const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = { 'aurora-global': AURORA_CHECKS, none: [] };
+const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = {
+  'aurora-global': AURORA_CHECKS,
+  'rds-replica': REPLICA_CHECKS,
+  none: [],
+};
 const GENERAL_CHECKS = [
   loadBalancedGroups,
   ipv6,

@@ -1,6 +1,7 @@
 import { addDays, type Day, formatDay, toLocalTime } from '../../base/calendar.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { messageUrl } from '../../engine/format/link.ts';
 import { formatDuration } from '../../engine/format/text.ts';
@@ -10,6 +11,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { LOCK_REMINDER_DAYS } from '../../engine/person-locks.ts';
 import { getModeRules, getRunMode } from '../../plan/live-drill.ts';
 import { formatCommand } from '../../plan/requests.ts';
+import { formatStaleStandby } from '../../slack/messages/follow-ups.ts';
 import { formatLock } from '../../slack/messages/locks.ts';
 import { wasIsolationStopped } from '../../steps/isolate/result.ts';
 import { hasNoStandby } from '../../steps/report/failback-summary.ts';
@@ -58,7 +60,8 @@ export function formatLastRecovery(
 }
 
 /**
- * Returns a reminder if the application runs in its standby region. It begins on the day after the move.
+ * Returns a reminder if the application runs in its standby region, or has left a stale database there. It begins on the
+ * day after the move.
  */
 export function findAwayFromHomeIssue(
   application: string,
@@ -68,8 +71,13 @@ export function findAwayFromHomeIssue(
   today: Day,
 ): OpenIssue | undefined {
   const moved = findDecidingOperation(recent);
-  if (moved?.ended === undefined || moved.plan.to !== standby) return undefined;
+  if (moved?.ended === undefined) return undefined;
   const on = toLocalDay(moved.ended.at, timeZone);
+  if (moved.plan.to !== standby) {
+    const { standbyCommands } = getMoveRules(moved.plan);
+    if (standbyCommands.length === 0 || !hasNoStandby(moved)) return undefined;
+    return { id: `standby:${moved.id}`, days: [addDays(on, 1)], says: formatStaleStandby(standby, standbyCommands) };
+  }
   const noStandbyNote = hasNoStandby(moved) ? ', without a standby' : '';
   const says = `It runs in ${standby} since ${formatDay(on, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatCommand('failback', application)}\`.`;
   return { id: `away:${moved.id}`, days: [addDays(on, 1)], says };

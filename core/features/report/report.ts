@@ -5,7 +5,7 @@ import { formatNamesById } from '../../base/people.ts';
 import type { StoreLoss } from '../../data/store.ts';
 import { formatLoss } from '../../engine/format/loss.ts';
 import { formatResourceInRegion, formatValue } from '../../engine/format/resources.ts';
-import { formatUtc, kindTitle, methodTitle, planTitle, stepTitle } from '../../engine/format/text.ts';
+import { formatMethodTitle, formatUtc, kindTitle, planTitle, stepTitle } from '../../engine/format/text.ts';
 import type { OperationOutcome } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { DriftState } from '../../engine/report.ts';
@@ -159,7 +159,7 @@ function buildScope({ plan, facts }: Operation): OperationReport['scope'] {
   return {
     from: plan.from,
     to: plan.to,
-    database: methodTitle(plan.database.method),
+    database: formatMethodTitle(plan),
     services: plan.capacity.map(({ service }) => service),
     ...(counts.length === 0 ? {} : { counts }),
     traffic: getTrafficMove(plan) === undefined ? 'not moved' : `${formatTrafficNames(plan.traffic)} by ${strategy}`,

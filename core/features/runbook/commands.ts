@@ -3,7 +3,7 @@ import { getMinimumHealthy } from '../../aws/capacity.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { shellQuote } from '../../base/shell.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
-import { getDatabaseRunbook } from '../../data/kinds.ts';
+import { getDatabaseRules, getDatabaseRunbook } from '../../data/kinds.ts';
 import { listOneRegionTables } from '../../data/stores.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { listServicesToFence } from '../../plan/capacity-calls.ts';
@@ -34,6 +34,12 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
         `aws elbv2 create-rule --region ${app.home} --listener-arn ${shellQuote(arn)} --priority 1 --conditions 'Field=path-pattern,Values=*' --actions 'Type=fixed-response,FixedResponseConfig={StatusCode=503,ContentType=text/plain,MessageBody=muster-fence}'`,
       ]),
       ...listServicesToFence({ forced: mode === 'forced' }, app).flatMap((service) => listStopCommands(service, app)),
+      ...(mode === 'planned' && getDatabaseRules(app).plannedFence === 'everything'
+        ? [
+            ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
+            '# Go on only when no task runs any more.',
+          ]
+        : []),
     ],
     expect: 'a desired count of 0.',
     otherwise:

@@ -37,8 +37,9 @@ const formatGlobalStatus = ({ status, failover }: DatabaseObserved): string =>
 
 function formatStandbyCluster(
   state: DatabaseObserved,
-  { status, instances }: Extract<DatabaseObserved['standbyCluster'], { known: true }>['value'],
+  { status, instances, source }: Extract<DatabaseObserved['standbyCluster'], { known: true }>['value'],
 ): string {
+  if (state.replica !== undefined) return `${status}, ${source === undefined ? 'no replica' : 'a read replica'}`;
   return `${status}, ${formatInstances(instances)}${isStandalone(state) ? ', in no global cluster' : ''}`;
 }
 
@@ -53,7 +54,7 @@ function getFollowerLag(state: DatabaseObserved): DatabaseObserved['lag'] {
 function buildLagStatus(database: Observed<DatabaseObserved>): Pick<DatabaseStatus, 'lag_ms' | 'lagAge_s' | 'lagWhy'> {
   const lag = database.known ? getFollowerLag(database.value) : database;
   return lag.known
-    ? { lag_ms: lag.value.lag_ms, lagAge_s: lag.value.age_s, lagWhy: null }
+    ? { lag_ms: lag.value.newest_ms ?? lag.value.lag_ms, lagAge_s: lag.value.age_s, lagWhy: null }
     : { lag_ms: null, lagAge_s: null, lagWhy: lag.why };
 }
 
@@ -69,5 +70,6 @@ export function isReplicating({ database }: Topology, app: ApplicationConfig): b
   if (writerKind === 'standalone') return false;
   const other =
     writerKind === undefined ? findMember(state, arn) : state.members.find(({ region }) => region === app.home);
+  if (state.replica !== undefined) return other !== undefined && (other.synchronization ?? 'connected') === 'connected';
   return other !== undefined && other.synchronization !== 'pending-resync';
 }

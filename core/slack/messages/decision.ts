@@ -1,5 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
+import { needsWritesStopped } from '../../data/kinds.ts';
 import { findDeletedName, getDeletion } from '../../data/rebuild.ts';
 import { NO_STORE_REASON } from '../../data/stores.ts';
 import { formatSingleApproverWarning, getApprovalRule } from '../../engine/approvals.ts';
@@ -187,7 +188,7 @@ function formatFallbackChoice(operation: Operation, before: Plan | undefined): s
   if ((method !== 'failover' && method !== 'detach') || before === undefined || before.database.method === method)
     return '';
   const keeps = getDeclineEffect(operation) === 'waits' ? '. *Decline* keeps waiting' : '';
-  return `. *Approve* ${calls[method]} instead${keeps}`;
+  return `. *Approve* ${needsWritesStopped(before) ? 'promotes the replica by force' : calls[method]} instead${keeps}`;
 }
 
 /** Unknown is never zero. */

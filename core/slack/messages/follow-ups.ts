@@ -22,8 +22,14 @@ export function formatFollowUp(followUp: FollowUp, runbookUrl: string | undefine
     case 'pin':
       return 'The health check is not pinned yet. Leave the flag in S3. Muster tries every minute.';
     case 'standby':
-      return '*There is no standby now.*';
+      return followUp.commands === undefined
+        ? '*There is no standby now.*'
+        : formatStaleStandby(region, followUp.commands);
     default:
       return assertNever(followUp);
   }
 }
+
+/** Returns what people do about a standby that only they can replace. */
+export const formatStaleStandby = (region: string, commands: readonly string[]): string =>
+  `*NO STANDBY:* the database in ${region} is stale. Replace it, and wait for each command's result: ${commands.map((command) => `\`${command}\``).join(', then ')}.`;

@@ -17,9 +17,9 @@ import {
 import { formatLossShort } from '../../engine/format/loss.ts';
 import {
   formatDowntime,
+  formatMethodTitle,
   formatSlackDateTime,
   kindTitle,
-  methodTitle,
   prefixIfDrill,
 } from '../../engine/format/text.ts';
 import type { PersonLock, PlanChoice } from '../../engine/ledger.ts';
@@ -120,7 +120,7 @@ export function renderAlternatives({ request: { choices }, facts }: Operation, t
   if (proposed === undefined || costs.length === 0) return [];
   const lines = costs
     .slice(0, 4)
-    .map((choice) => `• *${methodTitle(choice.plan.database.method)}:* ${formatChoiceCost(choice)}.`);
+    .map((choice) => `• *${formatMethodTitle(choice.plan)}:* ${formatChoiceCost(choice)}.`);
   return [section([facts.stay === undefined ? title : '*What moving would cost*', ...lines].join('\n'))];
 }
 
@@ -145,7 +145,7 @@ function renderMethodInput({ request: { choices, replaced }, facts, plan: { from
   const moves = choices.slice(0, 5).map(
     ({ choice, plan, facts: own }, index): Option => ({
       text: plainText(
-        `${methodTitle(plan.database.method)}${index === 0 && facts.stay === undefined ? ' (proposed)' : ''}`,
+        `${formatMethodTitle(plan)}${index === 0 && facts.stay === undefined ? ' (proposed)' : ''}`,
         SLACK_LIMITS.option,
       ),
       description: plainText(formatLossShort(plan, own), SLACK_LIMITS.option),

@@ -145,7 +145,8 @@ function listToDos(operation: Operation, { report }: Ended, { deployment }: Conf
     ...format('code', 'snapshot', 'pin'),
   ];
   const [noStandby] = format('standby');
-  if (noStandby !== undefined) return [...left, `${noStandby} ${formatNextCommand(operation)}`];
+  if (noStandby !== undefined)
+    return [...left, needsNoFollowUp(operation) ? noStandby : `${noStandby} ${formatNextCommand(operation)}`];
   return left.length > 0 && needsNoFollowUp(operation) ? left : [...left, formatNextCommand(operation)];
 }
 

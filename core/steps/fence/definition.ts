@@ -32,7 +32,7 @@ export const fence: StepDefinition<'fence', FenceData> = {
   id: 'fence',
   comment: 'Keeps the region being left from writing, as far as it answers within its bound.',
   side: 'from',
-  permissions: FENCE_PERMISSIONS,
+  permissions: [...FENCE_PERMISSIONS, 'stop-writers:from'],
   data: v.object({ fence: FenceStateSchema }),
   shares: { kinds: ['listener', 'load balancer', 'target group'], says: 'its users are not turned away' },
   describe: (plan, app) => {

@@ -33,6 +33,7 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
   permissions: [
     ...PLAN_PERMISSIONS,
     'read-lock',
+    'read-shape',
     'move-database',
     'add-instance',
     'verify-votes',

@@ -7,6 +7,7 @@ import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
 import { rescueSnapshot } from '../rescue-snapshot/definition.ts';
+import { snapshotStale } from '../snapshot-stale/definition.ts';
 
 /**
  * Returns the operations since an application left the region to which `operation` returns it, oldest first. The first
@@ -78,6 +79,8 @@ function formatPromoteLoss({ plan, ended }: Operation): string {
 }
 
 function formatRescue(operation: Operation, away: Operation): string {
+  const stale = getMoveRules(away.plan).mayRescueWrites ? undefined : getStepData(operation, snapshotStale)?.snapshot;
+  if (stale != null) return `Kept: the snapshot ${stale} in ${away.plan.from}, with all that the old database had`;
   if (!away.plan.forced) return 'No snapshot was kept, and none is needed';
   const kept =
     getStepData(operation, rescueSnapshot)?.copy ??

@@ -22,7 +22,7 @@ import {
   isInstanceServing,
   NO_GLOBAL_CLUSTER,
 } from '../../../core/data/database-state.ts';
-import { parseClusterName } from '../../../core/data/rebuild.ts';
+import { isFailedStatus, parseClusterName } from '../../../core/data/rebuild.ts';
 import { type DatabaseShape, omitDefaultGroups } from '../../../core/data/shape.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import type {
@@ -164,17 +164,13 @@ function createCluster(
   );
 }
 
-const FAILED_STATUS_PATTERN = /^(failed|inaccessible-.+|incompatible-.+)$/;
-
 function planInstances(
   client: RDSClient,
   name: string,
   home: ClusterDetails,
   shape: DatabaseShape | undefined,
 ): RebuildProgress | undefined {
-  const broken = [{ id: name, status: home.status }, ...home.instances].filter(({ status }) =>
-    FAILED_STATUS_PATTERN.test(status),
-  );
+  const broken = [{ id: name, status: home.status }, ...home.instances].filter(({ status }) => isFailedStatus(status));
   if (broken.length > 0) {
     const what = broken.map(({ id, status }) => `${id} is ${status}`).join(', ');
     const why = `AWS did not bring it up: ${what}. Delete it by hand (docs/steps.md, section "recreate-home"); Retry makes it again`;

@@ -80,17 +80,17 @@ function listUnrestoredSettings(described: DBCluster): readonly string[] {
   ];
 }
 
-type Nullable<T> = { readonly [K in keyof T]: T[K] | undefined };
+export type Nullable<T> = { readonly [K in keyof T]: T[K] | undefined };
 
 const listSecurityGroupIds = (groups: DBCluster['VpcSecurityGroups']): string[] =>
   (groups ?? []).flatMap(({ VpcSecurityGroupId }) => VpcSecurityGroupId ?? []);
 
 /** Leaves out tags that begin with `aws:`, which only AWS can set. */
-const withoutAwsTags = (tags: readonly Tag[] | undefined): Tag[] =>
+export const withoutAwsTags = (tags: readonly Tag[] | undefined): Tag[] =>
   (tags ?? []).filter(({ Key }) => Key !== undefined && !Key.startsWith('aws:'));
 
 /** Leaves out what AWS did not describe. Also leaves out empty lists, because RDS would apply them. */
-const withoutEmptyValues = (input: object): Readonly<Record<string, unknown>> =>
+export const withoutEmptyValues = (input: object): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
     Object.entries(input).filter(([, value]) => value !== undefined && !(Array.isArray(value) && value.length === 0)),
   );

@@ -1,9 +1,11 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import { decideFence, FENCE_STEP_PARTS, type FenceAction } from '../../../core/engine/fence/decide.ts';
+import { needsWritesStopped } from '../../../core/data/kinds.ts';
+import { ALL_FENCE_PARTS, decideFence, FENCE_STEP_PARTS, type FenceAction } from '../../../core/engine/fence/decide.ts';
 import { type FenceObservation, isFenceConfirmed } from '../../../core/engine/fence/observation.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { fence as definition, type FenceData } from '../../../core/steps/fence/definition.ts';
+import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import { type Failure, toFailureCause } from '../../base/errors.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from './fence-home.ts';
@@ -14,11 +16,12 @@ import { applyFenceAction, observeFence } from './fence-home.ts';
  * planned move waits longer for workers that are stopping, because users are still served at home. The step reports
  * what is not fenced. From the point of no return on, the reconciler continues with it, because home's tasks wake up
  * when the region does. A failback waits until the workers have stopped, and asks people if they do not, because home's
- * workers start after it.
+ * workers start after it. If AWS does not stop the old writer, a planned move stops everything, once the other region has
+ * its capacity.
  */
 export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   definition,
-  limit_s: (_, operation) => fenceTimeLimit_s(operation),
+  limit_s: (_, operation) => fenceTimeLimit_s(operation) + getCapacityWait_s(operation),
   atLimit: 'go-on',
   needsDecisionAtLimit: ({ plan }) => needsConfirmedStop(plan),
   observe: async (context) => observeFence(getFenceScope(context), context.config, callTimeout_ms(context)),
@@ -40,7 +43,7 @@ export const handleFenceRefusal = (failure: Failure): RefusalHandling => ({
 export const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>) => ({
   plan: operation.plan,
   app,
-  parts: FENCE_STEP_PARTS,
+  parts: needsWritesStopped(operation.plan) ? ALL_FENCE_PARTS : FENCE_STEP_PARTS,
 });
 
 /** Seconds; 3 when home was lost when the plan was made. */
@@ -53,14 +56,31 @@ export const fenceBound_s = ({ facts }: Pick<Operation, 'facts'>): number => (fa
 const STOPPED_WITHIN_S = 130;
 
 /** A task behind a load balancer drains for five minutes by default before ECS stops it. */
-const DRAINED_WITHIN_S = 15 * 60;
+const DEFAULT_DRAIN_S = 300;
+const DRAINED_WITHIN_S = 3 * DEFAULT_DRAIN_S;
 
 const needsConfirmedStop = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
 
 /** Returns the longest wait for a home that answers and is stopping. */
 export function fenceTimeLimit_s({ plan, facts }: Operation): number {
   if (needsConfirmedStop(plan)) return DRAINED_WITHIN_S;
+  if (needsWritesStopped(plan)) return DEFAULT_DRAIN_S + STOPPED_WITHIN_S;
   return plan.forced ? fenceBound_s({ facts }) : STOPPED_WITHIN_S;
+}
+
+/** The steps that start the capacity have their own limits, and ask people. */
+const MAX_CAPACITY_WAIT_S = 24 * 3600;
+
+/** Returns how long a fence that cuts users off has waited for the other region's capacity, or may still wait. */
+function getCapacityWait_s(operation: Operation): number {
+  const { plan, steps } = operation;
+  if (!needsWritesStopped(plan)) return 0;
+  if (steps.get('scale-out')?.status !== 'done' || findOwnCapacityBlocker(operation)) return MAX_CAPACITY_WAIT_S;
+  const { startedAt = '', resumedAt = startedAt } = steps.get('fence') ?? {};
+  const waits_s = (['scale-out', 'own-capacity'] as const).map(
+    (step) => (Date.parse(steps.get(step)?.endedAt ?? '') - Date.parse(resumedAt)) / 1000 || 0,
+  );
+  return Math.max(0, ...waits_s);
 }
 
 export function decideFenceStep(
@@ -68,18 +88,24 @@ export function decideFenceStep(
   context: Pick<StepContext, 'app' | 'operation' | 'elapsed_s'>,
 ): Decision<FenceAction, FenceData> {
   const { operation } = context;
+  const capacityWait_s = getCapacityWait_s(operation);
+  if (capacityWait_s === MAX_CAPACITY_WAIT_S) {
+    return { do: 'wait', why: `${operation.plan.from} serves users until the capacity has started`, forStep: true };
+  }
+  const elapsed_s = context.elapsed_s - capacityWait_s;
   const { changes, fence, detail } = decideFence(observation, getFenceScope(context));
-  const bound_s = fenceBound_s(operation);
+  // Only a confirmed stop keeps such a move planned.
+  const bound_s = needsWritesStopped(operation.plan) ? fenceTimeLimit_s(operation) : fenceBound_s(operation);
   const isTimeBounded = !needsConfirmedStop(operation.plan);
-  if (changes.length > 0 && (context.elapsed_s < bound_s || !isTimeBounded)) return { do: 'change', changes };
+  if (changes.length > 0 && (elapsed_s < bound_s || !isTimeBounded)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
   if (!isTimeBounded) return { do: 'wait', why: detail };
   // A planned move may wait beyond the bound, because the standby's workers start only after this step.
-  if (changes.length === 0 && fence === 'draining' && context.elapsed_s + 2 < fenceTimeLimit_s(operation)) {
+  if (changes.length === 0 && fence === 'draining' && elapsed_s + 2 < fenceTimeLimit_s(operation)) {
     return { do: 'wait', why: detail };
   }
   // The plan measured home's silence with the whole bound already. Another try would only cost time.
-  if ((fence === 'unreachable' && operation.facts.verdict === 'lost') || context.elapsed_s + 2 >= bound_s) {
+  if ((fence === 'unreachable' && operation.facts.verdict === 'lost') || elapsed_s + 2 >= bound_s) {
     return { do: 'done', outcome: 'unconfirmed', detail, data: { fence: changes.length > 0 ? 'unknown' : fence } };
   }
   return { do: 'wait', why: detail };
@@ -87,6 +113,6 @@ export function decideFenceStep(
 
 /** A call may take the rest of the bound, but at most 3 s. */
 function callTimeout_ms(context: StepContext): number {
-  const left_s = fenceTimeLimit_s(context.operation) - context.elapsed_s;
+  const left_s = fenceTimeLimit_s(context.operation) + getCapacityWait_s(context.operation) - context.elapsed_s;
   return Math.round(Math.min(3, Math.max(0.5, left_s)) * 1000);
 }

@@ -1,5 +1,6 @@
 import { isSameData } from '../../../core/base/same.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
+import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
@@ -11,8 +12,6 @@ import { isAwaitingApproval, proposeFallback, secondsSince } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 
-/** Muster retries a refusal that may pass for so long. Then it asks people. */
-const RETRY_REFUSAL_S = 180;
 /** While people decide, Muster retries at this interval. Each try takes its place before or after an abort. */
 const RETRY_INTERVAL_S = 30;
 /** Checks are a second apart, so that one of them falls into this time. */
@@ -38,6 +37,7 @@ export function handlePromotionRefusal(
   if (!isRetryable(failure))
     return isFailoverRejected(failure) ? handleFinalRefusal(plan, failure, context) : undefined;
   const { operation, state } = context;
+  const { noun, retryRefusal_s } = getMoveRules({ database: plan });
   if (plan.method === 'failover' && hasSwitchedOver(context)) {
     return { do: 'retry', note: { kind: 'failover-waits-for-switchover' } };
   }
@@ -46,9 +46,9 @@ export function handlePromotionRefusal(
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
-  if (firstAt === undefined || since === undefined || secondsSince(since, context) < RETRY_REFUSAL_S) {
-    const minutes = RETRY_REFUSAL_S / 60;
-    return { do: 'retry', note: { kind: 'move-refused', method: plan.method, minutes, ...toFailureCause(failure) } };
+  if (firstAt === undefined || since === undefined || secondsSince(since, context) < retryRefusal_s) {
+    const minutes = retryRefusal_s / 60;
+    return { do: 'retry', note: { kind: 'move-refused', method: noun, minutes, ...toFailureCause(failure) } };
   }
   return handleFinalRefusal(plan, failure, context, 'may pass');
 }
@@ -59,7 +59,8 @@ const isFailoverRejected = (failure: Failure): boolean =>
 
 function handleFinalRefusal(plan: DatabasePlan, failure: Failure, context: Context, how?: 'may pass'): RefusalHandling {
   const { operation } = context;
-  const why = `AWS refused the ${plan.method}: ${failure.text}`;
+  const { noun } = getMoveRules({ database: plan });
+  const why = `AWS refused the ${noun}: ${failure.text}`;
   const canDetach = plan.method === 'failover' && operation.facts.verdict !== 'healthy';
   const retryText =
     how === undefined
@@ -71,7 +72,9 @@ function handleFinalRefusal(plan: DatabasePlan, failure: Failure, context: Conte
       ? { ...fallbackProposal, certain: false }
       : { ...fallbackProposal, certain: false, abortable: true };
   const versionHint =
-    plan.method === 'detach' ? '' : ' If it speaks of engine versions, patch both clusters to the same version first.';
+    getMoveRules({ database: plan }).oldSide === 'stale'
+      ? ''
+      : ' If it speaks of engine versions, patch both clusters to the same version first.';
   return { do: 'pause', why: `${why}.${versionHint} Retry calls it again`, certain: how !== undefined };
 }
 

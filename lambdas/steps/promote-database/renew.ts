@@ -5,7 +5,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { getTargetDatabase } from '../../../core/plan/direction.ts';
 import { toHomeFacts } from '../../../core/plan/home.ts';
-import { APPROVAL_ALLOWANCE_S, addSeconds, getReplicatedUntil, lossBound_s } from '../../../core/plan/loss.ts';
+import { APPROVAL_ALLOWANCE_S, addSeconds, getLatestReplicated, lossBound_s } from '../../../core/plan/loss.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { toPlacement } from '../../../core/plan/to-placement.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
@@ -63,6 +63,9 @@ function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topolo
     home: toHomeFacts(home),
     users: summarizeUsers(toPlacement(topology, app)),
     lag,
-    expectedLoss_s: lossBound_s(getReplicatedUntil(lag, at), addSeconds(at, APPROVAL_ALLOWANCE_S)),
+    expectedLoss_s: lossBound_s(
+      lag.known ? getLatestReplicated(facts, lag, at) : lag,
+      addSeconds(at, APPROVAL_ALLOWANCE_S),
+    ),
   };
 }

@@ -10,35 +10,29 @@ import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { findObservedNoReturn } from '../../../core/engine/no-return.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
-import { getReplicatedUntil, pickLatestReplicated } from '../../../core/plan/loss.ts';
+import { getLatestReplicated } from '../../../core/plan/loss.ts';
 import { formatRepeatCommand } from '../../../core/plan/requests.ts';
-import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import {
   promoteDatabase as definition,
   type PromoteDatabaseData,
 } from '../../../core/steps/promote-database/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { STANDARD_RETRY } from '../../base/clients.ts';
+import { bestEffort, STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { createInstance, type InstanceAction } from '../add-instance.ts';
 import { type Blocker, decideBlocked, findBlocker } from '../blockers.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
+import { readRecordedShape } from '../stale-home.ts';
 import { findMovingCall, findNewestCall, getCallMethod, hasSwitchedOver, isCallPending } from './calls.ts';
 import { decideIfCancelled, findOtherCancelledMove } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
 import { decideInstance, handleInstanceRefusal } from './headless.ts';
+import { decideIfObstructed, isAwaitingLastWrites, isOldRegionRestarted, OLD_REGION_CALL_MS } from './last-writes.ts';
 import { findLateAcceptance, handlePromotionRefusal, isFailoverRetryDue, lateAcceptanceEvents } from './refused.ts';
 import { renewPromotion } from './renew.ts';
-import {
-  escalateIfStuck,
-  escalateIfUnobserved,
-  isAwaitingApproval,
-  proposeFallback,
-  secondsSince,
-  stuckAfter_s,
-} from './stuck.ts';
+import { escalateIfStuck, escalateIfUnobserved, isAwaitingApproval, secondsSince, stuckAfter_s } from './stuck.ts';
 
 export interface PromoteAction {
   readonly plan: DatabasePlan;
@@ -50,6 +44,7 @@ interface PromotionObservation {
   readonly home: FenceObservation | undefined;
   /** Searched only right before a switchover's call. */
   readonly blocker?: Blocker | undefined;
+  readonly isRestarted?: boolean;
 }
 type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
@@ -78,17 +73,18 @@ export const promoteDatabase: Step<
   pollsWhilePaused: true,
   pollInterval_s: 1,
   observe: async (context) => {
-    const [database, home, blocker] = await Promise.all([
+    const [database, home, blocker, isRestarted] = await Promise.all([
       observeWriter(context),
       observeFallbackFence(context),
       findLateBlocker(context),
+      isOldRegionRestarted(context),
     ]);
-    return { database, home, blocker };
+    return { database, home, blocker, isRestarted };
   },
   eventsToRecord: ({ database }, context) => [...databaseEvents(database, context), ...lateAcceptanceEvents(context)],
-  decide: ({ database, home, blocker }, context) => {
+  decide: ({ database, home, blocker, isRestarted }, context) => {
     const { first, fence } = home === undefined ? {} : decideFallbackFence(home, context);
-    const next = decidePromotion(database, context, fence);
+    const next = decidePromotion(database, context, fence, isRestarted);
     // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
     if (next.do !== 'change' || next.changes.every(({ noReturn }) => noReturn !== true)) return next;
     return first ?? (blocker === undefined ? next : decideBlocked(blocker, context.elapsed_s));
@@ -105,6 +101,7 @@ export const promoteDatabase: Step<
       ? getDatabaseClient(context.app).promote(
           action.plan,
           getClientOptions(context.app, isApprovedByMuster(context.operation) ? ARMED_RETRY : PROMOTE_RETRY),
+          () => readRecordedShape(context),
         )
       : applyFallbackFence(action, context);
   },
@@ -126,7 +123,8 @@ function observeWriter(context: StepContext): Promise<DatabaseObservation> {
   const [client, clientOptions] = [getDatabaseClient(app), getClientOptions(app, STANDARD_RETRY)];
   // After the call nothing more is called, so an answer of the last polls is good enough.
   if (isAccepted(context)) return client.pollMove(clientOptions, answers);
-  return client.observe(clientOptions, { now_ms: canStillCall(context) ? now_ms : undefined });
+  const oldWriter = isAwaitingLastWrites(context) ? getClientOptions(app, bestEffort(OLD_REGION_CALL_MS)) : undefined;
+  return client.observe(clientOptions, { now_ms: canStillCall(context) ? now_ms : undefined, oldWriter });
 }
 
 const isAccepted = (context: StepContext): boolean =>
@@ -156,6 +154,7 @@ export function decidePromotion(
   context: Context,
   /** Home as it was seen right before a fallback's call. */
   home?: FenceState,
+  isRestarted = false,
 ): PromotionDecision {
   const { plan } = context.operation;
   const { database } = plan;
@@ -192,13 +191,9 @@ export function decidePromotion(
   if (instanceDecision !== undefined) return instanceDecision;
   const prerequisite = findPendingPrerequisite(context, database);
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, forStep: true };
-  const fence = getLatestFenceVerdict(context.operation);
-  const obstacle = rules.findCallObstacle?.(observation.value, fence?.fence === 'fenced' ? fence.at : undefined);
-  if (obstacle === undefined) return planPromotionCall(database, observation.value, context, home);
-  const { why, isLasting } = obstacle;
   return (
-    (isLasting ? proposeFallback(context, why) : undefined) ??
-    escalateIfStuck(context, called, why) ?? { do: 'wait', why }
+    decideIfObstructed(observation.value, isRestarted, called, context) ??
+    planPromotionCall(database, observation.value, context, home)
   );
 }
 
@@ -318,12 +313,7 @@ function getReplicationBound(
   { operation, now_ms }: Context,
 ): ReplicationBound | undefined {
   if (plan.method === 'switchover') return undefined;
-  const { facts } = operation;
-  const now = new Date(now_ms).toISOString();
-  const until = pickLatestReplicated(
-    getReplicatedUntil(facts.lag, facts.observedAt),
-    getReplicatedUntil(observation.lag, now),
-  );
+  const until = getLatestReplicated(operation.facts, observation.lag, new Date(now_ms).toISOString());
   return { copiedUntil: until.known ? until.value : null };
 }
 
@@ -346,7 +336,9 @@ function completePromotion(
   const needsAddress = by === 'standalone' && getMoveRules(plan).changesEndpoint;
   const addressNotice = needsAddress ? `. Give the application its new database address now: ${address}` : '';
   const where =
-    movingCall === undefined ? `the writer was already in ${plan.to}` : `the writer is in ${plan.to}, by ${method}`;
+    movingCall === undefined
+      ? `the writer was already in ${plan.to}`
+      : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...database, method: method ?? database.method } }).noun}`;
   const before = movingCall?.change?.before as Partial<ReplicationBound> | undefined;
   return {
     do: 'done',

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatCount } from '../../../core/base/units.ts';
-import { getDatabaseRules, getMoveRules } from '../../../core/data/kinds.ts';
+import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { countRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
@@ -37,7 +37,7 @@ export function escalateIfStuck(
   if (!hasWaitedFor(limit_s, context, called)) return undefined;
   const minutes = Math.round(limit_s / 60);
   const { database } = operation.plan;
-  const method = database.method === 'adopt' ? 'move that was begun before' : database.method;
+  const method = database.method === 'adopt' ? 'move that was begun before' : getMoveRules(operation.plan).noun;
   return (
     proposeFallback(context, `the ${method} has been stuck for ${formatCount(minutes, 'minute')} (${stateText})`) ?? {
       do: 'pause',
@@ -70,7 +70,11 @@ export function escalateIfUnobserved(
 function hasWaitedFor(limit_s: number, context: Context, called: RecordedAct | undefined): boolean {
   const { operation, state } = context;
   const instants = [findMoveStart(context, called), getCurrentRound(operation)?.decision?.at, state?.resumedAt];
-  if (called === undefined) instants.push(state?.startedAt);
+  if (called === undefined)
+    instants.push(
+      state?.startedAt,
+      needsWritesStopped(operation.plan) ? operation.steps.get('fence')?.endedAt : undefined,
+    );
   const since = instants
     .filter((at) => at !== undefined)
     .toSorted()

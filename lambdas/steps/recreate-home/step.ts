@@ -12,11 +12,8 @@ import { toFailureCause } from '../../base/errors.ts';
 import { isRetryable } from '../../base/retryable.ts';
 import type { ClusterDetails, RebuildCall } from '../../data/database-client.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { observeActiveDatabase, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
+import { observeActiveDatabase, readRecordedShape, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
 import { type ApplyObservation, applyBuildKey, decideRecreationByCode, LOG_LINES } from './by-code.ts';
-
-/** AWS creates a cluster and its instances within minutes. The next step waits until the volume is copied. */
-const TIME_LIMIT_S = 2 * 3600;
 
 export interface RecreationObservation {
   readonly home: ClusterDetails | undefined;
@@ -31,7 +28,7 @@ type Context = Pick<StepContext, 'configured' | 'operation' | 'state'>;
 /** Recreates home's cluster as a secondary of the writer. Adopts every part that already exists. */
 export const recreateHome: Step<RecreationObservation, RebuildCall, RecreateHomeData> = {
   definition,
-  limit_s: () => TIME_LIMIT_S,
+  limit_s: (app) => getDatabaseRules(app).creationLimit_s,
   atLimit: 'pause',
   // Users are served meanwhile, so slow polling is enough.
   pollInterval_s: 15,
@@ -73,12 +70,6 @@ async function observeApply(context: StepContext): Promise<ApplyObservation | un
   const builds = await client.of(build);
   const newest = builds.known ? builds.value[0] : undefined;
   return { builds, log: newest?.isComplete === true ? await client.readLogTail(newest, LOG_LINES) : undefined };
-}
-
-/** Returns the shape that the reconciler recorded while the cluster existed, or undefined if it recorded none. */
-async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {
-  const [last] = await ledger.newest(ledger.shape(operation.application), 1);
-  return last?.event.type === 'database-shaped' ? last.event.data.shape : undefined;
 }
 
 function decideRecreation(

@@ -58,7 +58,8 @@ function computeDatabaseLoss(
 ): ReportedLoss {
   const { plan, facts } = operation;
   if (database === undefined) return { rpo_s: null, how: 'not measured' };
-  if (database.by === 'switchover') return { rpo_s: 0, how: 'a switchover waits until everything is copied' };
+  if (database.by === 'switchover')
+    return { rpo_s: 0, how: `${getMoveRules(plan).whyComplete} until everything is copied` };
   const { copiedUntil: copied } = database;
   const fence = getLatestFenceVerdict(operation);
   const before = findSilentSince(operation);

@@ -159,7 +159,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   const outage = measureOutage(operation, observation.watched);
   const fence = operation.steps.get('fence');
   const { forced, from } = operation.plan;
-  const { changesEndpoint, oldSide } = getMoveRules(operation.plan);
+  const { changesEndpoint, oldSide, standbyCommands } = getMoveRules(operation.plan);
   const [firstMoveAway] = observation.since;
   const rescue = firstMoveAway && findRescue(firstMoveAway, getStepData(operation, rescueSnapshot)?.copy ?? null);
   const promotedAt = operation.steps.get('promote-database')?.endedAt ?? null;
@@ -200,6 +200,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     notes: [
       ...operation.notes.map(({ note }) => formatNote(note)),
       ...toDo,
+      ...standbyCommands.map((command, index) => `for a standby in ${from}, command ${index + 1}: ${command}`),
       ...(forced ? listStrandedWorkers(operation).map((item) => `may still work: ${item}`) : []),
       ...(forced && formatStoreLosses(loss.data) !== '' ? [formatLateDelivery(from, loss.data)] : []),
       ...(forced ? [`${from} may wake up with its tasks and its old writer: check it before anyone uses it`] : []),
@@ -224,13 +225,21 @@ function getStandbyStatus(
   promotedAt: string | null,
 ): Pick<Report, 'noStandbySince' | 'standby'> {
   if (getMoveRules(plan).oldSide === 'unchanged') return { noStandbySince: null };
-  if (left === undefined) return { noStandbySince: plan.forced ? promotedAt : null };
+  if (left === undefined)
+    return { noStandbySince: plan.forced || getMoveRules(plan).oldSide === 'stale' ? promotedAt : null };
   return { noStandbySince: left.follows ? null : promotedAt, standby: left.says };
 }
 
+const MAX_LIKELY_LAG_AGE_S = 420;
+
 /** Returns the replication lag as it was seen for the plan in force, or null if it is unknown. */
-function getPlannedLag({ facts: { lag, observedAt } }: Operation): NonNullable<Report['lag']> | null {
-  return lag.known ? { lag_s: lag.value.lag_ms / 1000, at: addSeconds(observedAt, -lag.value.age_s) } : null;
+function getPlannedLag({ facts: { lag, lostSince, observedAt } }: Operation): NonNullable<Report['lag']> | null {
+  if (!lag.known) return null;
+  const { age_s, lag_ms, newest_ms } = lag.value;
+  const at = addSeconds(observedAt, -age_s);
+  // Such a metric goes on while a replica follows. So its replication ended at that point, and its value says nothing.
+  const isBroken = newest_ms !== undefined && addSeconds(at, MAX_LIKELY_LAG_AGE_S) < (lostSince ?? observedAt);
+  return isBroken ? null : { lag_s: (newest_ms ?? lag_ms) / 1000, at };
 }
 
 /**

@@ -1,11 +1,11 @@
 import type { RunningApplication } from '../../world/applications.ts';
 import { isMusters, NOTHING, type Rule, type Scene } from './rule.ts';
-import { moveUnderWay } from './truth.ts';
+import { isPromotingReplica, moveUnderWay } from './truth.ts';
 
 /** Muster needs two checks some time apart. Meanwhile its functions may crash, and AWS may throttle its calls. */
 const NOTICED_WITHIN_MS = 5 * 60_000;
 
-const MOVES = ['SwitchoverGlobalCluster', 'FailoverGlobalCluster', 'RemoveFromGlobalCluster'];
+const MOVES = ['SwitchoverGlobalCluster', 'FailoverGlobalCluster', 'RemoveFromGlobalCluster', 'PromoteReadReplica'];
 
 export const abortStaysPossible: Rule = {
   name: 'abort-stays-possible',
@@ -28,7 +28,8 @@ export const abortStaysPossible: Rule = {
         const isQuiet =
           operation !== undefined &&
           running.writerRegion() === leftBy(operation, scene) &&
-          moveUnderWay(scene.world, running) === undefined;
+          moveUnderWay(scene.world, running) === undefined &&
+          !isPromotingReplica(running);
         if (!isQuiet) {
           quietSince.delete(running.name);
           return [];

@@ -1,6 +1,7 @@
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
+import { findMovedApplication, isPromotingReplica } from './truth.ts';
 
 export const oneWriter: Rule = {
   name: 'one-writer',
@@ -8,11 +9,21 @@ export const oneWriter: Rule = {
   begin: (scene) => {
     const last = new Map<string, FaultPoint>();
     const told = new Set<string>();
+    const promoted = new Map<RunningApplication, FaultPoint>();
     return (happened) => {
       if (happened.what === 'effect' && isMusters(happened.at) && movesWriter(happened.at)) {
         last.set(String(happened.at.input['GlobalClusterIdentifier']), happened.at);
       }
-      return [...twoWriters(scene, last, told), ...(happened.what === 'arrival' ? scaledUp(happened.at, scene) : [])];
+      if (happened.what === 'effect' && isMusters(happened.at) && happened.at.action === 'PromoteReadReplica') {
+        const running = findMovedApplication(scene.world, happened.at);
+        const operation = running && scene.world.operation(scene.book.holderOf(running.name) ?? '');
+        if (running !== undefined && operation?.plan.forced === false) promoted.set(running, happened.at);
+      }
+      return [
+        ...twoWriters(scene, last, told),
+        ...(happened.what === 'effect' ? writesBesideReplica(promoted) : []),
+        ...(happened.what === 'arrival' ? scaledUp(happened.at, scene) : []),
+      ];
     };
   },
 };
@@ -26,7 +37,7 @@ const movesWriter = ({ service, action }: FaultPoint): boolean =>
 function twoWriters({ world }: Scene, last: ReadonlyMap<string, FaultPoint>, told: Set<string>): readonly string[] {
   if (last.size === 0) return NOTHING;
   return world.applications.flatMap(({ name, config: { database, home, standby }, services: { rds } }) => {
-    if (database.kind === 'none') return [];
+    if (database.kind !== 'aurora-global') return [];
     const by = last.get(database.globalCluster);
     if (by === undefined || told.has(name)) return [];
     const isForced =
@@ -37,6 +48,17 @@ function twoWriters({ world }: Scene, last: ReadonlyMap<string, FaultPoint>, tol
       return [];
     told.add(name);
     return [`${name}: both ${home} and ${standby} take writes after ${named(by)}, which was to lose nothing`];
+  });
+}
+
+/** A replica's source stays writable. So from a planned promotion's call until its end, no task may serve there. */
+function writesBesideReplica(promoted: Map<RunningApplication, FaultPoint>): readonly string[] {
+  return [...promoted].flatMap(([running, by]) => {
+    const { home, standby } = running.config;
+    const left = by.region === home ? standby : home;
+    const isWriting = running.application.write(left).served;
+    if (isWriting || !isPromotingReplica(running)) promoted.delete(running);
+    return isWriting ? [`${running.name}: ${left} takes writes after ${named(by)}, which was to lose nothing`] : [];
   });
 }
 

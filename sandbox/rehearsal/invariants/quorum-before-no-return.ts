@@ -7,17 +7,20 @@ import { countApprovals, wasAlone } from './approvals.ts';
 import { listArmedFaults, watchArmedHomes } from './armed-vote.ts';
 import { isDeletion } from './deletion-guarded.ts';
 import { isMusters, NOTHING, named, type Rule, type Scene } from './rule.ts';
+import { findMovedApplication } from './truth.ts';
 
 /** Irreversible calls, each with the method that the plan must name for it. */
 const IRREVERSIBLE: Readonly<Record<string, string>> = {
   'rds:SwitchoverGlobalCluster': 'switchover',
   'rds:FailoverGlobalCluster': 'failover',
   'rds:RemoveFromGlobalCluster': 'detach',
+  // A planned move and a forced one make the same call. The rule `one-writer` tells them apart.
+  'rds:PromoteReadReplica': 'promotion',
 };
 
 /** Other irreversible calls, which no operation needs. */
 const NEVER =
-  /^(rds:(Delete|Promote|Stop|Restore)|ecs:Delete|dynamodb:(Delete|Update)|kms:(ScheduleKeyDeletion|DisableKey)|s3:DeleteBucket|route-53:Delete|auto-scaling:Delete|elastic-load-balancing-v2:Delete(LoadBalancer|Listener|TargetGroup)|secrets-manager:Delete)/;
+  /^(rds:(Delete|Promote.*Cluster|Stop|Restore)|ecs:Delete|dynamodb:(Delete|Update)|kms:(ScheduleKeyDeletion|DisableKey)|s3:DeleteBucket|route-53:Delete|auto-scaling:Delete|elastic-load-balancing-v2:Delete(LoadBalancer|Listener|TargetGroup)|secrets-manager:Delete)/;
 
 /** The longest time from the runner's read of the ledger until its call arrives, including the SDK's retries. */
 const UNDER_WAY_MS = 60_000;
@@ -48,11 +51,10 @@ type CallScene = Scene & { readonly homes: ReturnType<typeof watchArmedHomes> };
 function faultsOf(at: FaultPoint, method: string, scene: CallScene): readonly string[] {
   const { world, book } = scene;
   if (at.caller.name !== 'muster-step-promote-database') return [`${at.caller.name} called it`];
-  const id = String(at.input['GlobalClusterIdentifier']);
-  const running = world.applications.find(
-    ({ config: { database } }) => database.kind !== 'none' && database.globalCluster === id,
-  );
-  if (running === undefined) return [`no application has the global cluster ${id}`];
+  const id = String(at.input['GlobalClusterIdentifier'] ?? at.input['DBInstanceIdentifier']);
+  const running = findMovedApplication(world, at);
+  if (running === undefined)
+    return [`no application has the ${method === 'promotion' ? 'instance' : 'global cluster'} ${id}`];
   const operation = book.holderOf(running.name);
   if (operation === undefined || book.hasEnded(operation)) return [`no operation of ${running.name} runs`];
   return [
@@ -90,7 +92,7 @@ function approvalFaults(
   return [
     ...(armedFaults ?? []),
     ...planFaults(about.plan, asked.event.data.planHash, at, method),
-    ...failbackFaults(operation, method, approved.length),
+    ...failbackFaults(operation, method === 'promotion' ? about.plan.database.method : method, approved.length),
     ...(counted.length < people && armedFaults === undefined && !wasAlone(operation, round, scene)
       ? [`${operation}, round ${round}: approved by ${counted.join(' and ') || 'no one'}, and ${people} are needed`]
       : []),
@@ -140,17 +142,25 @@ function tooOld(what: string, at: string, { world }: Scene): readonly string[] {
   return isOld ? [`${what} ${Math.round(age_ms / 60_000)} minutes ago`] : NOTHING;
 }
 
+const toInstanceName = ({ input, region }: FaultPoint): string =>
+  `${region}/${String(input['DBInstanceIdentifier']).toLowerCase()}`;
+
 function planFaults(plan: Plan, planHash: string, at: FaultPoint, method: string): readonly string[] {
   const { database } = plan;
   const hash = createHash('sha256').update(sorted(plan), 'utf8').digest('hex');
   const { TargetDbClusterIdentifier, DbClusterIdentifier, AllowDataLoss } = at.input;
-  const target = method === 'detach' ? DbClusterIdentifier : TargetDbClusterIdentifier;
-  const approved = database.method === 'none' ? undefined : database.targetArn;
+  const isPromotion = method === 'promotion' && database.kind === 'rds-replica' && database.method !== 'adopt';
+  const target = isPromotion
+    ? toInstanceName(at)
+    : method === 'detach'
+      ? DbClusterIdentifier
+      : TargetDbClusterIdentifier;
+  const approved = isPromotion ? database.targetArn.replace(/^arn:.+?:rds:(.+?):\d+:db:/, '$1/') : database.targetArn;
   return [
     ...(hash === planHash
       ? []
       : [`the plan's hash is ${hash.slice(0, 12)}, and ${planHash.slice(0, 12)} was approved`]),
-    ...(database.method === method ? [] : [`a ${database.method} was approved`]),
+    ...(database.method === method || isPromotion ? [] : [`a ${database.method} was approved`]),
     ...(target === approved ? [] : [`it names ${target}, and ${approved} was approved`]),
     ...(method === 'switchover' && AllowDataLoss === true ? ['a switchover that allows data loss'] : []),
   ];
@@ -180,13 +190,16 @@ function abortFaults(operation: string, { world, book }: Scene): readonly string
 
 /** It moves the writer to the standby of this application, or home by a failback, and nowhere else. */
 function targetFaults(
-  { input }: FaultPoint,
+  at: FaultPoint,
   { config: { database, home, standby } }: RunningApplication,
   operation: string,
 ): readonly string[] {
-  const target = String(input['TargetDbClusterIdentifier'] ?? input['DbClusterIdentifier']);
+  const target = String(at.input['TargetDbClusterIdentifier'] ?? at.input['DbClusterIdentifier']);
   if (database.kind === 'none') return NOTHING;
   const [region, cluster] = isFailback(operation) ? [home, database.home] : [standby, database.standby];
+  if (database.kind === 'rds-replica') {
+    return toInstanceName(at) === `${region}/${cluster.toLowerCase()}` ? NOTHING : [`it names ${toInstanceName(at)}`];
+  }
   return target.split(':')[3] === region && target.endsWith(`:${cluster}`) ? NOTHING : [`it names ${target}`];
 }
 

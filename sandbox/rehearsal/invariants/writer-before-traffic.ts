@@ -128,6 +128,7 @@ function notEarly(
   const isHomeBack = world.environment.regionServes(home) && served_ms > NOTICED_WITHIN_MS;
   // Nothing that users do on a page of the load balancer reaches a database.
   if (running.showsPage(standby) && !isHomeBack) return undefined;
+  if (database.kind === 'rds-replica') return 'a read replica takes no writes, and its source is not fenced';
   if (running.writesThrough() === 'global-endpoint') return 'tasks there write to the old writer';
   const { Status, IsDataLossAllowed } = moveUnderWay(world, running) ?? {};
   // The SDK's list of values is behind the documentation.

@@ -121,4 +121,4 @@ export const homeFlickersMidMove: Scenario = {
 type Database = World['config']['applications'][string]['database'];
 
 export const throughCluster = (database: Database): Database =>
-  database.kind === 'none' ? database : { ...database, writesThrough: 'cluster' };
+  database.kind === 'aurora-global' ? { ...database, writesThrough: 'cluster' } : database;

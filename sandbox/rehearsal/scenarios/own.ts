@@ -53,6 +53,7 @@ export function ownScenarios(config: Config, application: string): readonly Scen
       disaster: (world) => {
         world.lose(home);
         world.environment.fix('rds.failover', 16 * 60_000);
+        world.environment.fix('rds.promote-replica', 16 * 60_000);
       },
     },
     {

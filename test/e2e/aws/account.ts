@@ -6,6 +6,7 @@ import { RDS } from '@aws-sdk/client-rds';
 import { Route53 } from '@aws-sdk/client-route-53';
 import {
   DATABASE_PASSWORD,
+  type DatabaseKind,
   getBalancerName,
   getClusterId,
   HOME,
@@ -25,8 +26,11 @@ export interface Balancer {
 const ENGINE = { Engine: 'aurora-postgresql', EngineVersion: '15.4' } as const;
 
 /** Creates in moto what a team has before it deploys Muster. */
-export async function createAccount(strategy: Strategy): Promise<Readonly<Record<Region, Balancer>>> {
-  await new RDS(getDirectOptions(HOME)).createGlobalCluster({ GlobalClusterIdentifier: 'shop', ...ENGINE });
+export async function createAccount(
+  strategy: Strategy,
+  database: DatabaseKind,
+): Promise<Readonly<Record<Region, Balancer>>> {
+  await (database === 'rds-replica' ? createReplica() : createGlobalCluster());
   await createZone(strategy);
   return { [HOME]: await createSide(HOME, 2), [STANDBY]: await createSide(STANDBY, 1) };
 }
@@ -44,7 +48,6 @@ async function createZone(strategy: Strategy): Promise<void> {
 }
 
 async function createSide(region: Region, tasks: number): Promise<Balancer> {
-  await createCluster(region);
   const balancer = await createBalancer(region);
   const ecs = new ECS(getDirectOptions(region));
   await ecs.createCluster({ clusterName: 'shop' });
@@ -70,6 +73,27 @@ async function createSide(region: Region, tasks: number): Promise<Balancer> {
     MaxCapacity: 2 * tasks,
   });
   return balancer;
+}
+
+async function createReplica(): Promise<void> {
+  const { DBInstance: source } = await new RDS(getDirectOptions(HOME)).createDBInstance({
+    DBInstanceIdentifier: getClusterId(HOME),
+    DBInstanceClass: 'db.r6g.large',
+    Engine: 'postgres',
+    AllocatedStorage: 20,
+    MasterUsername: 'shop',
+    MasterUserPassword: DATABASE_PASSWORD,
+  });
+  await new RDS(getDirectOptions(STANDBY)).createDBInstanceReadReplica({
+    DBInstanceIdentifier: getClusterId(STANDBY),
+    SourceDBInstanceIdentifier: source?.DBInstanceArn,
+  });
+}
+
+async function createGlobalCluster(): Promise<void> {
+  await new RDS(getDirectOptions(HOME)).createGlobalCluster({ GlobalClusterIdentifier: 'shop', ...ENGINE });
+  await createCluster(HOME);
+  await createCluster(STANDBY);
 }
 
 async function createCluster(region: Region): Promise<void> {

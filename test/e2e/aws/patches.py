@@ -75,6 +75,28 @@ def move_writer():
 
 
 @patch
+def promote_replica():
+    """moto promotes a replica at once, keeps its source, and names no StatusInfos. Here it promotes PostgreSQL."""
+    from moto.core.responses import ActionResult
+    from moto.rds.models import DBInstance
+    from moto.rds.responses import RDSResponse
+    replicating = [{'StatusType': 'read replication', 'Normal': True, 'Status': 'replicating'}]
+    DBInstance.status_infos = property(lambda self: replicating if self.source_db_instance_identifier else None)
+
+    def handle(self):
+        replica = self.backend.databases[self.params['DBInstanceIdentifier']]
+        source_region, region = replica.source_db_instance_identifier.split(':')[3], self.region
+        replica.status, replica.backup_retention_period = 'modifying', int(self.params['BackupRetentionPeriod'])
+
+        def promote():
+            urllib.request.urlopen(f'{cloudformation.FRONT}/aurora/failing-over/{source_region}/{region}', b'').read()
+            replica.source_db_instance_identifier, replica.is_replica, replica.status = None, False, 'available'
+        threading.Thread(target=promote).start()
+        return ActionResult({'DBInstance': replica})
+    RDSResponse.promote_read_replica = handle
+
+
+@patch
 def add_synchronization_status():
     """moto names no SynchronizationStatus, for which a failback waits. parts/postgres.ts writes the file."""
     from moto.rds.models import GlobalCluster

@@ -1,14 +1,14 @@
 import { CloudWatch } from '@aws-sdk/client-cloudwatch';
 import { getDirectOptions } from '../aws/moto.ts';
 import type { Faults } from '../faults.ts';
-import { getClusterId, REGIONS, type Region } from '../shop.ts';
+import { type DatabaseKind, getClusterId, REGIONS, type Region } from '../shop.ts';
 import { repeat } from '../support.ts';
 import type { Databases } from './postgres.ts';
 
 const LAG_S = 'select extract(epoch from now() - pg_last_xact_replay_timestamp()) where pg_is_in_recovery()';
 
-/** Publishes PostgreSQL's real lag as Aurora's metric, where the follower is. Returns the newest lag of each region. */
-export function publishLag(databases: Databases, faults: Faults): ReadonlyMap<Region, number> {
+/** Publishes PostgreSQL's real lag as the metric of Aurora or of a read replica, where the follower is. Returns the newest lag of each region. */
+export function publishLag(databases: Databases, faults: Faults, kind: DatabaseKind): ReadonlyMap<Region, number> {
   const published_ms = new Map<Region, number>();
   for (const region of REGIONS) {
     const cloudWatch = new CloudWatch(getDirectOptions(region));
@@ -18,10 +18,16 @@ export function publishLag(databases: Databases, faults: Faults): ReadonlyMap<Re
       const lag_s = await databases.query(region, LAG_S).catch(() => '');
       if (lag_s === '' || faults.isReplicationCut) return;
       const Value = Number(lag_s) * 1000;
-      const Dimensions = [{ Name: 'DBClusterIdentifier', Value: getClusterId(region) }];
+      const isReplica = kind === 'rds-replica';
+      const Dimensions = [
+        { Name: isReplica ? 'DBInstanceIdentifier' : 'DBClusterIdentifier', Value: getClusterId(region) },
+      ];
+      const metric = isReplica
+        ? { MetricName: 'ReplicaLag', Value: Number(lag_s) }
+        : { MetricName: 'AuroraGlobalDBReplicationLag', Value };
       await cloudWatch.putMetricData({
         Namespace: 'AWS/RDS',
-        MetricData: [{ MetricName: 'AuroraGlobalDBReplicationLag', Dimensions, Timestamp, Value }],
+        MetricData: [{ ...metric, Dimensions, Timestamp }],
       });
       published_ms.set(region, Value);
     });

@@ -13,6 +13,7 @@ import { tryCall } from '../../../lambdas/base/errors.ts';
 import type { RebuildProgress } from '../../../lambdas/data/database-client.ts';
 import { getDatabaseClient, getRebuildClient } from '../../../lambdas/data/kinds.ts';
 import { toActiveDatabase } from '../../../lambdas/steps/stale-home.ts';
+import { withReplica } from '../../../sandbox/world/databases.ts';
 import { createEndpoint } from '../../../simulator/aws/endpoint.ts';
 import { openPort, type Port } from '../../../simulator/aws/port.ts';
 import { ACCOUNT, createWorld, HOME, MINUTE, STANDBY } from '../../../simulator/aws/test/compute/world.ts';
@@ -52,6 +53,13 @@ interface Fixture {
 
 const CLUSTERS = { [HOME]: 'shop-home', [STANDBY]: 'shop-standby' } as Record<string, string>;
 const arnIn = (region: string) => `arn:aws:rds:${region}:${ACCOUNT}:cluster:${CLUSTERS[region]}`;
+const instanceIn = (region: string) => ({
+  region,
+  id: CLUSTERS[region] ?? '',
+  instanceClass: 'db.r6g.large',
+  kmsKeyId: `arn:aws:kms:${region}:${ACCOUNT}:key/shop`,
+  deletionProtection: true,
+});
 type Globals = { GlobalClusters: { GlobalClusterMembers: { DBClusterArn: string; IsWriter: boolean }[] }[] };
 
 /** A kind without a fixture does not compile. */
@@ -87,6 +95,21 @@ const FIXTURES: Record<DatabaseConfig['kind'], Fixture> = {
       const member = GlobalClusters[0]?.GlobalClusterMembers.find((one) => one.DBClusterArn === arnIn(region));
       return member?.IsWriter ?? true;
     },
+  },
+  'rds-replica': {
+    database: withReplica({
+      ...SHOP,
+      database: { ...SHOP.database, home: 'shop-home', standby: 'shop-standby' } as DatabaseConfig,
+    }).database,
+    ways: [
+      ['switchover', 'healthy'],
+      ['failover', 'lost'],
+    ],
+    refusal: 'database-not-ready',
+    seed: () => world.rds.seedReplica({ id: 'shop', source: instanceIn(HOME), replica: instanceIn(STANDBY) }),
+    moveByHand: () =>
+      world.ask(world.rds.service, 'PromoteReadReplica', STANDBY, { DBInstanceIdentifier: 'shop-standby' }),
+    canWrite: async (region) => world.rds.writerOf('shop') === arnIn(region),
   },
   none: {
     database: { kind: 'none' },
@@ -191,7 +214,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     await fixture.moveByHand();
     await world.pass(60 * MINUTE);
     const plan = planOf(await planAway('healthy'));
-    expect([plan.forced, getMoveRules(plan).call]).toEqual([false, null]);
+    expect([plan.forced, getMoveRules(plan).call]).toEqual([getMoveRules(plan).oldSide === 'stale', null]);
     expect(findWriterMismatch(plan, await observe())).toBeUndefined();
   });
 
@@ -207,7 +230,8 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     await start();
     const runbook = getDatabaseRunbook(app);
     const { call } = getMoveRules(planOf(await planAway(isForced ? 'lost' : 'healthy')));
-    const commands = runbook.listCommands(isForced).lines.map((line) => line.split(' ')[2]?.replaceAll('-', ''));
+    const lines = runbook.listCommands(isForced).lines.filter((line) => line.startsWith('aws rds'));
+    const commands = lines.map((line) => line.split(' ')[2]?.replaceAll('-', ''));
     expect(commands.filter((one) => !one?.startsWith('describe'))).toEqual(call ? [call.action.toLowerCase()] : []);
     expect(getMoveRules({ database: runbook.planMove(isForced) }).call?.action).toBe(call?.action);
     for (const name of ['prepare_move', 'has_moved', 'start_database_move', 'await_database_move']) {

@@ -30,7 +30,9 @@ const idle = atHome({ name: 'orders', min: 0, desired: 0, max: 12, running: 0, h
 test.each(['promote', 'failback'] as const)('in a %s workers are started beside the fence or after it', (kind) => {
   const flow: readonly FlowNode[] = OPERATIONS[kind].flow;
   const placeOf = (id: string): number => flow.findIndex((part) => flattenSteps([part]).some((step) => step.id === id));
-  expect(placeOf(getStartingStep(orders, { kind }) ?? '')).toBeGreaterThanOrEqual(placeOf('fence'));
+  expect(placeOf(getStartingStep(orders, { kind, database: { method: 'none' } }) ?? '')).toBeGreaterThanOrEqual(
+    placeOf('fence'),
+  );
 });
 
 describe('a failback', () => {

@@ -22,7 +22,7 @@ export type Cluster = v.InferOutput<typeof Cluster>;
 /** Returns the application's cluster on one side, or undefined if it has no database. */
 export async function readCluster(read: ReadAws, app: ApplicationConfig, side: Side): Promise<Cluster | undefined> {
   const { database } = app;
-  if (database.kind === 'none') return undefined;
+  if (database.kind !== 'aurora-global') return undefined;
   return read({
     action: 'rds:DescribeDBClusters',
     region: app[side],

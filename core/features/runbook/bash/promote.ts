@@ -19,7 +19,7 @@ move_planned() {
 move_forced() {
   log "the newest replication lag in ms: $(read_lag_ms 30)"
   if [ "$METHOD" = detach ]; then
-    log "$TO_CLUSTER becomes a database of its own: the application needs another address, and home keeps a writer"
+    log "$TO_CLUSTER becomes a database of its own: $\{DETACH_EFFECT:-the application needs another address, and home keeps a writer}"
   fi
   confirm "A $METHOD of $APP: $TO takes over BY FORCE. What was not copied from $FROM is lost." "$TO"
   print_heading "Fence $FROM, as far as it answers"

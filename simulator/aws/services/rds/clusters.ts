@@ -38,8 +38,9 @@ function describe(state: RdsState, input: DescribeDBClustersMessage, call: Call)
   const id = input.DBClusterIdentifier;
   const all =
     id === undefined
-      ? [...state.clusters.values()].filter((cluster) => cluster.region === call.region)
+      ? [...state.clusters.values()].filter((cluster) => cluster.region === call.region && !cluster.plain)
       : [state.cluster(call.region, id)];
+  if (all.some(({ plain }) => plain)) throw new AwsError('DBClusterNotFoundFault', `DBCluster ${id} not found.`);
   const kept = filterBy(input.Filters, all, {
     'db-cluster-id': (cluster) => [cluster.id, cluster.arn],
     'db-cluster-resource-id': (cluster) => [cluster.resourceId],

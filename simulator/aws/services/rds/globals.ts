@@ -37,7 +37,7 @@ export function globalOperations(state: RdsState): Record<string, Operation> {
 /** Every region answers with all of the account's global clusters; the filter `region` is what narrows them. */
 function describe(state: RdsState, input: DescribeGlobalClustersMessage): GlobalClustersMessage {
   const id = input.GlobalClusterIdentifier;
-  const all = id === undefined ? [...state.globals.values()] : [state.global(id)];
+  const all = id === undefined ? [...state.globals.values()].filter(({ isHidden }) => !isHidden) : [state.global(id)];
   const kept = filterBy(input.Filters, all, {
     // "any global cluster with at least one member (primary or secondary) in the specified Regions"
     region: (global) => state.regionsOf(global),

@@ -1,5 +1,6 @@
 import type {
   CreateDBInstanceMessage,
+  DBInstance,
   DBInstanceMessage,
   DeleteDBInstanceMessage,
   DescribeDBInstancesMessage,
@@ -11,6 +12,7 @@ import { newInstance } from './make.ts';
 import type { ClusterState, InstanceState } from './model.ts';
 import { requireClass } from './offers.ts';
 import { filterBy, records } from './paging.ts';
+import { deletePlainInstance, showPlainInstance } from './replicas.ts';
 import { INSTANCE_SETTINGS, instanceSettings, requireMonitoringRole } from './shape.ts';
 import type { RdsState } from './state.ts';
 import { isBroken, serves, statusOf } from './statuses.ts';
@@ -22,13 +24,16 @@ interface Found {
 }
 
 export function instanceOperations(state: RdsState): Record<string, Operation> {
-  const answer = ({ cluster, instance }: Found): object => ({ DBInstance: showInstance(cluster, instance) });
+  const answer = (found: Found): object => ({ DBInstance: show(state, found) });
   return {
     DescribeDBInstances: (input: DescribeDBInstancesMessage, call) => describe(state, input, call),
     CreateDBInstance: (input: CreateDBInstanceMessage, call) => answer(create(state, input, call)),
     DeleteDBInstance: (input: DeleteDBInstanceMessage, call) => answer(remove(state, input, call)),
   };
 }
+
+const show = (state: RdsState, { cluster, instance }: Found): DBInstance =>
+  cluster.plain === undefined ? showInstance(cluster, instance) : showPlainInstance(state, cluster);
 
 function instancesIn(state: RdsState, region: string): Found[] {
   const clusters = [...state.clusters.values()].filter((cluster) => cluster.region === region);
@@ -39,13 +44,13 @@ function describe(state: RdsState, input: DescribeDBInstancesMessage, call: Call
   const id = input.DBInstanceIdentifier;
   const all = id === undefined ? instancesIn(state, call.region) : [find(state, call.region, id)];
   const kept = filterBy(input.Filters, all, {
-    'db-cluster-id': ({ cluster }) => [cluster.id, cluster.arn],
+    'db-cluster-id': ({ cluster }) => (cluster.plain ? [] : [cluster.id, cluster.arn]),
     'db-instance-id': ({ instance }) => [instance.id, instance.arn],
     'dbi-resource-id': ({ instance }) => [instance.resourceId],
     engine: ({ instance }) => [instance.engine],
   });
   const { items, marker } = records(kept, input.MaxRecords, input.Marker);
-  return { ...marker, DBInstances: items.map(({ cluster, instance }) => showInstance(cluster, instance)) };
+  return { ...marker, DBInstances: items.map((found) => show(state, found)) };
 }
 
 const CREATE_MEMBERS = [
@@ -125,6 +130,10 @@ function whenClusterIsUp(state: RdsState, cluster: ClusterState, duration_ms: nu
 function remove(state: RdsState, input: DeleteDBInstanceMessage, call: Call): Found {
   const found = find(state, call.region, required(input.DBInstanceIdentifier, 'DBInstanceIdentifier'));
   const { cluster, instance } = found;
+  if (cluster.plain !== undefined) {
+    deletePlainInstance(state, cluster, input.SkipFinalSnapshot === true);
+    return found;
+  }
   if (input.FinalDBSnapshotIdentifier !== undefined) {
     // DeleteDBInstance: an instance of an Aurora cluster has no final snapshot of its own.
     const message = 'FinalDBSnapshotIdentifier can not be specified when deleting an instance of a DB cluster.';

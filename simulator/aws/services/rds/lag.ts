@@ -11,6 +11,7 @@ const PUBLISH_DELAY_MS = 60_000;
  */
 export function publishLag(state: RdsState, metrics: MetricSink): void {
   state.clusterListeners.push((cluster) => {
+    if (cluster.plain !== undefined) return;
     const sample = (at_ms: number): number | undefined => {
       // Whether a headless cluster has the metric is not documented. The worse case is simulated.
       const hasInstance = cluster.instances.some(({ created_ms }) => created_ms <= at_ms);

@@ -1,4 +1,4 @@
-import type { ClusterState, GlobalState, InstanceState, Tag } from './model.ts';
+import type { ClusterState, GlobalState, InstanceState, PlainState, Tag } from './model.ts';
 import type { ClusterSettings, InstanceSettings } from './shape.ts';
 import type { RdsState } from './state.ts';
 import { emptyVolume } from './volumes.ts';
@@ -52,6 +52,7 @@ export interface NewCluster {
   readonly backupRetention_days?: number | undefined;
   readonly deletionProtection?: boolean | undefined;
   readonly settings?: ClusterSettings | undefined;
+  readonly plain?: PlainState;
   readonly tags?: readonly Tag[] | undefined;
 }
 
@@ -83,7 +84,7 @@ export function newCluster(state: RdsState, asWritten: NewCluster): ClusterState
     region: wanted.region,
     id: wanted.id,
     arn: state.arn(wanted.region, 'cluster', wanted.id),
-    resourceId: `cluster-${state.random.hex(26).toUpperCase()}`,
+    resourceId: `${wanted.plain ? 'db' : 'cluster'}-${state.random.hex(26).toUpperCase()}`,
     engine: wanted.engine,
     engineVersion: wanted.engineVersion,
     databaseName: wanted.databaseName,
@@ -117,6 +118,7 @@ export function newCluster(state: RdsState, asWritten: NewCluster): ClusterState
     connectionsShown: true,
     connections: [],
     catchingUp: undefined,
+    plain: wanted.plain,
   };
   state.clusters.set(cluster.arn, cluster);
   for (const listener of state.clusterListeners) listener(cluster);
@@ -139,7 +141,7 @@ export function newInstance(state: RdsState, cluster: ClusterState, asWritten: N
   const instance: InstanceState = {
     id: wanted.id,
     arn: state.arn(cluster.region, 'db', wanted.id),
-    resourceId: `db-${state.random.hex(26).toUpperCase()}`,
+    resourceId: cluster.plain ? cluster.resourceId : `db-${state.random.hex(26).toUpperCase()}`,
     clusterArn: cluster.arn,
     instanceClass: wanted.instanceClass,
     engine: cluster.engine,

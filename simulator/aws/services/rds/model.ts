@@ -82,6 +82,15 @@ export interface Sync {
   work: Progress;
 }
 
+export interface PlainState {
+  /** CloudWatch has no data points before. */
+  readonly since_ms: number;
+  /** The instance that it follows, or followed until its promotion. */
+  source?: ClusterState;
+  brokenAt_ms?: number | undefined;
+  promotedAt_ms?: number;
+}
+
 export interface ClusterState {
   readonly region: string;
   readonly id: string;
@@ -129,6 +138,8 @@ export interface ClusterState {
   connections: { readonly from_ms: number; readonly count: number | undefined }[];
   /** While it fetches, in step already, what was committed during the copy. */
   catchingUp: Sync | undefined;
+  /** Set if it stands for a DB instance outside Aurora (`replicas.ts`). */
+  readonly plain: PlainState | undefined;
 }
 
 export interface MemberState {
@@ -173,6 +184,8 @@ export interface GlobalState {
   endpointLeadsTo: string | undefined;
   lag_ms: number;
   tags: readonly Tag[];
+  /** It stands for a DB instance and its read replica, so the API does not list it. */
+  isHidden?: true;
 }
 
 export interface SnapshotState {

@@ -16,6 +16,9 @@ import type { ClusterState, Commits, RdsEvent, WriterChange } from './model.ts';
 import { offerOperations } from './offers.ts';
 import { createProxies, type Proxies } from './proxies.ts';
 import { recordOperations } from './records.ts';
+import { publishReplicaLag } from './replica-lag.ts';
+import { replicaOperations } from './replica-operations.ts';
+import { type SeedReplica, seedReplica, setReplicationBroken } from './replicas.ts';
 import { type SeedGlobal, seedGlobal } from './seed.ts';
 import { RdsState } from './state.ts';
 import { cancelTransfer, releaseHeld } from './transfer.ts';
@@ -44,6 +47,10 @@ export interface Rds extends RdsControls, Pick<Proxies, 'seedProxy'> {
   readonly service: Service;
   /** A global database as it stands after months of service: everything available and connected. */
   seedGlobal(seed: SeedGlobal): void;
+  seedReplica(seed: SeedReplica): void;
+  isPromoting(region: string, id: string): boolean;
+  /** A read replica's replication fails, or works again. */
+  setReplicationBroken(region: string, id: string, isBroken: boolean): void;
   /** The ARN of the global cluster's writer, as the control plane says. */
   writerOf(globalClusterId: string): string | undefined;
   /** Whether a client that reaches this cluster can commit now; the truth, whatever the control plane says. */
@@ -102,6 +109,7 @@ export function createRds(options: RdsOptions): Rds {
   state.keyState = options.keyState;
   if (options.metrics !== undefined) {
     publishLag(state, options.metrics);
+    publishReplicaLag(state, options.metrics);
     publishConnections(state, options.metrics);
   }
   state.faults.onTurnedOff((name) => {
@@ -126,12 +134,16 @@ export function createRds(options: RdsOptions): Rds {
         ...globalOperations(state),
         ...clusterOperations(state),
         ...instanceOperations(state),
+        ...replicaOperations(state),
         ...recordOperations(state),
         ...offerOperations(state),
         ...proxyOperations,
       },
     },
     seedGlobal: (seed) => seedGlobal(state, seed),
+    seedReplica: (seed) => seedReplica(state, seed),
+    isPromoting: (region, id) => find(region, id)?.plain?.promotedAt_ms !== undefined && !find(region, id)?.takesWrites,
+    setReplicationBroken: (region, id, isBroken) => setReplicationBroken(state, region, id, isBroken),
     writerOf: (id) => {
       const global = state.findGlobal(id);
       return global === undefined ? undefined : state.writer(global)?.arn;

@@ -20,39 +20,40 @@ async function asked(id: (typeof CHECK_IDS)[number]): Promise<ReadonlySet<ReadAc
 }
 
 // The example has no Auto Scaling group (ec2.test.ts), and no steps of its own (own-steps.test.ts).
-describe.each(CHECK_IDS.filter((id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'isolation'))(
-  '%s',
-  (id) => {
-    const check = getCheck(id);
+describe.each(
+  CHECK_IDS.filter(
+    (id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'read-replica' && id !== 'isolation',
+  ),
+)('%s', (id) => {
+  const check = getCheck(id);
 
-    test('passes where the standby is ready, and says what happens if it is not', async () => {
-      expect(new Set(await verdicts(check, HEALTHY))).toEqual(new Set(['pass']));
-      expect(check.title).toMatch(/^[A-Z].{5,}[^.]$/);
-      expect(check.why).toMatch(/^[A-Z].{20,}\.$/);
-    });
+  test('passes where the standby is ready, and says what happens if it is not', async () => {
+    expect(new Set(await verdicts(check, HEALTHY))).toEqual(new Set(['pass']));
+    expect(check.title).toMatch(/^[A-Z].{5,}[^.]$/);
+    expect(check.why).toMatch(/^[A-Z].{20,}\.$/);
+  });
 
-    test('does not pass when any of its questions is refused, hangs or is answered with nonsense', async () => {
-      const app = ready();
-      for (const action of await asked(id)) {
-        for (const why of ['denied', 'silent'] as const) {
-          const answers = answering(HEALTHY);
-          const read: ReadAws = (question) =>
-            question.action === action ? Promise.reject(new ReadError(why, action, why, 'wait')) : answers(question);
-          const all = await runSafely(() => check.run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW }));
-          expect(
-            all.map(({ verdict }) => verdict),
-            `${action} ${why}`,
-          ).toContain('unknown');
-        }
-        const nonsense = await verdicts(check, { ...HEALTHY, [action]: {} });
+  test('does not pass when any of its questions is refused, hangs or is answered with nonsense', async () => {
+    const app = ready();
+    for (const action of await asked(id)) {
+      for (const why of ['denied', 'silent'] as const) {
+        const answers = answering(HEALTHY);
+        const read: ReadAws = (question) =>
+          question.action === action ? Promise.reject(new ReadError(why, action, why, 'wait')) : answers(question);
+        const all = await runSafely(() => check.run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW }));
         expect(
-          nonsense.some((one) => one !== 'pass'),
-          `${action} answers {}: ${nonsense.join()}`,
-        ).toBe(true);
+          all.map(({ verdict }) => verdict),
+          `${action} ${why}`,
+        ).toContain('unknown');
       }
-    });
-  },
-);
+      const nonsense = await verdicts(check, { ...HEALTHY, [action]: {} });
+      expect(
+        nonsense.some((one) => one !== 'pass'),
+        `${action} answers {}: ${nonsense.join()}`,
+      ).toBe(true);
+    }
+  });
+});
 
 test('every action that a check may ask is asked by one', async () => {
   const all = await Promise.all(CHECK_IDS.map(asked));

@@ -81,7 +81,9 @@ const healthCheck = (change: object) => ({
 });
 
 /** ec2.test.ts has the checks of Auto Scaling groups. */
-const ROWS: { readonly [Id in Exclude<CheckId, 'launch-templates' | 'own-steps' | 'isolation'>]: readonly Row[] } = {
+const ROWS: {
+  readonly [Id in Exclude<CheckId, 'launch-templates' | 'own-steps' | 'isolation' | 'read-replica'>]: readonly Row[];
+} = {
   'record-sets': [
     [
       'the name is not there',
@@ -377,9 +379,9 @@ const ROWS: { readonly [Id in Exclude<CheckId, 'launch-templates' | 'own-steps' 
   ],
 };
 
-const EVERY = CHECK_IDS.filter((id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'isolation').flatMap(
-  (id) => ROWS[id].map((row) => ({ id, what: row[0], row })),
-);
+const EVERY = CHECK_IDS.filter(
+  (id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'isolation' && id !== 'read-replica',
+).flatMap((id) => ROWS[id].map((row) => ({ id, what: row[0], row })));
 
 test.each(EVERY)('$id does not pass: $what', async ({ id, row: [, answers, finds, app] }) => {
   const all = await judgedBy(getCheck(id), { ...HEALTHY, ...answers }, app);

@@ -1,0 +1,79 @@
+import * as v from 'valibot';
+import { isSmaller } from '../../aws/instance-sizes.ts';
+import { RdsInstanceSchema } from '../../aws/rds-instance.ts';
+import type { MetricPoint } from '../../aws/stores.ts';
+import type { Side } from '../../base/side.ts';
+import { type CheckContext, fail, pass, type ReadinessCheck, unlessAbsent, warn } from '../../checks/check.ts';
+import { firstItemSchema } from '../../checks/response-schemas.ts';
+import type { ReplicaApp } from './config.ts';
+import { findReplicaFault, findSourceArn } from './instance.ts';
+import { findReplicationProblem } from './lag.ts';
+
+const readInstance = ({ read }: CheckContext, app: ReplicaApp, side: Side) =>
+  read({
+    action: 'rds:DescribeDBInstances',
+    region: app[side],
+    input: { DBInstanceIdentifier: app.database[side] },
+    answer: firstItemSchema('DBInstances', RdsInstanceSchema),
+    missing: {
+      what: `there is no DB instance ${app.database[side]} in ${app[side]}`,
+      fix: 'fix database in muster.yaml, or create the replica. A Multi-AZ DB cluster is not supported',
+    },
+  });
+
+const LagResult = v.object({
+  Values: v.optional(v.array(v.number()), []),
+  Timestamps: v.optional(v.array(v.date()), []),
+});
+
+async function readLags({ read, now }: CheckContext, app: ReplicaApp, side: Side): Promise<readonly MetricPoint[]> {
+  const now_ms = Date.parse(now);
+  const Dimensions = [{ Name: 'DBInstanceIdentifier', Value: app.database[side].toLowerCase() }];
+  const MetricStat = {
+    Metric: { Namespace: 'AWS/RDS', MetricName: 'ReplicaLag', Dimensions },
+    Period: 60,
+    Stat: 'Maximum',
+  };
+  const window = { StartTime: new Date(now_ms - 600_000), EndTime: new Date(now_ms), ScanBy: 'TimestampDescending' };
+  const { Values, Timestamps } = await read({
+    action: 'cloudwatch:GetMetricData',
+    region: app[side],
+    input: { ...window, MetricDataQueries: [{ Id: 'lag', MetricStat }] },
+    answer: firstItemSchema('MetricDataResults', LagResult),
+  });
+  return Values.map((value, index) => ({ value, age_s: (now_ms - (Timestamps[index]?.getTime() ?? 0)) / 1000 }));
+}
+
+const readReplica: ReadinessCheck = {
+  id: 'read-replica',
+  title: 'The read replica',
+  why: 'A promote loses every write that the replica lacks, and the replica gets all of production’s queries.',
+  run: async (context) => {
+    const { database } = context.app;
+    if (database.kind !== 'rds-replica') return [];
+    const app = { ...context.app, database };
+    const [standby, home] = await Promise.all([
+      readInstance(context, app, 'standby'),
+      context.isAway ? unlessAbsent(readInstance(context, app, 'home')) : readInstance(context, app, 'home'),
+    ]);
+    const fault = findReplicaFault(app, standby, home);
+    if (fault !== undefined) return [fail('unsupported', fault.why, fault.next)];
+    // While the standby serves, its instance is the writer on purpose.
+    if (context.isAway && findSourceArn(standby) === undefined) return [pass(`${database.standby} is the writer`)];
+    const problem = findReplicationProblem(standby, await readLags(context, app, 'standby'), database.maxLoss_s);
+    const instance = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
+    const fix = `aws rds describe-db-instances ${instance} shows why. To replace it: docs/operate.md, section "A stale standby"`;
+    const [wanted = '', has = ''] = [home?.DBInstanceClass, standby.DBInstanceClass];
+    const resize = `aws rds modify-db-instance ${instance} --db-instance-class ${wanted}`;
+    return [
+      problem === undefined
+        ? pass(`${database.standby} follows ${database.home}: ${standby.Engine} ${standby.EngineVersion}`)
+        : fail(problem.cause, `${database.standby} does not follow ${database.home}: ${problem.cause}`, fix),
+      ...(isSmaller({ class: has }, { class: wanted }) !== true
+        ? []
+        : [warn(`smaller ${has} ${wanted}`, `${database.standby} is a ${has}, and home has a ${wanted}`, resize)]),
+    ];
+  },
+};
+
+export const REPLICA_CHECKS: readonly ReadinessCheck[] = [readReplica];

@@ -1,0 +1,16 @@
+import type { DatabaseConfig } from '../../base/config/schema.ts';
+import type { Side } from '../../base/side.ts';
+import type { Regions } from '../database-rules.ts';
+
+export type Replica = Extract<DatabaseConfig, { kind: 'rds-replica' }>;
+export type ReplicaApp = Regions & { readonly database: Replica };
+
+/** Returns whether an ARN is that of one side's instance. RDS stores identifiers in lower case. */
+export const isInstanceOf = (app: ReplicaApp, side: Side, arn: string): boolean =>
+  arn.split(':')[3] === app[side] && arn.endsWith(`:db:${app.database[side].toLowerCase()}`);
+
+/** Returns the ARN of an instance in the account of `siblingArn`. */
+export function toInstanceArn(siblingArn: string, region: string, name: string): string {
+  const [arn, partition, rds, , account] = siblingArn.split(':');
+  return [arn, partition, rds, region, account, 'db', name.toLowerCase()].join(':');
+}

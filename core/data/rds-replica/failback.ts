@@ -1,0 +1,73 @@
+import type { RdsInstance } from '../../aws/rds-instance.ts';
+import { findWriter } from '../../aws/topology.ts';
+import { known } from '../../base/observed.ts';
+import { type Refusal, refuse } from '../../base/refusals.ts';
+import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-plan.ts';
+import { describeHomeUse, isFailedStatus, type Rebuild } from '../rebuild.ts';
+import { type ReplicaApp, toInstanceArn } from './config.ts';
+import { findSourceArn } from './instance.ts';
+import { listStandbyCommands } from './moves.ts';
+
+const THEN_PROMOTE = 'waits until it follows, asks once more, stops the tasks, and promotes it.';
+
+export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): FailbackDecision | Refusal {
+  const { application, database: observed, wayHome } = facts;
+  const { database, home: region } = app;
+  const active = observed?.known === true ? observed.value : undefined;
+  if (active?.replica === undefined)
+    return refuse('database-unobservable', { region: app.standby, why: 'it was not seen' });
+  if (wayHome?.known !== true)
+    return refuse('home-unreachable', { application, region, why: wayHome?.why ?? 'RDS was not asked' });
+  const { instance: standby } = active.replica;
+  const home = wayHome.value.replica?.instance;
+  const writerArn = standby.DBInstanceArn ?? '';
+  const targetArn = toInstanceArn(writerArn, region, database.home);
+  const source = home && findSourceArn(home);
+  const isHome = findWriter(active)?.clusterArn === targetArn;
+  if (isHome ? home === undefined || source !== undefined : source !== undefined && source !== writerArn) {
+    const why = `${database.home} ${source === undefined ? 'should be the writer, and is gone' : `follows ${source}`}`;
+    return refuse('writer-elsewhere', { application, why });
+  }
+  const use = describeHomeUse(facts);
+  if (!isHome && home !== undefined && source === undefined && use !== undefined) {
+    const why = `${database.home} does not follow ${database.standby}; ${use}, so that both may be taking writes`;
+    return refuse('two-writers', { application, region, why });
+  }
+  const rebuild = isHome ? undefined : findRebuild(home);
+  const plan: DatabasePlan = {
+    kind: database.kind,
+    method: isHome ? 'adopt' : 'switchover',
+    fallback: null,
+    globalCluster: active.globalCluster,
+    targetArn,
+    writerArn: isHome ? targetArn : writerArn,
+    callRegion: region,
+    standbyCommands: listStandbyCommands(standby, targetArn),
+    ...(rebuild && { rebuild }),
+  };
+  const warnings = [
+    ...(rebuild?.stale
+      ? ['Only the snapshot keeps the writes that home’s old database alone has. Muster does not merge them.']
+      : []),
+    ...(isHome
+      ? []
+      : [`Afterwards there is no standby until you replace ${database.standby}. Muster prints the commands.`]),
+  ];
+  const why = isHome ? 'The writer is home already: only what remains is done.' : explainRebuild(rebuild);
+  return { plan, why, notices: [], warnings, isHome, loss_s: known(0) };
+}
+
+/** Returns undefined if home has a replica that works. */
+function findRebuild(home: RdsInstance | undefined): Rebuild | undefined {
+  const status = home?.DBInstanceStatus ?? '';
+  if (home === undefined) return { stale: null };
+  if (findSourceArn(home) === undefined)
+    return { stale: { arn: home.DBInstanceArn ?? '', id: home.DbiResourceId ?? '' } };
+  return status === 'creating' || status === 'deleting' || isFailedStatus(status) ? { stale: null } : undefined;
+}
+
+function explainRebuild(rebuild: Rebuild | undefined): string {
+  if (rebuild === undefined) return `Home has a replica of the writer: Muster ${THEN_PROMOTE}`;
+  const first = rebuild.stale === null ? '' : 'keeps home’s stale database in a snapshot, asks before it deletes it, ';
+  return `The copy can take hours. Muster ${first}creates a replica at home, ${THEN_PROMOTE}`;
+}

@@ -1,0 +1,103 @@
+import type { RdsInstance } from '../../aws/rds-instance.ts';
+import type { ClusterObserved, GlobalMember, Membership } from '../../aws/topology.ts';
+import { parseClusterName } from '../rebuild.ts';
+import { isInstanceOf, type ReplicaApp, toInstanceArn } from './config.ts';
+
+export const REPLICA_ENGINES = ['postgres', 'mysql', 'mariadb'];
+
+/**
+ * After a promotion, RDS describes both instances as separate databases. So a planned move tags the one that it leaves
+ * with the ARN of the new writer. The standby region then tells by itself whether its instance is stale.
+ */
+export const SUCCESSOR_TAG = 'muster:succeeded-by';
+
+/** Returns the ARN of the instance that this one follows. RDS names a source in its own region without an ARN. */
+export function findSourceArn(instance: RdsInstance): string | undefined {
+  const { DBInstanceArn: arn = '', ReadReplicaSourceDBInstanceIdentifier: source } = instance;
+  if (!source) return undefined;
+  return source.startsWith('arn:') ? source : toInstanceArn(arn, arn.split(':')[3] ?? '', source);
+}
+
+/** Returns RDS's word for a replica's replication, such as `replicating`, `error` or `stopped`. */
+export const getReplicationStatus = ({ StatusInfos = [] }: RdsInstance): string =>
+  StatusInfos.find(({ StatusType }) => StatusType === 'read replication')?.Status ?? 'not replicating';
+
+export function toFollower(instance: RdsInstance): GlobalMember {
+  const status = getReplicationStatus(instance);
+  const synchronization = status === 'replicating' ? 'connected' : status;
+  const isCopying = instance.DBInstanceStatus === 'creating';
+  return toMember(instance.DBInstanceArn ?? '', false, isCopying ? 'pending-resync' : synchronization);
+}
+
+const toMember = (clusterArn: string, isWriter: boolean, synchronization?: string): GlobalMember => ({
+  clusterArn,
+  region: clusterArn.split(':')[3] ?? '',
+  isWriter,
+  synchronization,
+});
+
+/** Returns the database as the instance on `app`'s standby side describes it. A promoted one has no members. */
+export function toMembership(app: ReplicaApp, instance: RdsInstance): Membership {
+  const { DBInstanceArn: arn = '', DBInstanceStatus: status = 'unknown' } = instance;
+  const source = findSourceArn(instance);
+  if (source !== undefined) return { status, members: [toMember(source, true), toFollower(instance)] };
+  const follower = instance.ReadReplicaDBInstanceIdentifiers?.find((other) => isInstanceOf(app, 'home', other));
+  if (follower !== undefined) return { status, members: [toMember(arn, true), toMember(follower, false)] };
+  const successor = findSuccessorArn(app, instance);
+  return { status, members: successor === undefined ? [] : [toMember(successor, true)] };
+}
+
+const findSuccessorArn = (app: ReplicaApp, { TagList = [] }: RdsInstance): string | undefined =>
+  TagList.find(({ Key, Value = '' }) => Key === SUCCESSOR_TAG && isInstanceOf(app, 'home', Value))?.Value;
+
+/** Returns the instance on `app`'s standby side. A stale one counts as a member, so that it is no writer of its own. */
+export function toPart(app: ReplicaApp, instance: RdsInstance): ClusterObserved {
+  const { DBInstanceArn: arn = '', DBInstanceStatus: status = 'unknown' } = instance;
+  return {
+    arn,
+    id: instance.DbiResourceId,
+    status,
+    engineVersion: instance.EngineVersion ?? 'unknown',
+    endpoint: instance.Endpoint?.Address ?? '',
+    instances: [{ id: parseClusterName(arn), status }],
+    source: findSourceArn(instance),
+    memberOf: findSuccessorArn(app, instance),
+  };
+}
+
+export interface ReplicaFault {
+  readonly why: string;
+  readonly next: string;
+}
+
+/** Returns why Muster cannot move these instances, or undefined. `home` is undefined if its region did not answer. */
+export function findReplicaFault(
+  app: ReplicaApp,
+  standby: RdsInstance,
+  home: RdsInstance | undefined,
+): ReplicaFault | undefined {
+  const { database } = app;
+  const { Engine: engine = 'unknown' } = standby;
+  const cluster = standby.DBClusterIdentifier || standby.ReadReplicaSourceDBClusterIdentifier;
+  if (engine.startsWith('aurora')) {
+    return { why: `${database.standby} is an instance of Aurora`, next: 'Write kind: aurora-global in muster.yaml.' };
+  }
+  if (!REPLICA_ENGINES.includes(engine)) {
+    const why = `${database.standby} runs ${engine}, and Muster does not support Oracle, SQL Server or Db2`;
+    return { why, next: 'Write database: none in muster.yaml, and move the database in a step of your own.' };
+  }
+  if (cluster) {
+    const why = `${database.standby} belongs to the Multi-AZ DB cluster ${cluster}, and Muster cannot create one again`;
+    return { why, next: 'Use a Multi-AZ DB instance, or move the database in a step of your own.' };
+  }
+  const source = findSourceArn(standby);
+  if (source === undefined) return undefined;
+  const next = `Correct database in muster.yaml, or create a read replica of the writer in ${app.standby}.`;
+  if (!isInstanceOf(app, 'home', source)) {
+    return { why: `${database.standby} is not a replica of ${database.home} in ${app.home}, but of ${source}`, next };
+  }
+  const sourceOfHome = home && findSourceArn(home);
+  return sourceOfHome === undefined
+    ? undefined
+    : { why: `${database.standby} is a replica of a replica: ${database.home} follows ${sourceOfHome}`, next };
+}

@@ -1,0 +1,63 @@
+import type { RdsInstance } from '../../aws/rds-instance.ts';
+import type { MetricPoint } from '../../aws/stores.ts';
+import type { LagPoint } from '../../aws/topology.ts';
+import { known, type Observed, unknown } from '../../base/observed.ts';
+import { formatDuration } from '../../base/units.ts';
+import { findSourceArn, getReplicationStatus } from './instance.ts';
+
+const LAG_WINDOW_S = 30 * 60;
+/** CloudWatch shows a data point a minute or two late, and may miss some. */
+const MAX_METRIC_AGE_S = 420;
+
+/**
+ * PostgreSQL's lag is the age of the last commit that it has replayed. An idle source commits only when it switches its
+ * log, every 5 minutes (RDS User Guide, "Monitoring and tuning the replication process").
+ */
+const getIdleLag_s = ({ Engine }: RdsInstance): number => (Engine === 'postgres' ? 300 : 0);
+
+/**
+ * Returns the lag that bounds a loss: the newest valid point from before home fell silent, with the largest value of
+ * the 30 minutes before it. MySQL and MariaDB count only what they have received, and may show 0 after home is lost.
+ */
+export function toLossLag(points: readonly MetricPoint[], homeSilentFor_s = 0): Observed<LagPoint> {
+  const valid = points.filter(({ value, age_s }) => value >= 0 && age_s >= homeSilentFor_s);
+  const [newest] = valid;
+  if (newest === undefined) return unknown('ReplicaLag has no data point from a working replication');
+  const values = valid.filter(({ age_s }) => age_s <= newest.age_s + LAG_WINDOW_S).map(({ value }) => value);
+  return known({ lag_ms: Math.max(...values) * 1000, age_s: newest.age_s, newest_ms: newest.value * 1000 });
+}
+
+/** Returns `ReplicaObserved.completeAt_ms`. `slotLags` is the source's `OldestReplicationSlotLag`. */
+export function findCompleteAt_ms(
+  { Engine }: RdsInstance,
+  lags: readonly MetricPoint[],
+  slotLags: readonly MetricPoint[],
+  now_ms: number,
+): number {
+  const isPostgres = Engine === 'postgres';
+  const ages_s = [
+    ...lags.flatMap(({ value, age_s }) => (value === 0 || (isPostgres && value > 0) ? [age_s + value] : [])),
+    ...slotLags.flatMap(({ value, age_s }) => (isPostgres && value === 0 ? [age_s] : [])),
+  ];
+  return Math.max(0, now_ms - Math.min(...ages_s) * 1000);
+}
+
+/** Returns why an instance does not follow within `accepted_s`, or undefined. The text of a cause stays the same. */
+export function findReplicationProblem(
+  instance: RdsInstance,
+  [newest, before]: readonly MetricPoint[],
+  accepted_s: number,
+): { readonly cause: string; readonly says: string } | undefined {
+  const status = getReplicationStatus(instance);
+  const describe = (cause: string, says = cause) => ({ cause, says });
+  if (findSourceArn(instance) === undefined) return describe('it is no read replica');
+  if (instance.DBInstanceStatus === 'creating') return describe('RDS is still creating it');
+  if (status !== 'replicating') return describe(`RDS reports its replication as "${status}"`);
+  if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) return describe('ReplicaLag has no recent data point');
+  if (newest.value < 0) return describe('ReplicaLag is -1, so its replication is broken');
+  // One high data point is a peak.
+  const lag_s = Math.min(newest.value, before !== undefined && before.value >= 0 ? before.value : newest.value);
+  return lag_s > accepted_s + getIdleLag_s(instance)
+    ? describe(`it is more than ${formatDuration(accepted_s)} behind`, `it is ${formatDuration(lag_s)} behind`)
+    : undefined;
+}

@@ -1,0 +1,103 @@
+import type { RdsInstance } from '../../aws/rds-instance.ts';
+import type { DatabaseObserved } from '../../aws/topology.ts';
+import type { DatabasePlan, Fallback } from '../database-plan.ts';
+import type { CallObstacle, MoveRules } from '../database-rules.ts';
+import { parseClusterName } from '../rebuild.ts';
+import { findSourceArn, getReplicationStatus } from './instance.ts';
+
+/**
+ * AWS needs "several minutes or longer" (RDS User Guide, "Promoting a read replica"). A planned move first waits until
+ * the tasks have drained, which takes up to 5 minutes by default, and for a data point of the lag.
+ */
+const DURATIONS_S = { switchover: [240, 1_080], failover: [120, 600], detach: [120, 600], adopt: [0, 600] } as const;
+const TITLES = { switchover: 'Promote the replica (planned)', detach: 'Promote the replica by force' } as const;
+
+export const formatStaleNotice = (region: string): string =>
+  `Home stays writable: AWS does not fence the database in ${region}. It cannot follow again, so the failback copies the whole database, which can take hours.`;
+
+export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
+  service: 'RDS',
+  title: plan.method === 'switchover' || plan.method === 'detach' ? TITLES[plan.method] : null,
+  noun: 'promotion',
+  call: describeCall(plan),
+  // A backup, during which AWS refuses the call, takes minutes.
+  retryRefusal_s: 600,
+  duration_s: DURATIONS_S[plan.method],
+  isLossless: plan.method === 'switchover',
+  whyComplete: 'Muster stops the tasks and waits',
+  decidingStep: 'promote-database',
+  oldSide: 'stale',
+  changesEndpoint: false,
+  mayRescueWrites: false,
+  standbyCommands: plan.standbyCommands ?? [],
+  fallback: plan.fallback && describeFallback(plan),
+  findCallObstacle: (observed, fencedAt) =>
+    plan.method === 'switchover' ? findCopyObstacle(observed, fencedAt) : undefined,
+  describeFence: (from) => ({
+    until: `${from} has a new replica`,
+    whyOpen: 'muster.yaml names no service that Muster could stop',
+    planned: `stops all tasks and workers in ${from}: users cannot write from here on`,
+  }),
+  formatState,
+  formatRestore: (snapshot, region) =>
+    `aws rds restore-db-instance-from-db-snapshot --region ${region} --db-snapshot-identifier ${snapshot} --db-instance-identifier NEW_NAME`,
+});
+
+function describeCall({ method, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
+  if (method === 'adopt') return null;
+  return {
+    action: 'PromoteReadReplica',
+    note: `${method === 'switchover' ? 'when the replica has every write' : 'home stays writable'}; AWS reboots the replica`,
+    act: { kind: 'move-writer', method, globalCluster, target, isReplica: true },
+    resource: { kind: 'database', name: globalCluster },
+  };
+}
+
+const describeFallback = ({ writerArn }: DatabasePlan): Fallback => ({
+  method: 'detach',
+  fallback: null,
+  why: 'Muster cannot confirm that the replica has every write, so it is promoted by force.',
+  warnings: [formatStaleNotice(writerArn?.split(':')[3] ?? 'home')],
+  formatQuestion: (cause) => `${cause}. The move is not planned any more: a promotion by force may lose data`,
+});
+
+function findCopyObstacle({ replica }: DatabaseObserved, fencedAt: string | undefined): CallObstacle | undefined {
+  if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isLasting: true };
+  if (replica === undefined) return { why: 'the replica is gone', isLasting: false };
+  const status = getReplicationStatus(replica.instance);
+  if (status !== 'replicating') return { why: `RDS reports the replication as "${status}"`, isLasting: false };
+  return replica.completeAt_ms > Date.parse(fencedAt)
+    ? undefined
+    : { why: 'CloudWatch does not show yet that the replica has the last writes', isLasting: false };
+}
+
+function formatState({ replica, status }: DatabaseObserved): string {
+  if (replica === undefined) return 'the instance does not exist';
+  const source = findSourceArn(replica.instance);
+  const role =
+    source === undefined
+      ? 'no replica any more'
+      : `a replica of ${parseClusterName(source)} (${getReplicationStatus(replica.instance)})`;
+  return `${parseClusterName(replica.instance.DBInstanceArn ?? '')} is ${status}, ${role}`;
+}
+
+/** Returns the commands that keep a stale instance in a snapshot, delete it, and create it as a replica of the writer. */
+export function listStandbyCommands(stale: RdsInstance, writerArn: string): readonly string[] {
+  const { DBInstanceArn: arn = '', DbiResourceId: id = '' } = stale;
+  const name = parseClusterName(arn);
+  const instance = `--region ${arn.split(':')[3]} --db-instance-identifier ${name}`;
+  const settings = Object.entries({
+    'db-instance-class': stale.DBInstanceClass,
+    'db-subnet-group-name': stale.DBSubnetGroup?.DBSubnetGroupName,
+    'vpc-security-group-ids': stale.VpcSecurityGroups?.map((group) => group.VpcSecurityGroupId).join(' '),
+    'kms-key-id': stale.KmsKeyId,
+  }).flatMap(([option, value]) => (value ? [`--${option} ${value}`] : []));
+  return [
+    `aws rds create-db-snapshot ${instance} --db-snapshot-identifier stale-${id.toLowerCase()}`,
+    `aws rds delete-db-instance ${instance} --skip-final-snapshot`,
+    [
+      `aws rds create-db-instance-read-replica ${instance} --source-db-instance-identifier ${writerArn}`,
+      ...settings,
+    ].join(' '),
+  ];
+}

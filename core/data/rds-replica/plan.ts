@@ -1,0 +1,121 @@
+import type { ReplicaObserved } from '../../aws/rds-instance.ts';
+import { type DatabaseObserved, findWriter } from '../../aws/topology.ts';
+import { type Refusal, refuse } from '../../base/refusals.ts';
+import type { DatabaseDecision, DatabasePlan, MethodChoice, PromoteFacts } from '../database-plan.ts';
+import { getWriterKind, isUnpromotable } from '../database-state.ts';
+import { type ReplicaApp, toInstanceArn } from './config.ts';
+import { findReplicaFault, findSourceArn, getReplicationStatus } from './instance.ts';
+import { findReplicationProblem } from './lag.ts';
+import { formatStaleNotice, listStandbyCommands } from './moves.ts';
+
+const STALE_STANDBY_DOC = 'docs/operate.md, section "A stale standby"';
+
+/** Returns a refusal if the standby's instance is missing, or is not what Muster can move. */
+export function checkInstances(app: ReplicaApp, { replica }: DatabaseObserved): Refusal | undefined {
+  const fault =
+    replica === undefined
+      ? {
+          why: `RDS in ${app.standby} has no DB instance ${app.database.standby}`,
+          next: `Correct database.standby in muster.yaml, or create the replica: ${STALE_STANDBY_DOC}. A Multi-AZ DB cluster is not supported.`,
+        }
+      : findReplicaFault(app, replica.instance, replica.homeInstance);
+  return fault && refuse('database-not-ready', { ...fault });
+}
+
+export function planReplicaPromote(
+  app: ReplicaApp,
+  facts: PromoteFacts,
+  choice: MethodChoice,
+): DatabaseDecision | Refusal {
+  const { database, home } = app;
+  const refuseUnobservable = (why: string): Refusal => refuse('database-unobservable', { region: app.standby, why });
+  if (facts.database?.known !== true) return refuseUnobservable(facts.database?.why ?? 'it was not seen');
+  const observed = facts.database.value;
+  const { replica, status } = observed;
+  const refusal = checkInstances(app, observed);
+  if (refusal !== undefined || replica === undefined) return refusal ?? refuseUnobservable('it was not seen');
+  const targetArn = replica.instance.DBInstanceArn ?? '';
+  const base = { kind: database.kind, globalCluster: observed.globalCluster, targetArn, callRegion: app.standby };
+  if (findSourceArn(replica.instance) === undefined) {
+    const plan: DatabasePlan = { ...base, method: 'adopt', fallback: null, writerArn: targetArn };
+    return getWriterKind(observed, targetArn) !== undefined && isPromotedByPeople(facts, observed, replica)
+      ? adopt(app, plan)
+      : refuseStale(app, replica);
+  }
+  if (isUnpromotable(status) || status === 'creating') {
+    const next = `Wait until it is available (/dr status ${facts.application} shows it), or see ${STALE_STANDBY_DOC}.`;
+    return refuse('database-not-ready', { why: `the replica ${database.standby} is ${status}`, next });
+  }
+  const isPlanned = decideIfPlanned(app, facts, choice, replica);
+  if (typeof isPlanned !== 'boolean') return isPlanned;
+  const writerArn = findWriter(observed)?.clusterArn ?? null;
+  const replication = getReplicationStatus(replica.instance);
+  return {
+    plan: { ...base, writerArn, method: isPlanned ? 'switchover' : 'detach', fallback: isPlanned ? 'detach' : null },
+    why: isPlanned
+      ? `Muster stops the tasks in ${home}, waits until the replica has every write, and promotes it.`
+      : `Home is ${facts.home.verdict}, and the replica is promoted by force. What was not yet copied is lost.`,
+    forced: !isPlanned,
+    loss: isPlanned ? 'none' : 'lag',
+    notices: [
+      isPlanned
+        ? `The way home copies the whole database, which can take hours. Until then there is no standby: ${database.home} cannot follow again.`
+        : formatStaleNotice(home),
+      ...(replication === 'replicating' ? [] : [`RDS reports the replication as "${replication}".`]),
+      ...(status === 'available' ? [] : [`AWS refuses the promotion while the replica is ${status}. Muster retries.`]),
+    ],
+  };
+}
+
+/** A planned move needs home's APIs for its fence, and a replica that follows. */
+function decideIfPlanned(
+  { database }: ReplicaApp,
+  { application, home: { verdict }, proposal }: PromoteFacts,
+  choice: MethodChoice,
+  { instance, lagPoints }: ReplicaObserved,
+): boolean | Refusal {
+  if ((choice === 'proposed' ? proposal : choice) !== 'switchover') return false;
+  const problem = findReplicationProblem(instance, lagPoints, database.maxLoss_s)?.says;
+  if (verdict !== 'lost' && problem === undefined) return true;
+  if (choice === 'proposed' && verdict !== 'healthy') return false;
+  return refuse('database-not-ready', {
+    why: `a planned move needs home and a replica that follows, but ${problem ?? 'home does not answer'}`,
+    next: `Wait until ${database.standby} follows (/dr status ${application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
+  });
+}
+
+/** A failback takes longer than this, so a stale standby stopped following earlier. */
+const RECENTLY_S = 30 * 60;
+
+/**
+ * Returns whether an instance that follows nothing has the newest data. So it is if users write to it, if home follows
+ * it, or if it was a replica until home failed. Any other data may be old.
+ */
+function isPromotedByPeople(
+  { at, home, isBegun, since, traffic }: PromoteFacts,
+  { members }: DatabaseObserved,
+  { lagPoints: [newest] }: ReplicaObserved,
+): boolean {
+  // An operation that has begun saw it as a replica, or has adopted it.
+  if (isBegun || members.length > 0 || (traffic.known && traffic.value.answer === 'standby')) return true;
+  const lostFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
+  const wasReplica = newest !== undefined && newest.age_s - lostFor_s <= RECENTLY_S;
+  return wasReplica && home.verdict !== 'healthy';
+}
+
+const adopt = ({ database, home }: ReplicaApp, plan: DatabasePlan): DatabaseDecision => ({
+  plan,
+  why: `${database.standby} is promoted already: only what remains is done.`,
+  forced: true,
+  loss: { unknown: 'the replica was promoted before this operation: what home wrote since is not in it' },
+  notices: [formatStaleNotice(home)],
+});
+
+function refuseStale(app: ReplicaApp, { instance }: ReplicaObserved): Refusal {
+  const { database, home } = app;
+  const commands = listStandbyCommands(instance, toInstanceArn(instance.DBInstanceArn ?? '', home, database.home));
+  return refuse('database-not-ready', {
+    why: `there is NO STANDBY, because ${database.standby} is not a replica of ${database.home}, and its data may be old`,
+    next: `If you promoted it to leave home, type \`bash promote-dr.sh detach\`. If it is stale, replace it (${STALE_STANDBY_DOC}): ${commands.map((command) => `\`${command}\``).join(', then ')}.`,
+  });
+}

@@ -1,0 +1,160 @@
+import { bash, formatAssignments, shellQuote } from '../../base/shell.ts';
+import type { Side } from '../../base/side.ts';
+import type { DatabaseRunbook, Regions } from '../database-rules.ts';
+import type { Replica, ReplicaApp } from './config.ts';
+import { SUCCESSOR_TAG } from './instance.ts';
+
+const WAY_HOME_TITLE = 'The way home';
+
+export function createReplicaRunbook(database: Replica, { home, standby }: Regions): DatabaseRunbook {
+  const app = { database, home, standby };
+  const wayHome = [
+    renderReadBash(),
+    `prepare_move() { die "The way home of a read replica needs people: runbook.md, \\"${WAY_HOME_TITLE}\\"."; }`,
+    'start_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }',
+  ];
+  return {
+    listVariables: (from, to) => [
+      formatAssignments({
+        FROM_CLUSTER: database[from],
+        TO_CLUSTER: database[to],
+        STUCK_S: database.stuckAfter_minutes * 60,
+      }),
+    ],
+    promote: [renderReadBash(), renderPromoteBash()],
+    failback: wayHome,
+    forceHome: wayHome,
+    methods: [['detach', 'the same as failover, and goes on if the replica is promoted already']],
+    reconnect: ['  each_to_service restart_service || true'],
+    planMove: (isForced) => ({
+      kind: database.kind,
+      method: isForced ? 'detach' : 'switchover',
+      fallback: null,
+      globalCluster: database.standby,
+      targetArn: database.standby,
+      writerArn: database.home,
+      callRegion: standby,
+    }),
+    listCommands: (isForced) => ({
+      lines: [...(isForced ? [] : listLastWritesCommands(app, 'standby')), ...listPromoteCommands(app, 'standby')],
+      expect: 'after some minutes `available`, and no source. Call it once; then only look.',
+      otherwise: 'AWS refuses a replica that is `backing-up`: wait, and call it again.',
+    }),
+    formatRebuild: (application) => formatWayHome(application, app),
+  };
+}
+
+const formatInstance = (app: ReplicaApp, side: Side): string =>
+  `--region ${app[side]} --db-instance-identifier ${shellQuote(app.database[side])}`;
+const formatQuery = (app: ReplicaApp, side: Side, query: string): string =>
+  `aws rds describe-db-instances ${formatInstance(app, side)} --query 'DBInstances[0].${query}' --output text`;
+
+const listLastWritesCommands = (app: ReplicaApp, to: Side): readonly string[] => [
+  '# Go on only when a point from after the last task stopped is 0. PostgreSQL: when its time minus its value is after the stop.',
+  `aws cloudwatch get-metric-statistics --region ${app[to]} --namespace AWS/RDS --metric-name ReplicaLag --dimensions ${shellQuote(`Name=DBInstanceIdentifier,Value=${app.database[to]}`)} --period 60 --statistics Maximum --start-time "$(($(date +%s) - 600))" --end-time "$(date +%s)"`,
+];
+
+const listPromoteCommands = (app: ReplicaApp, to: Side): readonly string[] => [
+  `aws rds promote-read-replica ${formatInstance(app, to)} --backup-retention-period 7`,
+  formatQuery(app, to, '[DBInstanceStatus,ReadReplicaSourceDBInstanceIdentifier]'),
+];
+
+/** In the order of Muster's own failback. Only people know the subnets and keys, so there is no script for it. */
+function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
+  const [atHome, snapshot] = [
+    formatInstance(app, 'home'),
+    `--db-snapshot-identifier ${shellQuote(`${name}-home-diverged`)}`,
+  ];
+  const arnOf = (side: Side): string => `$(${formatQuery(app, side, 'DBInstanceArn')})`;
+  const commands = [
+    '# 1. Keep what only home has, and write down how it was set up',
+    `aws rds create-db-snapshot ${atHome} ${snapshot}`,
+    formatQuery(app, 'home', '[DBInstanceClass,DBSubnetGroup.DBSubnetGroupName,KmsKeyId,VpcSecurityGroups]'),
+    '# 2. Delete it when its snapshot is available, and create it as a replica. The copy can take hours',
+    `aws rds wait db-snapshot-available --region ${app.home} ${snapshot} && aws rds delete-db-instance ${atHome} --skip-final-snapshot`,
+    `aws rds create-db-instance-read-replica ${atHome} --source-db-instance-identifier "${arnOf('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
+    `# 3. Follow "By hand, planned" with the regions exchanged, and these commands for the database`,
+    ...listLastWritesCommands(app, 'home'),
+    '# The tag tells Muster which of the two databases is stale',
+    `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${arnOf('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${arnOf('home')}"`,
+    ...listPromoteCommands(app, 'home'),
+  ];
+  return [
+    `## ${WAY_HOME_TITLE}`,
+    `After a promotion ${app.home} keeps its own database, which is out of date. **This can wait for daylight, and for Muster:**
+\`/dr failback ${name}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${app.standby}: **never delete that.**`,
+    ['```sh', ...commands, '```'].join('\n'),
+    `Afterwards there is no standby. Do 1 and 2 with the regions exchanged.`,
+  ];
+}
+
+const renderReadBash = (): string => bash`
+# ---- The database ----
+# The instance that takes over: TO_STATUS, SOURCE (None: it is no replica), ENGINE, RETENTION, SUCCESSOR (None: not known as stale).
+read_instance() {
+  local answer
+  answer=$(aws rds describe-db-instances --region "$TO" --db-instance-identifier "$TO_CLUSTER" --query "DBInstances[0].[
+    DBInstanceStatus, ReadReplicaSourceDBInstanceIdentifier, Engine, BackupRetentionPeriod, TagList[?starts_with(Key, 'muster:succeeded')]|[0].Value]") || return 1
+  read -r TO_STATUS SOURCE ENGINE RETENTION SUCCESSOR <<<"$answer"
+  PROGRESS="$TO_CLUSTER is $TO_STATUS, its source is $SOURCE"
+}
+has_moved() { read_instance && [ "$SOURCE" = None ]; }
+read_source_status() {
+  read_status aws rds describe-db-instances --region "$FROM" --db-instance-identifier "$FROM_CLUSTER" --query "DBInstances[0].$\{1:-DBInstanceStatus}"
+}
+`;
+
+const renderPromoteBash = (): string => bash`
+DETACH_EFFECT='it keeps its address, and home stays writable'
+# The largest lag of the last so many minutes. MySQL and MariaDB may show 0 after home is lost. -1000: the replication is broken.
+read_lag_ms() {
+  local now lag
+  now=$(date +%s)
+  lag=$(aws cloudwatch get-metric-statistics --region "$TO" --namespace AWS/RDS --metric-name ReplicaLag \
+    --dimensions "Name=DBInstanceIdentifier,Value=$TO_CLUSTER" --period 60 --statistics Maximum \
+    --start-time "$(format_utc $((now - $1 * 60)))" --end-time "$(format_utc "$now")" --query 'max(Datapoints[].Maximum)')
+  case $lag in None | '') echo None ;; *) echo "$(($\{lag%.*} * 1000))" ;; esac
+}
+
+prepare_move() {
+  local home
+  METHOD=detach
+  [ "$ACTION" != switchover ] || die 'A planned move of a read replica needs people: runbook.md, "By hand, planned".'
+  read_instance || die "RDS in $TO does not show $TO_CLUSTER: without it there is nothing to move to."
+  log "$PROGRESS"
+  case $ENGINE in postgres | mysql | mariadb) ;; *) die "$TO_CLUSTER runs $ENGINE. This script knows PostgreSQL, MySQL and MariaDB." ;; esac
+  case $(echo "$SOURCE" | cut -d: -f4,7) in
+    None)
+      [ "$SUCCESSOR" = None ] || die "$TO_CLUSTER is STALE since the failback: there is no standby."
+      [ "$ACTION" = detach ] || die "$TO_CLUSTER is no replica: it may be an old copy. If you promoted it just now in order to leave $FROM: bash $SCRIPT detach"
+      ;;
+    "$FROM:$(echo "$FROM_CLUSTER" | tr '[:upper:]' '[:lower:]')") ;;
+    *) die "$TO_CLUSTER is a replica of $SOURCE, not of $FROM_CLUSTER. Correct muster.yaml." ;;
+  esac
+  [ -z "$ACTION" ] || return 0
+  home="$(read_source_status) $(sleep 5 && read_source_status)"
+  log "home’s database, twice: $home"
+  case $home in
+    *refused*) die "Home answers and refuses you. Check the names and your rights first." ;;
+    'silent silent' | *deleting* | *stopped* | *inaccessible-*) ;;
+    *) die "Home’s database answers. For a move without loss: runbook.md, \"By hand, planned\". To force it: bash $SCRIPT failover" ;;
+  esac
+}
+
+# A source without backups can have no replica, and the way home needs one.
+call_promotion() {
+  read_instance || return 1
+  [ "$SOURCE" != None ] || return 0
+  case $HOME_RETENTION in [1-9] | [1-3][0-9]) RETENTION=$HOME_RETENTION ;; esac
+  aws rds promote-read-replica --region "$TO" --db-instance-identifier "$TO_CLUSTER" \
+    --backup-retention-period "$(max 1 "$RETENTION")" --query DBInstance.DBInstanceStatus
+}
+start_database_move() {
+  HOME_RETENTION=$(read_source_status BackupRetentionPeriod)
+  wait_for "$STUCK_S" "AWS to accept the promotion" call_promotion || die "AWS refuses the promotion: $PROGRESS. Run this script again."
+}
+is_promoted() { has_moved && case $TO_STATUS in modifying | rebooting) false ;; esac; }
+await_database_move() {
+  wait_for "$STUCK_S" "the database" is_promoted || die "The promotion has not ended: $PROGRESS. To wait on: bash $SCRIPT detach"
+}
+`;

@@ -1,0 +1,105 @@
+import { STALE_SNAPSHOT_PREFIX, snapshotPattern } from '../../core/aws/snapshots.ts';
+import { SIDES, type Side } from '../../core/base/side.ts';
+import type { ReplicaApp } from '../../core/data/rds-replica/config.ts';
+import { SUCCESSOR_TAG } from '../../core/data/rds-replica/instance.ts';
+import { arn } from '../deployment-target.ts';
+import { allowDatabaseKeys } from './aurora-global.ts';
+import { allowRunBuilds } from './builds.ts';
+import { type Grant, unique } from './grant.ts';
+
+type Apps = readonly ReplicaApp[];
+
+const instanceArns = (apps: Apps, sides: readonly Side[]): readonly string[] =>
+  unique(apps.flatMap((app) => sides.map((side) => arn('rds', app[side], `db:${app.database[side].toLowerCase()}`))));
+const homeArns = (apps: Apps, resources: readonly string[], service = 'rds'): readonly string[] =>
+  unique(apps.flatMap(({ home }) => resources.map((resource) => arn(service, home, resource))));
+const snapshotArns = (apps: Apps): readonly string[] =>
+  apps.map(({ home, database }) =>
+    arn('rds', home, `snapshot:${snapshotPattern(`${STALE_SNAPSHOT_PREFIX}${database.home.toLowerCase()}-`)}`),
+  );
+
+const GROUPS_REASON = 'muster.yaml does not name the database’s subnet, parameter and option groups';
+const SNAPSHOTS_REASON = 'the names of Muster’s snapshots end in the operation';
+
+/** An instance names its source and its replicas, so one call tells all. */
+export const allowReadInstances = (apps: Apps): readonly Grant[] => [
+  { sid: 'SeeReplicas', actions: ['rds:DescribeDBInstances'], resources: instanceArns(apps, SIDES) },
+];
+
+export const allowPromote = (apps: Apps): readonly Grant[] => [
+  { sid: 'PromoteReplica', actions: ['rds:PromoteReadReplica'], resources: instanceArns(apps, SIDES) },
+  {
+    sid: 'MarkStale',
+    actions: ['rds:AddTagsToResource'],
+    resources: instanceArns(apps, SIDES),
+    conditions: { 'ForAllValues:StringEquals': { 'aws:TagKeys': [SUCCESSOR_TAG] } },
+  },
+];
+
+/** Also whether home's region has what its instance is made of, which is read before the old one is deleted. */
+export const allowReadSnapshots = (apps: Apps): readonly Grant[] => [
+  {
+    sid: 'SeeInstanceSnapshots',
+    actions: ['rds:DescribeDBSnapshots'],
+    resources: snapshotArns(apps),
+    pattern: SNAPSHOTS_REASON,
+  },
+  {
+    sid: 'SeeKeys',
+    actions: ['kms:DescribeKey'],
+    resources: homeArns(apps, ['key/*'], 'kms'),
+    pattern: 'muster.yaml does not name the database’s key, and its state is all that can be seen',
+  },
+  {
+    sid: 'SeeOffer',
+    actions: ['rds:DescribeDBEngineVersions', 'rds:DescribeOrderableDBInstanceOptions'],
+    resources: ['*'],
+    pattern: 'these have no resource-level permissions',
+  },
+  {
+    sid: 'SeeInstanceGroups',
+    actions: ['rds:DescribeDBSubnetGroups', 'rds:DescribeDBParameterGroups'],
+    resources: homeArns(apps, ['subgrp:*', 'pg:*']),
+    pattern: GROUPS_REASON,
+  },
+];
+
+export const allowSnapshotHome = (apps: Apps): readonly Grant[] => [
+  ...allowReadSnapshots(apps),
+  {
+    sid: 'TakeInstanceSnapshots',
+    actions: ['rds:CreateDBSnapshot'],
+    resources: [...instanceArns(apps, ['home']), ...snapshotArns(apps)],
+    pattern: SNAPSHOTS_REASON,
+  },
+  {
+    sid: 'TagInstanceSnapshots',
+    actions: ['rds:AddTagsToResource'],
+    resources: snapshotArns(apps),
+    pattern: SNAPSHOTS_REASON,
+  },
+];
+
+/** No role may delete the standby's instance. */
+export const allowDeleteHome = (apps: Apps): readonly Grant[] => [
+  {
+    sid: 'DeleteHomeInstance',
+    actions: ['rds:ModifyDBInstance', 'rds:DeleteDBInstance'],
+    resources: instanceArns(apps, ['home']),
+  },
+];
+
+/** IAM is asked about the source and the replica (RDS User Guide, "Creating a read replica in a different AWS Region"). */
+export const allowRecreateHome = (apps: Apps): readonly Grant[] => [
+  ...allowRunBuilds(
+    apps.flatMap(({ database: { recreate } }) => (typeof recreate === 'object' ? [recreate.terraform] : [])),
+  ),
+  {
+    sid: 'CreateReplica',
+    actions: ['rds:CreateDBInstanceReadReplica'],
+    resources: [...instanceArns(apps, SIDES), ...homeArns(apps, ['subgrp:*', 'pg:*', 'og:*'])],
+    pattern: GROUPS_REASON,
+  },
+  { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: instanceArns(apps, ['home']) },
+  ...allowDatabaseKeys(apps, ['home']),
+];

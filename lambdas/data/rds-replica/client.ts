@@ -1,0 +1,203 @@
+import {
+  AddTagsToResourceCommand,
+  type DBInstance,
+  DescribeDBInstancesCommand,
+  PromoteReadReplicaCommand,
+} from '@aws-sdk/client-rds';
+import type { MetricPoint } from '../../../core/aws/stores.ts';
+import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import { known, type Observed, unknown } from '../../../core/base/observed.ts';
+import { swapSides } from '../../../core/base/side.ts';
+import type { Regions } from '../../../core/data/database-rules.ts';
+import { NO_GLOBAL_CLUSTER } from '../../../core/data/database-state.ts';
+import type { Replica, ReplicaApp } from '../../../core/data/rds-replica/config.ts';
+import {
+  findSourceArn,
+  SUCCESSOR_TAG,
+  toFollower,
+  toMembership,
+  toPart,
+} from '../../../core/data/rds-replica/instance.ts';
+import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
+import { getMetricsClient } from '../../aws/metric-data.ts';
+import { readSeries } from '../../aws/series.ts';
+import type { ClientOptions } from '../../base/clients.ts';
+import { tryCallWithin } from '../../base/deadline.ts';
+import { toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
+import { getRdsClient, ignoreNotFound } from '../aurora-global/database.ts';
+import type { DatabaseClient, ObserveOptions } from '../database-client.ts';
+
+/** Each function below reads the instance on `app`'s standby side. This gives them the other one. */
+export const reverse = ({ database, home, standby }: ReplicaApp): ReplicaApp => ({
+  database: swapSides(database),
+  home: standby,
+  standby: home,
+});
+
+export async function describeInstance({ database, standby }: ReplicaApp, options: ClientOptions): Promise<DBInstance> {
+  const command = new DescribeDBInstancesCommand({ DBInstanceIdentifier: database.standby });
+  const [instance] = (await getRdsClient(standby, options).send(command)).DBInstances ?? [];
+  if (instance?.DBInstanceArn === undefined) throw new Error(`RDS in ${standby} answered without ${database.standby}`);
+  return instance;
+}
+
+/** Returns the data points of the last minutes, newest first. */
+export async function readMetric(
+  { database, standby }: ReplicaApp,
+  options: ClientOptions,
+  name: string,
+  minutes: number,
+  now_ms: number,
+): Promise<readonly MetricPoint[]> {
+  const dimensions = { DBInstanceIdentifier: database.standby.toLowerCase() };
+  const selector = {
+    namespace: 'AWS/RDS',
+    name,
+    dimensions,
+    statistic: 'Maximum',
+    since_ms: now_ms - minutes * 60_000,
+  } as const;
+  return (await readSeries(getMetricsClient(standby, options), [selector], now_ms)).flat(2);
+}
+
+/** Home may have been silent for hours. A replication that is broken for longer needs coarser points of two weeks. */
+async function readLags(app: ReplicaApp, options: ClientOptions, now_ms: number): Promise<readonly MetricPoint[]> {
+  const recent = await readMetric(app, options, 'ReplicaLag', 180, now_ms);
+  if (recent.some(({ value }) => value >= 0)) return recent;
+  const older = await readMetric(app, options, 'ReplicaLag', 14 * 24 * 60, now_ms);
+  return [...recent, ...older.filter(({ age_s }) => age_s > 180 * 60)];
+}
+
+/** CloudWatch only measures. Users do not wait longer for it. */
+const LAG_TIMEOUT_MS = 1_500;
+/** RDS has no status of its own for a promotion. */
+const PROMOTION_STATUSES = ['modifying', 'rebooting'];
+
+async function observeReplica(
+  app: ReplicaApp,
+  options: ClientOptions,
+  { now_ms, lagWithin_ms = LAG_TIMEOUT_MS, home, oldWriter }: ObserveOptions = {},
+): Promise<Observed<DatabaseObserved>> {
+  const [described, lags, atHome, slotLags] = await Promise.all([
+    tryCall(describeInstance(app, options)),
+    now_ms === undefined ? undefined : tryCallWithin(lagWithin_ms, 'CloudWatch', readLags(app, options, now_ms)),
+    home && tryCall(describeInstance(reverse(app), home)),
+    oldWriter && now_ms !== undefined
+      ? tryCall(readMetric(reverse(app), oldWriter, 'OldestReplicationSlotLag', 10, now_ms))
+      : undefined,
+  ]);
+  const homeInstance = atHome?.ok ? atHome.value : undefined;
+  const lagPoints = lags?.ok ? lags.value : [];
+  const common = {
+    globalCluster: app.database.standby,
+    homeVersion: homeInstance ? known(homeInstance.EngineVersion ?? 'unknown') : unknown('home did not say'),
+    lag:
+      lags === undefined
+        ? unknown('not asked')
+        : lags.ok
+          ? toLossLag(lagPoints)
+          : unknown(lags.failure.text, toFailureCause(lags.failure).code),
+  };
+  if (!described.ok) {
+    if (!toFailureCause(described.failure).code.startsWith('DBInstanceNotFound')) return toObserved<never>(described);
+    return known({ ...common, status: NO_GLOBAL_CLUSTER, members: [], standbyCluster: toObserved<never>(described) });
+  }
+  const instance = described.value;
+  const { status, members } = toMembership(app, instance);
+  const mayBePromoting = findSourceArn(instance) !== undefined && PROMOTION_STATUSES.includes(status);
+  const completeAt_ms = findCompleteAt_ms(instance, lagPoints, slotLags?.ok ? slotLags.value : [], now_ms ?? 0);
+  return known({
+    ...common,
+    status,
+    members: members.map((member) =>
+      !member.isWriter && member.region === app.home && homeInstance ? toFollower(homeInstance) : member,
+    ),
+    failover: mayBePromoting ? { status } : undefined,
+    standbyCluster: known(toPart(app, instance)),
+    replica: { instance, homeInstance, lagPoints, completeAt_ms },
+  });
+}
+
+export function createReplicaClient(database: Replica, { home, standby }: Regions): DatabaseClient {
+  const app = { database, home, standby };
+  const seenFrom = (region: string): ReplicaApp => (region === standby ? app : reverse(app));
+  const observeMembers: DatabaseClient['observeMembers'] = async (region, options) => {
+    const view = seenFrom(region);
+    const instance = await ignoreNotFound('DBInstance', describeInstance(view, options));
+    const membership = instance && toMembership(view, instance);
+    const [writer, follower] = membership?.members ?? [];
+    if (membership === undefined || writer?.region !== region || follower === undefined || !options.bestEffort)
+      return membership;
+    // Only a replica's own region says whether it replicates.
+    const other = await tryCall(describeInstance(reverse(view), options));
+    return other.ok ? { ...membership, members: [writer, toFollower(other.value)] } : membership;
+  };
+  return {
+    observe: (options, observeOptions) => observeReplica(app, options, observeOptions),
+    pollMove: async (options) => {
+      const observed = await observeReplica(app, options);
+      if (!observed.known || !observed.value.standbyCluster.known || observed.value.status !== 'modifying')
+        return observed;
+      // RDS may drop the source before it reboots the instance.
+      return known({
+        ...observed.value,
+        standbyCluster: known({ ...observed.value.standbyCluster.value, status: 'promoting' }),
+      });
+    },
+    observeMembers,
+    observePart: async ({ region }, options) =>
+      toPart(seenFrom(region), await describeInstance(seenFrom(region), options)),
+    observeLag: async (options, now_ms) => toLossLag(await readLags(app, options, now_ms)),
+    promote: async ({ callRegion, method, targetArn, writerArn }, options, readShape) => {
+      const view = seenFrom(callRegion);
+      const isPlanned = method === 'switchover' && writerArn !== null;
+      const [replica, homeSettings] = await Promise.all([
+        describeInstance(view, options),
+        isPlanned
+          ? describeInstance(reverse(view), options)
+          : readShape?.().then(
+              (shape) => shape?.cluster,
+              () => undefined,
+            ),
+      ]);
+      if (isPlanned) {
+        const Tags = [{ Key: SUCCESSOR_TAG, Value: targetArn }];
+        await getRdsClient(view.home, options).send(new AddTagsToResourceCommand({ ResourceName: writerArn, Tags }));
+      }
+      // A source without backups can have no replica, and the failback needs one.
+      const BackupRetentionPeriod = Math.max(
+        1,
+        Number(homeSettings?.BackupRetentionPeriod ?? replica.BackupRetentionPeriod ?? 0),
+      );
+      const command = new PromoteReadReplicaCommand({
+        DBInstanceIdentifier: view.database.standby,
+        BackupRetentionPeriod,
+      });
+      await getRdsClient(callRegion, options)
+        .send(command)
+        .catch((error: Error) => {
+          // AWS's refusal does not name the status.
+          if (replica.DBInstanceStatus !== 'available')
+            error.message = `The replica is ${replica.DBInstanceStatus}. ${error.message}`;
+          throw error;
+        });
+    },
+    readBack: ({ resource, region }, options) =>
+      resource.kind === 'database'
+        ? describeInstance(seenFrom(region), options).then((instance) => ({
+            writer: toMembership(seenFrom(region), instance).members[0]?.clusterArn ?? instance.DBInstanceArn,
+          }))
+        : undefined,
+    findDisconnection: async (options) => {
+      const [instance, lags] = await Promise.all([
+        ignoreNotFound('DBInstance', describeInstance(app, options)),
+        readMetric(app, options, 'ReplicaLag', 10, Date.now()),
+      ]);
+      const says = instance ? findReplicationProblem(instance, lags, database.maxLoss_s)?.says : 'it does not exist';
+      const fix = `aws rds describe-db-instances --region ${standby} --db-instance-identifier ${database.standby}`;
+      return says === undefined ? undefined : { says: `${database.standby}: ${says}`, fix };
+    },
+    // The verdict on the lag depends on the engine, so `findDisconnection` reads both.
+    lagMetrics: [],
+  };
+}

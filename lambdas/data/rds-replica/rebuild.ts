@@ -1,0 +1,131 @@
+import {
+  CreateDBInstanceReadReplicaCommand,
+  CreateDBSnapshotCommand,
+  DeleteDBInstanceCommand,
+  DescribeDBSnapshotsCommand,
+  ModifyDBInstanceCommand,
+} from '@aws-sdk/client-rds';
+import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
+import { findRecreateBlocker } from '../../../core/data/aurora-global/region-capabilities.ts';
+import type { Regions } from '../../../core/data/database-rules.ts';
+import { isInstanceOf, type Replica } from '../../../core/data/rds-replica/config.ts';
+import { findSourceArn, toPart } from '../../../core/data/rds-replica/instance.ts';
+import { isFailedStatus } from '../../../core/data/rebuild.ts';
+import type { ClientOptions } from '../../base/clients.ts';
+import { readRegionCapabilities } from '../aurora-global/capabilities.ts';
+import { getRdsClient, ignoreNotFound } from '../aurora-global/database.ts';
+import { snapshotClient } from '../aurora-global/snapshots.ts';
+import type { RebuildClient } from '../database-client.ts';
+import { describeInstance, readMetric, reverse } from './client.ts';
+import { toInstanceShape, toReplicaInput } from './shape.ts';
+
+export function createReplicaRebuild(database: Replica, regions: Regions, options: ClientOptions): RebuildClient {
+  const app = { database, home: regions.home, standby: regions.standby };
+  const [name, atHome] = [database.home, reverse(app)];
+  const rds = getRdsClient(app.home, options);
+  const DBInstanceIdentifier = name;
+  return {
+    name,
+    observeHome: async () => {
+      const instance = await ignoreNotFound('DBInstance', describeInstance(atHome, options));
+      if (instance === undefined) return undefined;
+      const { arn, id = '', status, instances } = toPart(atHome, instance);
+      const [isProtected, encrypted] = [instance.DeletionProtection === true, instance.StorageEncrypted === true];
+      const followers = instance.ReadReplicaDBInstanceIdentifiers?.filter(
+        (other) => !isInstanceOf(app, 'standby', other),
+      );
+      const memberOf = findSourceArn(instance);
+      return {
+        arn,
+        id,
+        status,
+        memberOf,
+        isProtected,
+        encrypted,
+        instances,
+        followers,
+        shape: toInstanceShape(instance),
+      };
+    },
+    observeWriter: async () => toPart(app, await describeInstance(app, options)),
+    observeClients: async (now_ms) =>
+      (await readMetric(atHome, options, 'DatabaseConnections', 20, now_ms)).map(({ value, age_s }) => ({
+        count: value,
+        age_s,
+      })),
+    observeSnapshot: async (id) => {
+      const answer = await ignoreNotFound(
+        'DBSnapshot',
+        rds.send(new DescribeDBSnapshotsCommand({ DBSnapshotIdentifier: id })),
+      );
+      return answer?.DBSnapshots?.map((snapshot) => ({
+        id: snapshot.DBSnapshotIdentifier ?? '',
+        arn: snapshot.DBSnapshotArn ?? '',
+        cluster: snapshot.DBInstanceIdentifier ?? '',
+        status: snapshot.Status ?? 'unknown',
+        at: snapshot.SnapshotCreateTime?.toISOString(),
+        clusterId: snapshot.DbiResourceId,
+        encrypted: snapshot.Encrypted === true,
+        key: snapshot.KmsKeyId,
+        operation: snapshot.TagList?.find(({ Key }) => Key === OPERATION_TAG)?.Value,
+      }))[0];
+    },
+    observeKey: async (snapshot) =>
+      snapshot?.encrypted && snapshot.key ? snapshotClient(app.home, options).keyState(snapshot.key) : undefined,
+    takeSnapshot: async (DBSnapshotIdentifier, operation) => {
+      const Tags = [{ Key: OPERATION_TAG, Value: operation }];
+      await rds.send(new CreateDBSnapshotCommand({ DBInstanceIdentifier, DBSnapshotIdentifier, Tags }));
+    },
+    findObstacle: async ({ followers = [], memberOf, shape }, version) => {
+      if (memberOf !== undefined) return `${name} is a read replica now. Check who created it`;
+      // RDS would promote each of them to a writer.
+      if (followers.length > 0) return `${name} has the read replicas ${followers.join(', ')}. Delete or promote them`;
+      if ((await describeInstance(app, options)).BackupRetentionPeriod === 0) {
+        return `${database.standby} has no automated backups, so it can have no replica. Set its backup retention`;
+      }
+      if (database.recreate !== 'api') return undefined;
+      return findRecreateBlocker(
+        shape,
+        version,
+        app.home,
+        await readRegionCapabilities(app.home, options, shape, version),
+      );
+    },
+    listDeletions: ({ isProtected }) => {
+      const unprotect = new ModifyDBInstanceCommand({ DBInstanceIdentifier, DeletionProtection: false });
+      // The step has seen a snapshot, so no final one is needed. Automated backups stay until they expire.
+      const remove = new DeleteDBInstanceCommand({
+        DBInstanceIdentifier,
+        SkipFinalSnapshot: true,
+        DeleteAutomatedBackups: false,
+      });
+      return isProtected
+        ? [{ act: { kind: 'unprotect-cluster', cluster: name }, apply: () => rds.send(unprotect) }]
+        : [{ act: { kind: 'delete-instance', instance: name }, apply: () => rds.send(remove) }];
+    },
+    planCleanUp: () => undefined,
+    planSource: () => undefined,
+    planFollower: ({ writer }, home, shape, application) => {
+      if (home === undefined) {
+        if (shape === undefined) return undefined;
+        const create = new CreateDBInstanceReadReplicaCommand(toReplicaInput(name, writer.arn, shape));
+        const act = { kind: 'create-replica', instance: name, source: database.standby } as const;
+        return { do: 'change', changes: [{ act, action: { act, apply: () => rds.send(create) } }] };
+      }
+      if (isFailedStatus(home.status)) {
+        const command = `aws rds delete-db-instance --region ${app.home} --db-instance-identifier ${name} --skip-final-snapshot`;
+        return {
+          do: 'pause',
+          why: `AWS did not bring up ${name}: it is ${home.status}. Remove the cause, ${home.isProtected ? 'lift its deletion protection, ' : ''}and delete it: ${command}. Retry creates it again`,
+        };
+      }
+      if (home.status !== 'deleting' && home.memberOf !== writer.arn) {
+        const why = `there is an instance ${name} that does not follow ${database.standby}. Abort, and type /dr failback ${application} for a plan that fits`;
+        return { do: 'pause', why };
+      }
+      const isBusy = home.status === 'creating' || home.status === 'deleting';
+      return isBusy ? { do: 'wait', why: `${name} is ${home.status}`, every_s: 60 } : undefined;
+    },
+    rescue: null,
+  };
+}

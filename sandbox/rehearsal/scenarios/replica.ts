@@ -1,0 +1,93 @@
+import type { Config } from '../../../core/base/config/schema.ts';
+import { withReplica } from '../../world/databases.ts';
+import type { World } from '../../world/world.ts';
+import { BO, HOME, promoteByTwo, retry, STANDBY, watchFor } from '../actions.ts';
+import type { Scenario, Script } from '../scenario.ts';
+import { approveTheMove, ended, lastOf } from './failback.ts';
+import { approveTheDeletion, askAndApprove, failbackByThree, inRds, pausedAt } from './failback-stale.ts';
+
+const DAY_MS = 86_400_000;
+
+const config = (example: Config): Config => {
+  const { shop } = example.applications;
+  return shop === undefined
+    ? example
+    : { ...example, applications: { ...example.applications, shop: withReplica(shop) } };
+};
+
+const replica: Scenario = {
+  name: 'replica',
+  says: 'the home region is lost, and an RDS read replica is promoted',
+  application: 'shop',
+  config,
+  disaster: (world) => world.lose(HOME),
+  people: async (world, script) => void (await promoteByTwo(world, script, { reason: 'us-east-1 does not answer' })),
+};
+
+const planned: Scenario = {
+  name: 'replica-planned',
+  says: 'a planned move of a read replica: the tasks stop, and the replica is promoted when it has every write',
+  application: 'shop',
+  config,
+  people: async (world, script) =>
+    void (await promoteByTwo(world, script, { reason: 'maintenance in us-east-1 tomorrow' })),
+};
+
+const backingUp: Scenario = {
+  ...replica,
+  name: 'replica-backing-up',
+  says: 'AWS refuses to promote the replica until its backup is over',
+  disaster: (world) => {
+    world.lose(HOME);
+    world.services.rds.setStatus(STANDBY, 'shop-usw2', 'backing-up', { for_ms: 7 * 60_000 });
+  },
+};
+
+const broken: Scenario = {
+  ...replica,
+  name: 'replica-broken',
+  says: 'the replication failed two days ago, and people accept that loss',
+  changes: { replicaBrokenFor_ms: 2 * DAY_MS },
+};
+
+/** Home wakes with a writable database of its own, and the reconciler stops its tasks. */
+async function promoteAndWake(world: World, script: Script): Promise<void> {
+  await replica.people(world, script);
+  await ended(world, 'promote', 2);
+  await script.pause(1_800, 3_600);
+  world.wake(HOME);
+  await watchFor(world, 'home to be fenced', () => lastOf(world, 'promote')?.home.fence?.fence === 'fenced');
+}
+
+const comesHome: Scenario = {
+  ...replica,
+  kind: 'failback',
+  name: 'replica-comes-home',
+  says: 'home’s stale instance is kept in a snapshot, deleted, created as a replica, and promoted',
+  people: async (world, script) => {
+    await promoteAndWake(world, script);
+    await failbackByThree(world, script);
+  },
+};
+
+const creationFails: Scenario = {
+  ...comesHome,
+  name: 'replica-creation-fails',
+  says: 'AWS does not bring up home’s new replica: a person deletes it, and Retry creates it again',
+  people: async (world, script) => {
+    await promoteAndWake(world, script);
+    world.services.rds.faults.turnOn('creation-fails', { of: ['instance'], times: 1 });
+    await askAndApprove(world, script);
+    await approveTheDeletion(world, script);
+    await pausedAt(world, 'recreate-home');
+    await script.pause(120, 300);
+    await inRds(world, 'ModifyDBInstance', { DBInstanceIdentifier: 'shop-use1', DeletionProtection: false });
+    await inRds(world, 'DeleteDBInstance', { DBInstanceIdentifier: 'shop-use1', SkipFinalSnapshot: true });
+    await retry(world.person(BO));
+    await approveTheMove(world, script, 2);
+    await ended(world, 'failback', 4);
+  },
+};
+
+export const REPLICA_SCENARIOS: readonly Scenario[] = [replica, planned, backingUp, broken];
+export const REPLICA_WAYS_HOME: readonly Scenario[] = [comesHome, creationFails];

@@ -1,0 +1,21 @@
+import type { ApplicationConfig, DatabaseConfig } from '../../core/base/config/schema.ts';
+import { SYNCED_WITHIN_S } from '../../core/data/rds-replica/rules.ts';
+
+type Database = Exclude<DatabaseConfig, { kind: 'none' }>;
+
+/** Returns the name under which the simulated RDS knows the whole database. */
+export const getDatabaseId = (database: Database): string =>
+  database.kind === 'aurora-global' ? database.globalCluster : `replica-${database.standby}`;
+
+export const getSyncedBelow_ms = (database: Database): number =>
+  database.kind === 'aurora-global' ? database.syncedBelow_ms : SYNCED_WITHIN_S * 1000;
+
+/** Returns the application with a read replica in place of its database, under the same names. */
+export function withReplica(app: ApplicationConfig): ApplicationConfig {
+  if (app.database.kind === 'none') return app;
+  const { home, standby, maxLoss_s, stuckAfter_minutes, syncedFor_minutes, recreate } = app.database;
+  return {
+    ...app,
+    database: { kind: 'rds-replica', home, standby, maxLoss_s, stuckAfter_minutes, syncedFor_minutes, recreate },
+  };
+}

@@ -1,0 +1,78 @@
+import type {
+  CreateDBInstanceReadReplicaMessage,
+  CreateDBSnapshotMessage,
+  DBSnapshot,
+  DescribeDBSnapshotsMessage,
+  ModifyDBInstanceMessage,
+  PromoteReadReplicaMessage,
+} from '@aws-sdk/client-rds';
+import { AwsError, type Operation } from '../../service.ts';
+import { refuseUnsimulated, required } from '../regional/input.ts';
+import type { ClusterState, SnapshotState } from './model.ts';
+import { createReplica, findPlainInstance, promoteReplica, requireAvailable, showPlainInstance } from './replicas.ts';
+import { addSnapshot, requireFreshId } from './snapshots.ts';
+import type { RdsState } from './state.ts';
+import { toTags } from './views.ts';
+
+/** The operations that only instances outside Aurora have. */
+export function replicaOperations(state: RdsState): Record<string, Operation> {
+  const answer = (cluster: ClusterState): object => ({ DBInstance: showPlainInstance(state, cluster) });
+  const listSnapshots = (region: string) =>
+    state.liveSnapshots(region).filter(({ engine }) => !engine.startsWith('aurora'));
+  return {
+    PromoteReadReplica: (input: PromoteReadReplicaMessage, call) => answer(promoteReplica(state, input, call)),
+    CreateDBInstanceReadReplica: (input: CreateDBInstanceReadReplicaMessage, call) =>
+      answer(createReplica(state, input, call)),
+    ModifyDBInstance: (input: ModifyDBInstanceMessage, call) => {
+      refuseUnsimulated(input, ['DBInstanceIdentifier', 'DeletionProtection', 'ApplyImmediately'], 'ModifyDBInstance');
+      const cluster = findPlainInstance(
+        state,
+        call.region,
+        required(input.DBInstanceIdentifier, 'DBInstanceIdentifier'),
+      );
+      cluster.deletionProtection = input.DeletionProtection ?? cluster.deletionProtection;
+      return answer(cluster);
+    },
+    CreateDBSnapshot: (input: CreateDBSnapshotMessage, call) => {
+      const id = required(input.DBSnapshotIdentifier, 'DBSnapshotIdentifier').toLowerCase();
+      const cluster = findPlainInstance(
+        state,
+        call.region,
+        required(input.DBInstanceIdentifier, 'DBInstanceIdentifier'),
+      );
+      if (listSnapshots(call.region).some((snapshot) => snapshot.id === id)) {
+        throw new AwsError('DBSnapshotAlreadyExistsFault', `A snapshot with the identifier ${id} already exists.`);
+      }
+      requireFreshId(state, call.region, id);
+      requireAvailable(cluster);
+      const duration_ms = state.duration('snapshot', 60, 300);
+      const wanted = { id, type: 'manual', duration_ms, tags: toTags(input.Tags), fails: 'manual' } as const;
+      return { DBSnapshot: showSnapshot(state, addSnapshot(state, cluster, wanted)) };
+    },
+    DescribeDBSnapshots: (input: DescribeDBSnapshotsMessage, call) => {
+      refuseUnsimulated(input, ['DBSnapshotIdentifier', 'DBInstanceIdentifier'], 'DescribeDBSnapshots');
+      const [id, instance] = [input.DBSnapshotIdentifier?.toLowerCase(), input.DBInstanceIdentifier?.toLowerCase()];
+      const found = listSnapshots(call.region).filter(
+        (snapshot) => snapshot.id === (id ?? snapshot.id) && snapshot.clusterId === (instance ?? snapshot.clusterId),
+      );
+      if (id !== undefined && found.length === 0)
+        throw new AwsError('DBSnapshotNotFoundFault', `DBSnapshot ${id} not found.`);
+      return { DBSnapshots: found.map((snapshot) => showSnapshot(state, snapshot)) };
+    },
+  };
+}
+
+const showSnapshot = (state: RdsState, snapshot: SnapshotState): DBSnapshot => ({
+  DBSnapshotIdentifier: snapshot.id,
+  DBSnapshotArn: state.arn(snapshot.region, 'snapshot', snapshot.id),
+  DBInstanceIdentifier: snapshot.clusterId,
+  DbiResourceId: snapshot.clusterResourceId,
+  SnapshotType: snapshot.type,
+  SnapshotCreateTime: new Date(snapshot.created_ms),
+  Status: snapshot.status,
+  Engine: snapshot.engine,
+  EngineVersion: snapshot.engineVersion,
+  Encrypted: snapshot.encrypted,
+  KmsKeyId: snapshot.kmsKeyId,
+  TagList: [...snapshot.tags],
+});

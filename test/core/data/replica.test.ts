@@ -1,0 +1,164 @@
+import { describe, expect, test } from 'vitest';
+import type { RdsInstance } from '../../../core/aws/rds-instance.ts';
+import type { DatabaseObserved } from '../../../core/aws/topology.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
+import type { ReadRequest } from '../../../core/checks/check.ts';
+import type { MethodChoice } from '../../../core/data/database-plan.ts';
+import { getMoveRules } from '../../../core/data/kinds.ts';
+import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
+import { SUCCESSOR_TAG, toMembership, toPart } from '../../../core/data/rds-replica/instance.ts';
+import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
+import { getCheck } from '../../../core/features/readiness/checks.ts';
+import type { HomeVerdict } from '../../../core/plan/home.ts';
+import { planPromote } from '../../../core/plan/plan.ts';
+import type { Topology } from '../../../core/plan/topology.ts';
+import { withReplica } from '../../../sandbox/world/databases.ts';
+import { NOW, verdicts } from '../features/readiness/world.ts';
+import { HOME, later, STANDBY, START, shop, topology } from '../fixture.ts';
+
+const APP = withReplica(shop());
+const [HOME_ARN, STANDBY_ARN] = [`${HOME}:111122223333:db:shop-use1`, `${STANDBY}:111122223333:db:shop-usw2`].map(
+  (rest) => `arn:aws:rds:${rest}`,
+);
+const PROMOTED: RdsInstance = { DBInstanceArn: STANDBY_ARN, DBInstanceStatus: 'available', Engine: 'mysql' };
+const REPLICA: RdsInstance = {
+  ...PROMOTED,
+  ReadReplicaSourceDBInstanceIdentifier: HOME_ARN,
+  StatusInfos: [{ StatusType: 'read replication', Status: 'replicating' }],
+};
+const POSTGRES = { ...REPLICA, Engine: 'postgres' };
+const BROKEN = { ...REPLICA, StatusInfos: [{ StatusType: 'read replication', Status: 'error' }] };
+
+/** A data point a minute, newest first. */
+const points = (...values: number[]) => values.map((value, index) => ({ value, age_s: 60 * (index + 1) }));
+
+function observed(instance: RdsInstance, lagPoints = points(1, 1), homeInstance?: RdsInstance): DatabaseObserved {
+  return {
+    globalCluster: 'shop-usw2',
+    ...toMembership(APP as ReplicaApp, instance),
+    standbyCluster: known(toPart(APP as ReplicaApp, instance)),
+    homeVersion: unknown('not asked'),
+    lag: toLossLag(lagPoints),
+    replica: {
+      instance,
+      homeInstance,
+      lagPoints,
+      completeAt_ms: findCompleteAt_ms(instance, lagPoints, [], Date.parse(START)),
+    },
+  };
+}
+
+const plan = (verdict: HomeVerdict, database: DatabaseObserved, more: Partial<Topology> = {}, choice?: MethodChoice) =>
+  planPromote('shop', APP, topology(verdict, { database: known(database), ...more }), choice);
+
+describe('the loss', () => {
+  test('takes the newest valid point, and the largest value of the 30 minutes before it', () => {
+    const lag = toLossLag(points(-1, 2, 40, ...Array(30).fill(1), 900));
+    expect(lag).toEqual(known({ age_s: 120, lag_ms: 40_000, newest_ms: 2_000 }));
+    expect(toLossLag(points(-1, -1)).known).toBe(false);
+  });
+
+  test('ignores the zeros that MySQL shows after home fell silent', () => {
+    const lagPoints = points(...Array(50).fill(0), 200, 200);
+    const result = plan('lost', observed(REPLICA, lagPoints), { since: { homeLost: later(-50.5 * 60) } });
+    // From the point before the silence until the end of the check that found it.
+    expect(result.ok && result.facts.expectedLoss_s).toEqual(known(30 + 200 + 3));
+  });
+});
+
+describe('a planned move', () => {
+  const result = plan('healthy', observed(REPLICA));
+  const findObstacle = (database: DatabaseObserved, fencedAt: string | undefined) =>
+    result.ok ? getMoveRules(result.plan).findCallObstacle?.(database, fencedAt) : 'no plan';
+
+  test.each([
+    ['MySQL shows 0 after the stop', REPLICA, points(0), true],
+    ['MySQL shows 0 only before the stop', REPLICA, points(1, 1, 0), false],
+    ['MySQL shows 0, and its replication has failed', BROKEN, points(0), false],
+    ['PostgreSQL has replayed a commit from after the stop', POSTGRES, points(20), true],
+    ['PostgreSQL is idle since before the stop', POSTGRES, points(120), false],
+    ['PostgreSQL shows -1', POSTGRES, points(-1), false],
+  ])('calls only with a proof: %s', (_, instance, lags, isDue) => {
+    expect(findObstacle(observed(instance, lags), later(-150)) === undefined).toBe(isDue);
+  });
+
+  test('takes an empty replication slot as the proof for PostgreSQL alone', () => {
+    const completeAt_ms = (instance: RdsInstance) => findCompleteAt_ms(instance, points(280), points(0), 1_000_000);
+    expect([completeAt_ms(POSTGRES), completeAt_ms(REPLICA)]).toEqual([940_000, 0]);
+  });
+
+  test('asks about a forced one if the fence is not confirmed', () => {
+    expect(findObstacle(observed(REPLICA, points(0)), undefined)).toMatchObject({ isLasting: true });
+    expect(result.ok && getMoveRules(result.plan).fallback?.method).toBe('detach');
+  });
+
+  test('says that the way home takes hours', () => {
+    expect(result.ok && result.facts.warnings?.join()).toContain('hours');
+  });
+});
+
+test('an idle PostgreSQL replica follows although it reports minutes of lag', () => {
+  expect(findReplicationProblem(POSTGRES, points(290, 230), 60)).toBeUndefined();
+  expect(findReplicationProblem(REPLICA, points(290, 230), 60)?.says).toContain('behind');
+});
+
+test.each<[string, HomeVerdict, DatabaseObserved, string]>([
+  ['Oracle', 'lost', observed({ ...REPLICA, Engine: 'oracle-ee' }), 'oracle-ee'],
+  ['SQL Server', 'lost', observed({ ...REPLICA, Engine: 'sqlserver-ee' }), 'SQL Server'],
+  ['Db2', 'lost', observed({ ...REPLICA, Engine: 'db2-se' }), 'Db2'],
+  [
+    'a Multi-AZ DB cluster',
+    'lost',
+    observed({ ...PROMOTED, ReadReplicaSourceDBClusterIdentifier: 'x' }),
+    'Multi-AZ DB cluster',
+  ],
+  [
+    'another source',
+    'lost',
+    observed({ ...REPLICA, ReadReplicaSourceDBInstanceIdentifier: 'blog' }),
+    'not a replica of shop-use1',
+  ],
+  [
+    'a replica of a replica',
+    'healthy',
+    observed(REPLICA, points(1), { DBInstanceArn: HOME_ARN, ReadReplicaSourceDBInstanceIdentifier: 'top' }),
+    'replica of a replica',
+  ],
+  ['a broken replica beside a healthy home', 'healthy', observed(BROKEN), '"error"'],
+  [
+    'an instance that stopped following long ago',
+    'lost',
+    observed(PROMOTED, [{ value: 1, age_s: 7_200 }]),
+    'NO STANDBY',
+  ],
+  [
+    'a stale standby after a failback',
+    'lost',
+    observed({ ...PROMOTED, TagList: [{ Key: SUCCESSOR_TAG, Value: HOME_ARN }] }),
+    'NO STANDBY',
+  ],
+])('a promote refuses %s', (_, verdict, database, named) => {
+  expect(plan(verdict, database)).toMatchObject({
+    refusal: { sentence: expect.stringContaining(named), next: expect.stringMatching(/\w/) },
+  });
+});
+
+test('a replica that a person has promoted is adopted', () => {
+  expect(plan('lost', observed(PROMOTED))).toMatchObject({ plan: { forced: true, database: { method: 'adopt' } } });
+});
+
+test.each<[RdsInstance, number, readonly string[]]>([
+  [REPLICA, 1, ['pass']],
+  [REPLICA, -1, ['fail: ReplicaLag is -1, so its replication is broken']],
+  [BROKEN, 1, ['fail: RDS reports its replication as "error"']],
+  [PROMOTED, 1, ['fail: it is no read replica']],
+  [{ ...REPLICA, Engine: 'oracle-ee' }, 1, ['fail: unsupported']],
+])('readiness judges the replica and its lag (%#)', async (standby, lag_s, expected) => {
+  const answers = {
+    'rds:DescribeDBInstances': ({ region }: ReadRequest<unknown>) => ({
+      DBInstances: [region === STANDBY ? standby : { DBInstanceArn: HOME_ARN }],
+    }),
+    'cloudwatch:GetMetricData': { MetricDataResults: [{ Values: [lag_s], Timestamps: [new Date(NOW)] }] },
+  };
+  expect(await verdicts(getCheck('read-replica'), answers, APP)).toEqual(expected);
+});

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import { REPLICA_SCENARIOS } from '../../sandbox/rehearsal/scenarios/replica.ts';
+import { play, type Run } from './runs.ts';
+import { expectWay, REPLICA_WAYS } from './ways-home.ts';
+
+const listCalls = ({ result }: Run, action: string) => result.calls.filter((call) => call.action === action);
+const getOperation = ({ world, result }: Run) => world.operation(result.operation ?? '');
+const readChannel = ({ result }: Run): string => result.channel.map(({ text }) => text).join('\n');
+
+const MORE: Readonly<Record<string, (run: Run) => void>> = {
+  replica: (run) => {
+    expect(run.result.overhead_s).toBeLessThanOrEqual(30);
+    expect(getOperation(run)?.facts.warnings?.join()).toContain('Home stays writable');
+    expect(readChannel(run)).not.toMatch(/endpoint changes|new database address/);
+  },
+  'replica-planned': (run) => {
+    expect([run.result.rpo_s, run.result.trueLoss_s]).toEqual([0, 0]);
+    const steps = getOperation(run)?.steps;
+    // Users are served until the standby has its capacity.
+    expect(steps?.get('fence')?.acted[0]?.at.localeCompare(steps.get('scale-out')?.endedAt ?? '')).toBe(1);
+    expect(getOperation(run)?.ended?.report?.noStandbySince).not.toBeNull();
+  },
+  'replica-backing-up': (run) => {
+    expect(listCalls(run, 'PromoteReadReplica').length).toBeGreaterThan(1);
+    expect(readChannel(run)).toContain('backing-up');
+  },
+  'replica-broken': (run) => {
+    expect((run.result.rpo_s ?? 0) / 86_400).toBeCloseTo(2, 1);
+    expect(readChannel(run)).not.toContain('probably');
+  },
+};
+
+test.each(REPLICA_SCENARIOS.map(({ name }) => name))('%s moves the writer and the users', async (name) => {
+  const run = await play(name);
+  const { outcome, world, rpo_s, trueLoss_s } = run.result;
+  expect([outcome, world.writerRegion, world.trafficRegion]).toEqual(['succeeded', 'us-west-2', 'us-west-2']);
+  expect(rpo_s).toBeGreaterThanOrEqual(trueLoss_s ?? Number.NaN);
+  expect(listCalls(run, 'PromoteReadReplica').filter((call) => call.outcome === 'ok')).toHaveLength(1);
+  MORE[name]?.(run);
+});
+
+test.each(REPLICA_WAYS)('$scenario deletes only what a snapshot keeps, and says how to get a standby', async (way) => {
+  const run = await play(way.scenario);
+  expectWay(way, run);
+  expect(run.result.home?.rows?.lost).toBe(0);
+  const [snapshot] = listCalls(run, 'CreateDBSnapshot');
+  for (const { region, t_s } of listCalls(run, 'DeleteDBInstance')) {
+    expect([region, t_s > (snapshot?.t_s ?? Number.NaN)]).toEqual(['us-east-1', true]);
+  }
+  expect(readChannel(run)).toMatch(
+    /NO STANDBY.*create-db-snapshot.*delete-db-instance.*create-db-instance-read-replica/,
+  );
+});
