@@ -44,3 +44,8 @@ test('a lost home leaves only a strongly consistent table without a loss', () =>
   expect(estimateTableLoss(table(), { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });
   expect(estimateTableLoss(table(), { ...way, isForced: false })).toMatchObject({ loss: 'none' });
 });
+
+test('strong consistency proves nothing of a table that is no replica of home’s', () => {
+  const stranger = table({ seen: known({ ...ACTIVE, isStrong: true, replicas: [] }) });
+  expect(estimateTableLoss(stranger, { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });
+});

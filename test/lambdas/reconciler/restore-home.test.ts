@@ -3,9 +3,10 @@ import { findFenceHolder } from '../../../core/engine/intent.ts';
 import { planHomeRestore } from '../../../core/engine/undo.ts';
 import { findDueHomeRestore } from '../../../core/reconciler/due.ts';
 import { loadOperationsBackTo, loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
-import { FAILOVER, resource, setCapacity } from '../../core/acts.ts';
+import { FAILOVER, PUT_FLAG, resource, setCapacity } from '../../core/acts.ts';
 import { later, opening, shop, timed } from '../../core/fixture.ts';
 import { memoryLedger } from '../memory-ledger.ts';
+import { acted } from '../steps/fixture.ts';
 import { approvals, approvedBy, at_ms, end, homeStopped, lifted, lost, noReturn, operationWith } from './operations.ts';
 
 const NOTHING_RUNS = { min: 0, desired: 0, max: 24 };
@@ -36,6 +37,21 @@ test('home gets back what was there before the first of the operations that adop
   expect(before([last, second, first])).toEqual([{ min: 4, desired: 6, max: 24 }]);
   // What is older than a home that was as it should be is of no account.
   expect(before([last, second, moved(foundStopped(90), lifted(100)), first])).toEqual([NOTHING_RUNS]);
+});
+
+test('users who moved early are led home with it, unless the move has kept them in the standby since', () => {
+  const flag = {
+    resource: { kind: 'flag', name: 'f' },
+    region: 'us-west-2',
+    before: 'absent',
+    after: 'present',
+  } as const;
+  const listKinds = (...more: ReturnType<typeof timed>[]) =>
+    planHomeRestore([moved(acted('early-traffic', PUT_FLAG, 75, flag), ...more, lifted(700))], shop()).map(
+      ({ kind }) => kind,
+    );
+  const switched = timed({ type: 'step-started', by: 'x', data: { step: 'switch-traffic', region: 'us-west-2' } }, 90);
+  expect([listKinds(), listKinds(switched)]).toEqual([['traffic'], []]);
 });
 
 test('a fence is remembered past many requests that came to nothing', async () => {

@@ -29,6 +29,8 @@ describe('the state of home', () => {
     ['unreachable', [no, no]],
     ['unknown', [stopped('web'), no]],
     ['unknown', [ok({ desired: 1 }), stopped('orders')]],
+    // No task runs yet, but ECS is starting one.
+    ['unknown', [ok({ desired: 1, running: 0 }), stopped('orders')]],
     ['unknown', [{ ok: false, failure: throttled }, no]],
   ])('is %s', (verdict, seen) => expect(evaluateFencedServices(seen)).toBe(verdict));
 });
@@ -113,6 +115,13 @@ describe('a home whose load balancer may be closed', () => {
   });
   test('is not, while the listener was not seen to be closed', () => {
     expect(decideFence([stopped('web', 6), stopped('orders')], atHome(101), [no]).do).toBe('wait');
+  });
+  test('is not, while one of two listeners was not seen to be closed', () => {
+    expect(decideFence([stopped('web', 6), stopped('orders')], atHome(101), [closed, no]).do).toBe('wait');
+  });
+  test('is not, while a worker drains behind the load balancer', () => {
+    const app = { ...closable, services: closable.services.map((one) => ({ ...one, worker: true })) };
+    expect(decideFence([stopped('web', 6), stopped('orders')], at(101, impaired, app), [closed]).do).toBe('wait');
   });
   test('has its tasks stopped even if its 503 rule is not possible, and the reason is named with its fix', () => {
     const barred = door({ barred: 'priority 1 is taken by another rule: give that rule a higher number' });
