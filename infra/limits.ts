@@ -34,6 +34,25 @@ function findExceededLimit(resources: Resources, bytes: number): string | undefi
     : `gives the role ${role} ${countManagedPolicies(resources, role)} managed policies, and IAM takes ${MAX_MANAGED_POLICIES}`;
 }
 
+/**
+ * Returns a template that is too long with `Fn::Sub` in place of CDK's `Fn::Join` for its ARNs. That means the same, and
+ * saves a sixth. Others stay as they were deployed.
+ */
+export function shortenTemplate(template: object): object {
+  const text = JSON.stringify(template);
+  if (Buffer.byteLength(text) <= MAX_BYTES) return template;
+  return JSON.parse(text, (_, value) => {
+    const [separator, parts] = value?.['Fn::Join'] ?? [];
+    const texts = separator === '' && Array.isArray(parts) ? parts.map(toSubstitution) : [undefined];
+    return texts.includes(undefined) ? value : { 'Fn::Sub': texts.join('') };
+  });
+}
+
+function toSubstitution(part: string | { readonly Ref?: string }): string | undefined {
+  if (typeof part === 'string') return part.includes('$') ? undefined : part;
+  return part.Ref === 'AWS::Partition' || part.Ref === 'AWS::AccountId' ? `\${${part.Ref}}` : undefined;
+}
+
 /** Counts the policies that a role names, and those that name the role. */
 function countManagedPolicies(resources: Resources, role: string): number {
   if (resources[role]?.Type !== 'AWS::IAM::Role') return 0;

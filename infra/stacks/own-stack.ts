@@ -1,6 +1,7 @@
 import { Stack, type StackProps } from 'aws-cdk-lib';
 import { futureFlagDefault } from 'aws-cdk-lib/cx-api';
 import type { Construct } from 'constructs';
+import { shortenTemplate } from '../limits.ts';
 
 /**
  * A stack with the same template in every CDK app. A team's own app may have switched on feature flags of CDK, which change
@@ -14,5 +15,9 @@ export class OwnStack extends Stack {
       if (flag.startsWith('@aws-cdk/') && typeof value === 'boolean')
         this.node.setContext(flag, futureFlagDefault(flag));
     }
+  }
+
+  protected override _toCloudFormation(): object {
+    return shortenTemplate(super._toCloudFormation());
   }
 }

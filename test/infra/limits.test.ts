@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { createRole } from '../../infra/constructs/policy.ts';
 import { arn } from '../../infra/deployment-target.ts';
 import type { Grant } from '../../infra/grants/grant.ts';
-import { findTemplateLimitProblem } from '../../infra/limits.ts';
+import { findTemplateLimitProblem, shortenTemplate } from '../../infra/limits.ts';
 
 describe('synth refuses templates that CloudFormation would refuse', () => {
   const template = (count: number, size = 1): string =>
@@ -66,4 +66,15 @@ describe('a role of many applications keeps to the lengths of policies', () => {
     expect(granted.flatMap(({ Resource }) => Resource)).toHaveLength(3 * applications);
     expect(new Set(granted.map(({ Sid }) => Sid)).size).toBe(granted.length);
   });
+});
+
+test('only a template that is too long gets the shorter form of its ARNs', () => {
+  const join = (last: unknown) => ({ 'Fn::Join': ['', ['arn:', { Ref: 'AWS::Partition' }, ':s3:::', last]] });
+  const kept = [join({ Ref: 'Bucket' }), join('$' + '{aws:username}'), { 'Fn::Join': [',', ['a', 'b']] }, null];
+  const values = [join('flags'), ...kept];
+  expect(shortenTemplate({ values })).toEqual({ values });
+  expect(shortenTemplate({ values, padding: 'x'.repeat(1_000_000) })).toHaveProperty('values', [
+    { 'Fn::Sub': 'arn:$' + '{AWS::Partition}:s3:::flags' },
+    ...kept,
+  ]);
 });
