@@ -82,9 +82,10 @@ const toEvent = (note: Note): NewEvent => ({ type: 'step-noted', by: 'step:isola
 const hasNote = ({ operation }: StepContext, kind: Note['kind']): boolean =>
   operation.notes.some(({ step, note }) => step === 'isolate' && note.kind === kind);
 
-function toNote({ usersProblem, experiment }: IsolationObservation, { now_ms }: StepContext): Note | undefined {
+function toNote({ usersProblem, experiment }: IsolationObservation, { now_ms, state }: StepContext): Note | undefined {
   const status = experiment?.ok ? experiment.value?.state?.status : undefined;
-  if (experiment === undefined || status === 'pending' || status === 'cancelled') return undefined;
+  // A start without an answer may have cut the standby off, too.
+  if (!state?.acted.length || status === 'pending' || status === 'cancelled') return undefined;
   if (usersProblem !== undefined) return { kind: 'isolation-failed', says: usersProblem };
   return status === 'running' ? { kind: 'checks-pass', since: new Date(now_ms).toISOString() } : undefined;
 }
@@ -119,15 +120,16 @@ function decideExperiment(id: string, observation: IsolationObservation, context
     if (failure === undefined || status === 'stopping') return { do: 'wait', why: summary };
     return { do: 'change', changes: [{ action: { stopExperiment: id }, act: { kind: 'stop-experiment', id } }] };
   }
+  const hasJustEnded = context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000;
   if (usersProblem !== undefined) {
     const why = `users still fail, although ${summary}: ${usersProblem}`;
-    return context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000 ? { do: 'wait', why } : { do: 'pause', why };
+    return hasJustEnded ? { do: 'wait', why } : { do: 'pause', why };
   }
   const finish = (result: IsolateData['result'], detail: string) =>
     ({ do: 'done', outcome: result === 'passed' ? 'done' : 'unconfirmed', detail, data: { result } }) as const;
   if (failure !== undefined) return finish('stopped', `users failed, and ${summary}. They met this: ${failure}`);
   if (status !== 'completed') return finish(status === 'stopped' ? 'stopped' : 'not-measured', summary);
-  return hasNote(context, 'checks-pass')
+  return hasNote(context, 'checks-pass') && hasJustEnded
     ? finish('passed', `users were served, and ${summary}`)
-    : finish('not-measured', `Muster did not see it run, and ${summary}`);
+    : finish('not-measured', `Muster did not follow all of it, and ${summary}`);
 }

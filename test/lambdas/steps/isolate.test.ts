@@ -97,6 +97,15 @@ describe('the experiment', () => {
     expect(isolate.decide(fis(status), at(410, events))).toEqual({ do: 'done', outcome, detail, data: { result } });
   });
 
+  test('is not measured if the step was away at its end', () => {
+    expect(isolate.decide(fis('completed'), at(520, CHECKED))).toMatchObject({ data: { result: 'not-measured' } });
+  });
+
+  test('that FIS has not named yet counts as stopped if users fail, and one that was not started does not', () => {
+    const count = (events: typeof CALLED) => isolate.eventsToRecord?.(DOWN, at(200, events)).length;
+    expect([count(CALLED), count(VERIFIED)]).toEqual([1, 0]);
+  });
+
   test('asks people if users still fail two minutes after its end', () => {
     const decide = (seconds: number) => isolate.decide(fis('stopped', DOWN), at(seconds, FAILED)).do;
     expect([decide(519), decide(520)]).toEqual(['wait', 'pause']);

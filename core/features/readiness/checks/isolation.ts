@@ -22,6 +22,7 @@ const RouteTable = v.object({
   Routes: v.array(v.unknown()),
   Associations: v.optional(v.array(v.object({ Main: v.optional(v.boolean()), SubnetId: v.optional(v.string()) })), []),
 });
+const RouteTables = listSchema('RouteTables', RouteTable);
 
 export const isolation: ReadinessCheck = {
   id: 'isolation',
@@ -53,12 +54,8 @@ async function checkTasks({ app, name, read }: CheckContext, subnets: readonly s
   const uncut = used.filter((id) => !subnets.includes(id)).join(', ');
   const fix = `name the subnets of the tasks in ${app.standby} in drill.isolate.subnets`;
   const isComplete = byService.length > 0 && byService.every((ids) => ids.length > 0);
-  if (foreign !== '')
-    return (isComplete ? fail : warn)(
-      `foreign ${foreign}`,
-      `AWS shows no service of ${name} in ${foreign}, which a live drill cuts off`,
-      fix,
-    );
+  const what = `AWS shows no service of ${name} in ${foreign}, which a live drill cuts off`;
+  if (foreign !== '') return (isComplete ? fail : warn)(`foreign ${foreign}`, what, fix);
   return uncut === '' ? PASS : warn(`uncut ${uncut}`, `tasks in ${uncut} still reach ${app.home} in a live drill`, fix);
 }
 
@@ -69,15 +66,8 @@ async function checkRoutes(
 ): Promise<CheckOutcome> {
   const counts = (await readSubnetsById(read, region, subnets)).map(async ({ SubnetId, VpcId }) => {
     const input = { Filters: [{ Name: 'vpc-id', Values: [VpcId] }] };
-    const tables = await read({
-      action: 'ec2:DescribeRouteTables',
-      region,
-      input,
-      answer: listSchema('RouteTables', RouteTable),
-    });
-    const own = tables.find(({ Associations }) =>
-      Associations.some((association) => association.SubnetId === SubnetId),
-    );
+    const tables = await read({ action: 'ec2:DescribeRouteTables', region, input, answer: RouteTables });
+    const own = tables.find(({ Associations }) => Associations.some((entry) => entry.SubnetId === SubnetId));
     return (own ?? tables.find(({ Associations }) => Associations.some(({ Main }) => Main)))?.Routes.length ?? 0;
   });
   const needed = Math.max(...(await Promise.all(counts))) + (home === 'us-east-1' ? 350 : 250);
@@ -97,12 +87,7 @@ function checkNeighbours(
     const used = (await unlessAbsent(readServiceSubnets(read, config)))?.flat() ?? [];
     const shared = subnets.filter((id) => used.includes(id)).join(', ');
     const what = `a live drill of ${name} also cuts ${other} off from ${app.home}, in ${shared}`;
-    return shared === ''
-      ? PASS
-      : warn(
-          `shared ${other}`,
-          what,
-          `give ${name} subnets of its own, or add the alarms of ${other} to verify.alarms`,
-        );
+    const fix = `give ${name} subnets of its own, or add the alarms of ${other} to verify.alarms`;
+    return shared === '' ? PASS : warn(`shared ${other}`, what, fix);
   });
 }
