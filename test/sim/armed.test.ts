@@ -119,6 +119,20 @@ test('if neither Slack nor the paging topic takes the announcement, Muster holds
   expectNothingMoved(run);
 });
 
+test('a lock that is lifted late in an outage lets Muster move, and the report has the whole outage', async () => {
+  const run = await vary('armed-unlocked', {
+    people: async (world) => {
+      await world.person(CHEN).type('/dr lock shop a migration');
+      await world.clock.sleep(22 * 60_000);
+      await world.person(CHEN).type('/dr unlock shop');
+      await watchFor(world, 'the request', () => runningOperation(world) !== undefined, 300);
+    },
+  });
+  expect(run.result).toMatchObject({ outcome: 'succeeded', armed: { does: 'move' }, violations: [] });
+  expect(run.result.armed?.announced_s).toBeGreaterThan(22 * 60);
+  expect(run.result.measured?.outage?.bound).toBe('seen');
+});
+
 test('if home returns while RDS refuses the failover, Muster’s own vote no longer counts', async () => {
   const run = await vary('armed-throttled', {
     people: async (world) => {

@@ -93,8 +93,11 @@ export function findOutageStart(
   }
   const lastServedIndex = observed.findLastIndex((observation, index) => index < outageIndex && !isOutage(observation));
   const since = observed[lastServedIndex + 1]?.at ?? '';
-  // A record knows the start of its outage, however long ago that was.
-  const recorded = placements.find(({ placement }) => placement.at === since)?.outage;
+  // A record knows the start of its outage, however long ago that was. The oldest one may be younger than the plan.
+  const covering = placements.find(({ placement: { at } }) =>
+    lastServedIndex < 0 ? at >= since : at === since,
+  )?.outage;
+  const recorded = covering !== undefined && covering.since <= since ? covering : undefined;
   if (recorded !== undefined)
     return { since: recorded.since, bound: recorded.isUnobservedBefore ? 'at-least' : 'seen' };
   return { since, bound: lastServedIndex < 0 ? 'at-least' : 'seen' };

@@ -1,13 +1,13 @@
 import { canonicalJson } from '../../../core/base/canonical.ts';
 import { formatHold, isArmedRequest } from '../../../core/engine/armed.ts';
 import { quoteText } from '../../../core/engine/format/block-kit.ts';
+import { secondsBetween } from '../../../core/engine/format/text.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { RecordedPlacement } from '../../../core/engine/placement-history.ts';
 import { type ArmedDecision, findWitnessHold, hold } from '../../../core/features/armed/decide.ts';
 import { WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import { findWorstChange } from '../../../core/features/watch/notifications.ts';
 import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
-import { isRegionLost } from '../../../core/plan/placement.ts';
 import { listServiceChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { invokeFunction } from '../../aws/functions.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -20,6 +20,8 @@ import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
 /** The watch has a minute. A plan takes about 10 s, and `command` goes on if the watch stops waiting. */
 const WAIT_UNTIL_MS = 56_000;
+/** After so long a silence one check a run is enough. Long runs delay the next one, and with it other applications. */
+const CHECK_OFTEN_FOR_S = 900;
 
 /**
  * Keeps checking while home is silent, also during the veto window. Once both witnesses agree, `command` decides about
@@ -34,13 +36,16 @@ export async function checkArmed(
   let requested: Promise<ArmedDecision | undefined> | undefined;
   let witnessHold: ArmedDecision | undefined;
   for (let index = 0; index < WATCH_SAMPLES; index += 1) {
-    if (!isRegionLost((await getSample(index)).placement, app.home))
+    const { placement, lostSince } = await getSample(index);
+    const silentSince = lostSince[app.home];
+    if (silentSince === undefined)
       return requested ?? hold('home-answers', `a part of ${app.home} answers, or could not be checked`);
     if (index === 0 && (await loadWatchContext(target)).region !== app.home) return undefined;
     if (requested !== undefined) continue;
     const placements = await readPlacements(ledger, name, WATCH_SAMPLES);
     witnessHold = findWitnessHold({ app, placements, now: new Date().toISOString() });
     if (witnessHold === undefined) requested = askCommand(target, Math.max(1_000, until_ms - Date.now()));
+    if (secondsBetween(silentSince, placement.at) > CHECK_OFTEN_FOR_S) break;
   }
   return requested ?? witnessHold;
 }

@@ -119,7 +119,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   return { home: await home, left, since, read, watched, instanceToDos, ...(data && { data }) };
 }
 
-/** Two hours of an outage. Of a longer one, the oldest of these knows the start. */
+/** Up to two hours of an outage. Of a longer one, the oldest of these knows the start. */
 const MAX_PLACEMENTS = 120;
 
 async function readWatchRecords(

@@ -105,6 +105,12 @@ test('an outage goes on while users whom Route 53 has moved cannot write', () =>
   expect(outage).toMatchObject({ bound: 'seen', since: '2026-11-20T22:53:00.000Z' });
 });
 
+test('the start of an outage is known although every record that is read is younger than the plan', () => {
+  const minutes = [-120, -60, 5, 65, 125].map((seconds): Scene => ({ home: 'lost', seconds }));
+  const placements = watched({ seconds: -180 }, ...minutes).slice(-2);
+  expect(measureOutage(moved(200), { placements })).toMatchObject({ bound: 'seen', since: '2026-11-20T23:12:00.000Z' });
+});
+
 test('a planned move from a home that fails users begins with the first look, not with the switchover', () => {
   const probes = [
     { part: 'controlPlane', what: 'RDS', result: 'ok', detail: '' },
