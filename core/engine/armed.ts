@@ -51,7 +51,10 @@ export interface VetoWindow {
 /** What `approve` gets during a veto window. The caller can stop the operation `armed`, and never speaks for it. */
 export interface VetoPoll {
   readonly armed: string;
-  readonly hasHomeAnswered: boolean;
+  /** A check of home's load balancer, which is newer than the watch's. */
+  readonly hasHomeAnswered?: boolean;
+  /** A person has opened the dialog of Decline or Abort, and may need longer than the window to fill it in. */
+  readonly isVetoed?: boolean;
 }
 
 /** Returns the veto window while Muster still means to move by itself. */

@@ -58,7 +58,10 @@ export function findDuePage(
   const after = stageMinutes[stage - 1] ?? 0;
   const why =
     after === 0
-      ? (postingProblem ?? 'the request before this one was not answered at all')
+      ? (postingProblem ??
+        (isApprovedByMuster(operation)
+          ? 'Muster cannot go on by itself'
+          : 'the request before this one was not answered at all'))
       : `the approval was not completed for ${after} ${after === 1 ? 'minute' : 'minutes'}`;
   return { round: round.round, stage, stages: stageMinutes.length, why: armed?.why ?? why };
 }
@@ -87,6 +90,7 @@ export async function recordAnnouncement(
 }
 
 const shouldPageAtOnce = (operation: Operation, round: ApprovalRound): boolean =>
+  isApprovedByMuster(operation) ||
   operation.rounds.find((approvalRound) => approvalRound.round === round.round - 1)?.decision?.what === 'expired';
 
 /** A request is in the channel within seconds. */

@@ -25,6 +25,7 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { requestArmedPromote } from '../features/armed/request.ts';
+import { vetoIfArmed } from '../features/armed/veto.ts';
 import { awaitPickedCommand, showPicker } from '../features/picker/picker.ts';
 import { startSelfTest } from '../features/self-test/start.ts';
 import type { CommandRequest } from '../slack/commands/handler.ts';
@@ -194,7 +195,10 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
       : renderStopModal(kind, operation, ids?.round ?? 0);
   // To stop no dialog is needed.
   const refusal = refuse('confirmation-not-opened', { application: operation?.application ?? '<application>' });
-  await showModal(context, payload, viewId, view, refusal);
+  await Promise.all([
+    showModal(context, payload, viewId, view, refusal),
+    operation && isReasonKind(kind) && vetoIfArmed(context, operation, payload.user),
+  ]);
 }
 
 /** Shows a dialog in place of the loading view. If Slack does not show it, `refusal` appears below the message. */

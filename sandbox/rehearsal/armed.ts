@@ -23,7 +23,8 @@ export function measureArmed(world: World, name: string, at_s: (at: string) => n
   const [refusal] = votes.flatMap(
     ({ type, data }) => (type === 'vote' && data.choice === 'armed' && data.refusal) || [],
   );
-  if (refusal !== undefined) return { announced_s, does: 'hold', why: refusal };
+  // The press of Decline is a hold, and its dialog then ends the request.
+  if (refusal !== undefined && ended?.outcome !== 'declined') return { announced_s, does: 'hold', why: refusal };
   if (abort?.identity === MUSTER || (isApprovedByMuster(operation) && steps.get('preflight')?.outcome === 'failed'))
     return { announced_s, does: 'stop', why: 'home-answers' };
   if (ended?.outcome === 'declined' || ended?.outcome === 'aborted')

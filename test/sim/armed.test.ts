@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { MUSTER } from '../../core/engine/armed.ts';
 import { CHEN, HOME, runningOperation, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
-import { listArmedScenarios } from '../../sandbox/rehearsal/scenarios/armed.ts';
+import { armApplication, listArmedScenarios } from '../../sandbox/rehearsal/scenarios/armed.ts';
+import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { forgedVote, forgeVote } from '../../sandbox/rehearsal/scenarios/people.ts';
 import { failCalls } from '../../sandbox/world/api-faults.ts';
 import type { World } from '../../sandbox/world/world.ts';
@@ -131,6 +132,19 @@ test('a lock that is lifted late in an outage lets Muster move, and the report h
   expect(run.result).toMatchObject({ outcome: 'succeeded', armed: { does: 'move' }, violations: [] });
   expect(run.result.armed?.announced_s).toBeGreaterThan(22 * 60);
   expect(run.result.measured?.outage?.bound).toBe('seen');
+});
+
+test('without a database, a lock during the scale-out still ends Muster’s own promote', async () => {
+  const run = await vary('armed-no-database', {
+    config: (config) =>
+      changeShop(armApplication(config, 'shop'), (shop) => ({ ...shop, database: { kind: 'none' }, prewarm: false })),
+    people: async (world) => {
+      await watchFor(world, 'the scale-out', () => runningOperation(world)?.steps.has('scale-out') === true);
+      await world.person(CHEN).type('/dr lock shop not tonight');
+    },
+  });
+  expect(run.result).toMatchObject({ outcome: 'failed', violations: [] });
+  expect(channelOf(run)).toContain('Muster does not move it by itself: a person has locked the application');
 });
 
 test('if home returns while RDS refuses the failover, Muster’s own vote no longer counts', async () => {

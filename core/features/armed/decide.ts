@@ -101,13 +101,16 @@ function findLedgerHold(facts: ArmedFacts): Hold | undefined {
     return hold('not-ready', 'the standby was not checked in the last 2 hours');
   if (readiness.findings.some(({ verdict }) => verdict === 'fail'))
     return hold('not-ready', 'the last readiness check of the standby failed');
+  const lostSince = facts.placements.at(-1)?.lostSince[app.home] ?? now;
+  // The outage itself leaves home's part of every check without an answer.
+  if (readiness.findings.some(({ verdict, since }) => verdict === 'unknown' && since < lostSince))
+    return hold('not-ready', 'a readiness check of the standby had no answer before this outage');
   if (
     operations.some(
       (other) => isArmedRequest(other) && secondsBetween(other.request.requestedAt ?? now, now) < USED_FOR_S,
     )
   )
     return hold('used', 'it has already requested a promote in the last 24 hours');
-  const lostSince = facts.placements.at(-1)?.lostSince[app.home] ?? '';
   const isRejected = operations.some(
     ({ plan, ended }) =>
       plan.kind === 'promote' &&

@@ -1,4 +1,4 @@
-import type { VetoWindow } from '../../engine/armed.ts';
+import type { VetoPoll, VetoWindow } from '../../engine/armed.ts';
 import { secondsBetween } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { type ArmedDecision, type ArmedFacts, decideArmed, findWitnessHold, hold } from './decide.ts';
@@ -18,8 +18,7 @@ export function decideVetoWindow(
   operation: Operation,
   { round, endsAt }: VetoWindow,
   facts: ArmedFacts,
-  /** A check of home's load balancer, which is newer than the watch's. */
-  hasHomeAnswered = false,
+  { hasHomeAnswered, isVetoed }: Omit<VetoPoll, 'armed'> = {},
 ): WindowDecision {
   const { app, now, placements } = facts;
   const lostSince = placements.at(-1)?.lostSince[app.home];
@@ -31,6 +30,7 @@ export function decideVetoWindow(
   )
     return { does: 'stop', says: `${app.home} is no longer silent` };
   if (facts.locks.length + operation.request.lockedSince.length > 0) return hold('locked', 'a person has locked it');
+  if (isVetoed) return hold('needs-people', 'a person has pressed Decline or Abort');
   if (round.votes.some(({ choice }) => choice === 'extend'))
     return hold('needs-people', 'an approver has asked for more time');
   if (round.announcedAt === undefined) {

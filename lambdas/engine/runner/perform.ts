@@ -1,4 +1,5 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
+import { formatHold } from '../../../core/engine/armed.ts';
 import type { StepState } from '../../../core/engine/folds/steps.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -7,8 +8,9 @@ import type { StepId } from '../../../core/engine/steps.ts';
 import { getLastDecisionTime, getPollInterval_s } from '../../../core/engine/waiting.ts';
 import { countAttempts, toCallFailure } from '../../base/errors.ts';
 import { isRetryable } from '../../base/retryable.ts';
+import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { appendUnlessEnded, recordStepNote, repeatIn, requireOperation, STOP } from './entries.ts';
+import { appendUnlessEnded, finishStep, recordStepNote, repeatIn, requireOperation, STOP } from './entries.ts';
 import { passNoReturn, wasAccepted, withdrawRefusedCall } from './no-return.ts';
 import { renewStaleApproval, requestNewApproval } from './round.ts';
 import { isOrderedWithAbort, type PauseOptions, type Step, type StepChange, type StepContext } from './step.ts';
@@ -39,6 +41,11 @@ export async function performChanges<Observation, Action, Data>(
       (await renewStaleApproval(step, deps, context, irreversible)) ??
       (await verifyApprovals(deps, operation, id, context.now_ms));
     if (interruption !== undefined) return interruption;
+  }
+  // Without a database, these changes are the point of no return. Their steps cannot ask home, so the ledger tells.
+  if (operation.noReturn === undefined && changes.some(({ closesAbort }) => closesAbort === true)) {
+    const objection = await findArmedObjection(context, true);
+    if (objection !== undefined) return finishStep(deps, operation, id, 'failed', formatHold(objection.why));
   }
   await recordChanges(id, deps, context, changes);
   if (!(await canStillPerform(id, deps, context, changes))) return STOP;

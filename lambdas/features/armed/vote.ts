@@ -40,12 +40,12 @@ export async function castArmedVote(deps: Dependencies, poll: VetoPoll): Promise
 }
 
 /** Returns undefined if the operation has no open veto window, or if it is decided. */
-async function decide({ config, ledger }: Dependencies, { armed: id, hasHomeAnswered }: VetoPoll) {
+async function decide({ config, ledger }: Dependencies, { armed: id, ...poll }: VetoPoll) {
   const operation = await loadOperation(ledger, id);
   const window = operation && findVetoWindow(operation);
   const app = operation && config.applications[operation.application];
   if (operation === undefined || window === undefined || app === undefined) return undefined;
   const facts = await readArmedFacts(ledger, operation.application, app, id);
   if (evaluateQuorum(createBallot(config, operation), window.round, facts.now).state !== 'pending') return undefined;
-  return { round: window.round, decision: decideVetoWindow(operation, window, facts, hasHomeAnswered) };
+  return { round: window.round, decision: decideVetoWindow(operation, window, facts, poll) };
 }

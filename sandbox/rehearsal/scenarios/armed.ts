@@ -192,6 +192,8 @@ async function decline(world: World, application: string): Promise<void> {
   await person.waitForMessage(offers('modal:decline'), { timeout_s: 60 });
   await person.click('modal:decline');
   await person.waitForModal(hasField('reason'), { timeout_s: 60 });
+  // The press counts, also if the reason comes after the window.
+  await world.clock.sleep(MINUTE_MS);
   await person.fill('reason', reason);
   await person.submit();
 }

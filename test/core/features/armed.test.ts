@@ -65,10 +65,10 @@ const requestBy = (requester: string, from = PLANNED, terms = TERMS) =>
 const ended = (requester: string, outcome: 'declined' | 'expired', at_s: number): Operation =>
   fold([...requestBy(requester), timed({ type: 'operation-ended', by: 'muster', data: { outcome, why: '' } }, at_s)]);
 const LOCK = { seq: 1, by: 'ana', at: later(-500), reason: 'a migration' };
-const finding = (verdict: 'fail' | 'warn') => ({
+const finding = (verdict: 'fail' | 'warn' | 'unknown', since_s = 0) => ({
   readiness: {
     passed: ['ttl' as const],
-    findings: [{ checks: [], verdict, id: 'x', what: '', fix: '', since: later(0) }],
+    findings: [{ checks: [], verdict, id: 'x', what: '', fix: '', since: later(since_s) }],
     told: [],
   },
 });
@@ -94,6 +94,8 @@ describe('the decision', () => {
     ['not-ready', 'readiness never ran', { readinessCheckedAt: undefined }],
     ['not-ready', 'readiness has not seen this application', { readiness: { passed: [], findings: [], told: [] } }],
     ['not-ready', 'readiness is two hours old', { readinessCheckedAt: later(-7_200) }],
+    ['not-ready', 'a check had no answer before the outage', finding('unknown', -500)],
+    ['move', 'a check has had no answer since the outage began', finding('unknown', -50)],
     ['not-ready', 'readiness failed', finding('fail')],
     ['used', 'Muster has asked today', { operations: [ended(MUSTER, 'expired', -10)] }],
     ['needs-people', 'people declined in this outage', { operations: [ended('ana', 'declined', -10)] }],
@@ -126,9 +128,15 @@ describe('the decision', () => {
     expect(summarize(decideArmed(factsAt(0), writing))).toBe('loss-unknown');
   });
 
-  test('leaves a detach to people, and moves an application without a database', () => {
+  test('leaves a detach and a replica’s promotion to people, and moves an application without a database', () => {
     const detach = planned('lost', { terms: TERMS, topology: { since }, choice: 'detach' });
     expect(summarize(decideArmed(factsAt(0), detach))).toBe('needs-people');
+    // The kind answers, whatever the method is called.
+    const replica = {
+      ...PLANNED.plan,
+      database: { ...PLANNED.plan.database, kind: 'rds-replica' },
+    } as typeof PLANNED.plan;
+    expect(summarize(decideArmed(factsAt(0), { ...PLANNED, plan: replica }))).toBe('needs-people');
     const app = { ...APP, database: { kind: 'none' as const } };
     expect(decideArmed(factsAt(0, { app }), planned('lost', { app, topology: { database: undefined } })).does).toBe(
       'move',
@@ -146,9 +154,9 @@ describe('the decision', () => {
 });
 
 describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
-  const judge = (operation: Operation, facts: ArmedFacts, hasHomeAnswered = false): string => {
+  const judge = (operation: Operation, facts: ArmedFacts, poll = {}): string => {
     const window = findVetoWindow(operation);
-    return window === undefined ? 'closed' : summarize(decideVetoWindow(operation, window, facts, hasHomeAnswered));
+    return window === undefined ? 'closed' : summarize(decideVetoWindow(operation, window, facts, poll));
   };
   const open = fold([...requestBy(MUSTER), ANNOUNCED]);
 
@@ -171,7 +179,8 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
   });
 
   test('stops for an answer that the watch has not seen, and holds if an approver wants more time', () => {
-    expect(judge(open, factsAt(30), true)).toBe('stop');
+    expect(judge(open, factsAt(30), { hasHomeAnswered: true })).toBe('stop');
+    expect(judge(open, factsAt(70), { isVetoed: true })).toBe('needs-people');
     const extended = fold([...requestBy(MUSTER), ANNOUNCED], [vote('bo', 'extend', 20, PLANNED.plan)]);
     expect(judge(extended, factsAt(70))).toBe('needs-people');
   });
