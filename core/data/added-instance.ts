@@ -18,6 +18,11 @@ export interface PlannedInstance extends AddedInstance {
 /** A guess: AWS documents no duration. */
 export const CREATE_INSTANCE_S = [240, 600] as const;
 
+/** An instance that does not serve after this long needs people. */
+export const INSTANCE_OVERDUE_S = 15 * 60;
+
+export const isInstanceStarting = (status: string): boolean => ['creating', 'rebooting', 'starting'].includes(status);
+
 export const findPlannedInstance = (
   { database: { addInstance } }: { readonly database: { readonly addInstance?: PlannedInstance | undefined } },
   when: PlannedInstance['when'],

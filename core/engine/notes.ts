@@ -37,6 +37,8 @@ export type Note =
   | { readonly kind: 'workers-started' }
   /** The minimum of each service is the approved one again. */
   | { readonly kind: 'minimum-released' }
+  /** A headless standby has an instance now. */
+  | { readonly kind: 'instance-serves'; readonly instance: string }
   /** The instance that a small standby gets after the move. `commands` is empty if it is the writer already. */
   | { readonly kind: 'instance-requested'; readonly instance: string; readonly class: string }
   | ({ readonly kind: 'instance-refused'; readonly instance: string } & FailureCause)

@@ -78,8 +78,8 @@ export interface DatabaseClient {
 export interface AddedInstanceClient {
   /** The standby's. */
   observeCluster(): Promise<ClusterObserved>;
-  /** Does nothing if an instance has that name. */
-  create(instance: AddedInstance, cluster: ClusterObserved, operation: string): Promise<void>;
+  /** Returns false if an instance of the region has that name already. */
+  create(instance: AddedInstance, cluster: ClusterObserved, operation: string): Promise<boolean>;
   delete(id: string): Promise<void>;
 }
 

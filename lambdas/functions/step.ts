@@ -24,6 +24,7 @@ import { close } from '../steps/close/step.ts';
 import { confirm } from '../steps/confirm/step.ts';
 import { deleteStale } from '../steps/delete-stale/step.ts';
 import { earlyTraffic } from '../steps/early-traffic/step.ts';
+import { afterInstance } from '../steps/fence/await-instance.ts';
 import { fence } from '../steps/fence/step.ts';
 import { healthChecks } from '../steps/health-checks/step.ts';
 import { isolate } from '../steps/isolate/step.ts';
@@ -64,7 +65,7 @@ const STEPS: Readonly<Record<StepId, StepFunction>> = {
   'request-approval': requestApproval,
   'read-approval': readApproval,
   preflight: toStepFunction(preflight),
-  fence: toStepFunction(fence),
+  fence: toStepFunction(afterInstance(fence)),
   'snapshot-stale': toStepFunction(snapshotStale),
   'delete-stale': toStepFunction(deleteStale),
   'recreate-home': toStepFunction(recreateHome),

@@ -1,10 +1,17 @@
 import type { FailedAdjustment } from '../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { findInstance, findPlannedInstance, formatFailoverCommand } from '../../core/data/added-instance.ts';
+import {
+  findInstance,
+  findPlannedInstance,
+  formatFailoverCommand,
+  INSTANCE_OVERDUE_S,
+  isInstanceStarting,
+} from '../../core/data/added-instance.ts';
 import { isInstanceServing } from '../../core/data/database-state.ts';
 import { findIntentHolder } from '../../core/engine/intent.ts';
 import type { Note } from '../../core/engine/notes.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
+import { secondsSince } from '../../core/engine/waiting.ts';
 import { isWorkDue } from '../../core/engine/work-due.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
@@ -15,6 +22,8 @@ import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recen
 import type { Guard } from '../steps/guard.ts';
 import { INSTANCE_DEFERRED } from '../steps/rollback.ts';
 import { recordNoteOnce } from './rollback-log.ts';
+
+const NAME_TAKEN = { code: 'DBInstanceAlreadyExists', says: 'an instance of another cluster has this name' };
 
 const getClient = (app: ApplicationConfig) => getAddedInstanceClient(app, getClientOptions(app, STANDARD_RETRY));
 
@@ -44,14 +53,18 @@ export async function addInstanceAfterMove(
   }
   if (found !== undefined) {
     // It failed, or people delete it. Muster does not create it again.
-    const isLost = found.status !== 'creating' && hasNote('instance-requested');
+    const isLost = !isInstanceStarting(found.status) && hasNote('instance-requested');
     return isLost ? record({ kind: 'instance-lost', instance: id, status: found.status }) : undefined;
   }
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
   await record({ kind: 'instance-requested', instance: id, class: instance.class });
   const result = await tryCall(client.create(instance, cluster.value, operation.id));
-  if (!result.ok && result.failure.kind === 'refused' && !isRetryable(result.failure))
-    await record({ kind: 'instance-refused', instance: id, ...toFailureCause(result.failure) });
+  if (result.ok && result.value) return;
+  const isFinal = !result.ok && result.failure.kind === 'refused' && !isRetryable(result.failure);
+  const isOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_S;
+  const cause = result.ok ? NAME_TAKEN : toFailureCause(result.failure);
+  if (isFinal || (isOverdue && !hasNote('instance-refused')))
+    await record({ kind: 'instance-refused', instance: id, ...cause });
 }
 
 /** Deletes the instance of a request that moved nothing. It holds no data. Returns why it is still there, if it is. */

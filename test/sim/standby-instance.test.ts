@@ -76,13 +76,14 @@ test('the report of a failback prints the command that deletes the instance', as
 describe('while the instance starts', () => {
   const headless = { name: 'headless-unlisted', says: '', application: 'shop', changes: HEADLESS };
 
-  test('without a pre-warm, the step creates it, and a healthy home serves users meanwhile', async () => {
+  test('without a pre-warm, the step creates it, and a healthy home keeps its users and workers meanwhile', async () => {
     const scenario: Scenario = {
       ...headless,
       config: (config) =>
         changeShop(withAddInstance(config), (shop) => ({
           ...shop,
           prewarm: false,
+          services: shop.services.map((one) => (one.name === 'orders' ? { ...one, worker: true } : one)),
         })),
       people: async (world, script) => {
         await askForPromote(script, world.person(ANA), REASON);
@@ -93,6 +94,10 @@ describe('while the instance starts', () => {
     expect(run.result).toMatchObject({ outcome: 'succeeded', violations: [] });
     expect(listCreators(run)).toEqual(['muster-step-promote-database']);
     expect(operationOf(run)?.ended?.report?.rto_s).toBeLessThan(240);
+    const fence = operationOf(run)?.steps.get('fence');
+    const created_ms = listCalls(run, 'CreateDBInstance')[0]?.at_ms ?? Number.NaN;
+    expect(fence?.outcome).toBe('done');
+    expect(Date.parse(fence?.acted[0]?.at ?? '') - created_ms).toBeGreaterThan(240_000);
   });
 
   test('a lost home that wakes up is not left by force: people are asked again', async () => {

@@ -56,6 +56,8 @@ export function formatNote(note: Note): string {
       return 'every worker is switched on in the new region now';
     case 'minimum-released':
       return 'Muster no longer holds the minimum at the count: scaling follows the load from now on';
+    case 'instance-serves':
+      return `the instance ${note.instance} is available`;
     case 'instance-requested':
       return `Muster adds the instance ${note.instance} (${note.class}) as a reader. Users notice nothing`;
     case 'instance-refused':

@@ -26,10 +26,14 @@ export function createAddedInstanceClient(
         PromotionTier: 0,
         Tags: [{ Key: OPERATION_TAG, Value: operation }],
       });
-      await rds.send(command).catch((error: unknown) => {
-        const failure = toCallFailure(error);
-        if (failure.kind !== 'refused' || !failure.code.startsWith('DBInstanceAlreadyExists')) throw error;
-      });
+      return rds.send(command).then(
+        () => true,
+        (error: unknown) => {
+          const failure = toCallFailure(error);
+          if (failure.kind !== 'refused' || !failure.code.startsWith('DBInstanceAlreadyExists')) throw error;
+          return false;
+        },
+      );
     },
     delete: async (id) => {
       await rds.send(new DeleteDBInstanceCommand({ DBInstanceIdentifier: id }));

@@ -1,22 +1,28 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
-import { findInstance, findPlannedInstance, formatCreateInstanceCommand } from '../../../core/data/added-instance.ts';
+import type { Observed } from '../../../core/base/observed.ts';
+import {
+  findInstance,
+  findPlannedInstance,
+  formatCreateInstanceCommand,
+  INSTANCE_OVERDUE_S,
+  isInstanceStarting,
+} from '../../../core/data/added-instance.ts';
 import { formatInstances, isInstanceServing } from '../../../core/data/database-state.ts';
+import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
 import type { Failure } from '../../base/errors.ts';
 import { isRetryable } from '../../base/retryable.ts';
 import type { Decision, RefusalHandling, StepContext } from '../../engine/runner/step.ts';
 import { createInstanceChange, type InstanceAction } from '../add-instance.ts';
+import { isAwaitingInstance } from '../fence/await-instance.ts';
 import { secondsSince } from './stuck.ts';
 
 type Context = Pick<StepContext, 'operation' | 'state' | 'now_ms'>;
 
-/** Half as long again as the plan's guess. */
-const MAX_WAIT_S = 15 * 60;
 /** Muster retries a refusal that may pass for so long. */
 const RETRY_REFUSAL_S = 120;
 /** An instance that AWS has accepted is listed long before this. */
 const LISTED_WITHIN_S = 180;
-const PASSING_STATUSES: readonly string[] = ['creating', 'deleting', 'rebooting', 'starting'];
 
 /** Returns what to do until a headless standby has an instance that serves, whoever created it. Undefined once it has. Pure. */
 export function decideInstance(
@@ -39,10 +45,22 @@ export function decideInstance(
     return pauseForInstance(`${why}. Another cluster may have the name ${instance.id}`, { instance, cluster }, to);
   }
   const since = state?.resumedAt ?? state?.startedAt;
-  const isComing = isOtherComing || PASSING_STATUSES.includes(status ?? '');
-  return isComing && (since === undefined || secondsSince(since, context) < MAX_WAIT_S)
+  const isComing = isOtherComing || status === 'deleting' || isInstanceStarting(status ?? '');
+  return isComing && (since === undefined || secondsSince(since, context) < INSTANCE_OVERDUE_S)
     ? { do: 'wait', why }
     : pauseForInstance(why, { instance, cluster }, to);
+}
+
+/** Lets the fence begin. A paused step would not follow it with its call. Pure. */
+export function listInstanceEvents(
+  observation: Observed<DatabaseObserved> | undefined,
+  context: Context,
+): readonly NewEvent[] {
+  const cluster = observation?.known === true ? observation.value.standbyCluster : undefined;
+  const instance = cluster?.known === true ? cluster.value.instances.find(isInstanceServing) : undefined;
+  if (instance === undefined || !isAwaitingInstance(context.operation) || context.state?.status === 'paused') return [];
+  const note = { kind: 'instance-serves', instance: instance.id } as const;
+  return [{ type: 'step-noted', by: 'step:promote-database', data: { step: 'promote-database', note } }];
 }
 
 export function handleInstanceRefusal(

@@ -28,7 +28,7 @@ import { readRecordedShape } from '../stale-home.ts';
 import { findMovingCall, findNewestCall, getCallMethod, hasSwitchedOver, isCallPending } from './calls.ts';
 import { decideIfCancelled, findOtherCancelledMove } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
-import { decideInstance, handleInstanceRefusal } from './headless.ts';
+import { decideInstance, handleInstanceRefusal, listInstanceEvents } from './headless.ts';
 import { decideIfObstructed, isAwaitingLastWrites, isOldRegionRestarted, OLD_REGION_CALL_MS } from './last-writes.ts';
 import { findLateAcceptance, handlePromotionRefusal, isFailoverRetryDue, lateAcceptanceEvents } from './refused.ts';
 import { renewPromotion } from './renew.ts';
@@ -81,7 +81,11 @@ export const promoteDatabase: Step<
     ]);
     return { database, home, blocker, isRestarted };
   },
-  eventsToRecord: ({ database }, context) => [...databaseEvents(database, context), ...lateAcceptanceEvents(context)],
+  eventsToRecord: ({ database }, context) => [
+    ...databaseEvents(database, context),
+    ...lateAcceptanceEvents(context),
+    ...listInstanceEvents(database, context),
+  ],
   decide: ({ database, home, blocker, isRestarted }, context) => {
     const { first, fence } = home === undefined ? {} : decideFallbackFence(home, context);
     const next = decidePromotion(database, context, fence, isRestarted);

@@ -96,7 +96,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const isTroubled = stage.faults.size > 0 || stage.hasTroubleSince(since_ms) || stage.isChangedByHand();
       if (isTroubled || !stage.serves(app.config.home) || hampersCopies(setup)) return;
       const call = world.ownCalls.findLast(
-        (one) => one.operation === operation.id && `own-${one.point}` === paused.step,
+        (one) => one.operation === operation.id && one.do === 'run' && `own-${one.point}` === paused.step,
       );
       if (paused.pause?.isQuestion || (call !== undefined && call.answer !== 'done')) return;
       // A health check that moves users defeats a table with one writing region, and only people can accept that.

@@ -2,10 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { chooseProvisionedClass, findMemory_GiB, toInstanceSize } from '../../../core/aws/instance-sizes.ts';
 import type { ClusterObserved } from '../../../core/aws/topology.ts';
+import { known, unknown } from '../../../core/base/observed.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import type { Aurora } from '../../../core/data/aurora-global/config.ts';
 import { formatFirstInstanceCommand, planInstance } from '../../../core/data/aurora-global/instances.ts';
-import { shop, YAML } from '../fixture.ts';
+import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { database, STANDBY_CLUSTER, shop, YAML } from '../fixture.ts';
 
 test.each([
   ['db.t4g.medium', 4],
@@ -82,4 +84,26 @@ test.each([
   const raw = parse(YAML);
   Object.assign(raw.applications.shop.database, keys);
   expect(JSON.stringify(parseConfig(stringify(raw)))).toContain(fix);
+});
+
+test('a promote to a headless standby without the key is refused with the command and the key', () => {
+  const cluster = {
+    arn: STANDBY_CLUSTER,
+    status: 'available',
+    engine: 'aurora-mysql',
+    engineVersion: '8',
+    instances: [],
+  };
+  const facts = {
+    application: 'shop',
+    at: '2026-11-20T03:00:00.000Z',
+    home: { verdict: 'lost' },
+    proposal: 'failover',
+    database: known(database({ standbyCluster: known(cluster) })),
+    traffic: unknown('not asked'),
+    homeInstance: { class: 'db.r7g.4xlarge' },
+  } as const;
+  expect(JSON.stringify(getDatabaseRules(shop()).planPromote(facts, 'proposed'))).toMatch(
+    /aws rds create-db-instance .* --engine aurora-mysql --db-instance-class db.r7g.4xlarge.*database.addInstance/,
+  );
 });

@@ -44,3 +44,9 @@ describe('cluster, membership and lag', () => {
     expect(results(change)).toEqual(expected);
   });
 });
+
+test('a standby that is headless on purpose is a warning, which says that a rehearsal creates no instance', () => {
+  const app = { ...shop(), database: { ...shop().database, addInstance: { class: 'db.r6g.large' } } };
+  const [check] = getDatabaseRules(app).checkStandby(database({ standbyCluster: cluster({ instances: [] }) }));
+  expect(JSON.stringify(check)).toMatch(/"warn.*a rehearsal creates none/);
+});

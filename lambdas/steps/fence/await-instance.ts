@@ -1,0 +1,44 @@
+import { findPlannedInstance } from '../../../core/data/added-instance.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
+import type { Step, StepContext } from '../../engine/runner/step.ts';
+
+/** `promote-database` has its own limits, and asks people. */
+const MAX_INSTANCE_WAIT_S = 24 * 3600;
+
+const findServingTime = ({ notes }: Operation): string | undefined =>
+  notes.find(({ note }) => note.kind === 'instance-serves')?.at;
+
+/** Returns whether home answers, and Aurora cannot promote the headless standby yet. Pure. */
+export const isAwaitingInstance = (operation: Operation): boolean =>
+  findPlannedInstance(operation.plan, 'before-move') !== undefined &&
+  operation.facts.verdict !== 'lost' &&
+  operation.steps.get('promote-database')?.status !== 'done' &&
+  findServingTime(operation) === undefined;
+
+/** The step's bounds count from the end of the wait. */
+function withoutWait(context: StepContext): StepContext {
+  const { operation, elapsed_s, now_ms } = context;
+  const servesAt = findServingTime(operation);
+  return servesAt === undefined
+    ? context
+    : { ...context, elapsed_s: Math.min(elapsed_s, secondsSince(servesAt, now_ms)) };
+}
+
+/** Returns a step that stops nothing at home for the minutes that the instance takes. AWS may never create it. */
+export const afterInstance = <Observation, Action, Data>(
+  step: Step<Observation, Action, Data>,
+): Step<Observation, Action, Data> => ({
+  ...step,
+  limit_s: (app, operation) => {
+    const startedAt = operation.steps.get(step.definition.id)?.startedAt;
+    const waited_s = secondsSince(startedAt, Date.parse(findServingTime(operation) ?? '')) || 0;
+    return step.limit_s(app, operation) + (isAwaitingInstance(operation) ? MAX_INSTANCE_WAIT_S : waited_s);
+  },
+  observe: (context, last) => step.observe(withoutWait(context), last),
+  decide: (observation, context) =>
+    isAwaitingInstance(context.operation)
+      ? { do: 'wait', why: `${context.operation.plan.from} runs until the standby has its instance`, forStep: true }
+      : step.decide(observation, withoutWait(context)),
+  perform: (action, context) => step.perform(action, withoutWait(context)),
+});
