@@ -16,7 +16,7 @@ export interface LagPoint {
   readonly age_s: number;
   /**
    * The data point's own value, if `lag_ms` is the largest of some time. Such a metric may go on after its source is
-   * lost, so a later point proves no later write.
+   * lost, so a later 0 proves no later write.
    */
   readonly newest_ms?: number;
 }

@@ -25,6 +25,7 @@ export type Note =
   /** Since when nothing has run in the region that is left, UTC, ISO 8601. */
   | { readonly kind: 'writes-stopped'; readonly since: string }
   | { readonly kind: 'writes-again' }
+  | { readonly kind: 'fence-broken' }
   /** In a verification that takes longer than one call of its function: since when every check has passed. */
   | { readonly kind: 'checks-pass'; readonly since: string }
   | { readonly kind: 'check-failed'; readonly says: string }

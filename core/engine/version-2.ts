@@ -154,6 +154,7 @@ const parseNames = (words: string): readonly DnsNameAndTypes[] =>
 type NewerNote =
   | 'writes-stopped'
   | 'writes-again'
+  | 'fence-broken'
   | 'unknown'
   | 'checks-pass'
   | 'check-failed'

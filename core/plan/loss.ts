@@ -48,8 +48,10 @@ export function getReplicatedUntil(lag: Observed<LagPoint>, readAt: string): Obs
 
 /** Returns whether home wrote after that instant although it was silent. The standby has received such a write. */
 export function hasWriteAfter(instant: string, lag: Observed<LagPoint>, readAt: string): boolean {
-  const copied = getReplicatedUntil(lag, readAt);
-  return !mayOutliveSource(lag) && copied.known && copied.value > instant;
+  // A replica's 0 may only mean that nothing arrives. Any other value dates a real commit.
+  if (!lag.known || lag.value.newest_ms === 0) return false;
+  const { age_s, lag_ms, newest_ms = lag_ms } = lag.value;
+  return addSeconds(readAt, -(age_s + newest_ms / 1000)) > instant;
 }
 
 const mayOutliveSource = (lag: Observed<LagPoint>): boolean => lag.known && lag.value.newest_ms !== undefined;

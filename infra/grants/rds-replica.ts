@@ -101,5 +101,6 @@ export const allowRecreateHome = (apps: Apps): readonly Grant[] => [
     pattern: GROUPS_REASON,
   },
   { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: instanceArns(apps, ['home']) },
-  ...allowDatabaseKeys(apps, ['home']),
+  // Aurora's statement may name other regions in its condition, and IAM takes a Sid once.
+  ...allowDatabaseKeys(apps, ['home']).map((grant) => ({ ...grant, sid: 'UseReplicaKeys' })),
 ];

@@ -107,6 +107,7 @@ const OF_SCENARIOS: Readonly<Record<string, readonly string[]>> = {
   TagSnapshots: STALE_SNAPSHOTS,
   TakeInstanceSnapshots: INSTANCE_SNAPSHOTS,
   TakeSnapshots: STALE_SNAPSHOTS,
+  UseReplicaKeys: ['kms:us-east-1:111122223333:key/*'],
 };
 
 /** Every resource that may be granted as a pattern. */
@@ -122,6 +123,7 @@ export const CONDITIONS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(REVIEWED.map(({ sid, conditions }) => [sid, conditions])),
   FisServiceRole: 'StringEquals iam:AWSServiceName',
   ScheduleRoles: 'StringEquals iam:PassedToService',
+  UseReplicaKeys: 'StringEquals kms:ViaService',
   MarkStale: 'ForAllValues:StringEquals aws:TagKeys',
   ListTasks: 'ArnEquals ecs:cluster',
 };

@@ -86,6 +86,7 @@ export function listStandbyCommands(stale: RdsInstance, writerArn: string): read
   const { DBInstanceArn: arn = '', DbiResourceId: id = '' } = stale;
   const name = parseClusterName(arn);
   const instance = `--region ${arn.split(':')[3]} --db-instance-identifier ${name}`;
+  const snapshot = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
   const settings = Object.entries({
     'db-instance-class': stale.DBInstanceClass,
     'db-subnet-group-name': stale.DBSubnetGroup?.DBSubnetGroupName,
@@ -93,10 +94,10 @@ export function listStandbyCommands(stale: RdsInstance, writerArn: string): read
     'kms-key-id': stale.KmsKeyId,
   }).flatMap(([option, value]) => (value ? [`--${option} ${value}`] : []));
   return [
-    `aws rds create-db-snapshot ${instance} --db-snapshot-identifier stale-${id.toLowerCase()}`,
-    `aws rds delete-db-instance ${instance} --skip-final-snapshot`,
+    `aws rds create-db-snapshot ${instance} ${snapshot}`,
+    `aws rds wait db-snapshot-available --region ${arn.split(':')[3]} ${snapshot} && aws rds delete-db-instance ${instance} --skip-final-snapshot --no-delete-automated-backups`,
     [
-      `aws rds create-db-instance-read-replica ${instance} --source-db-instance-identifier ${writerArn}`,
+      `aws rds wait db-instance-deleted ${instance} && aws rds create-db-instance-read-replica ${instance} --source-db-instance-identifier ${writerArn}`,
       ...settings,
     ].join(' '),
   ];

@@ -8,11 +8,6 @@ const WAY_HOME_TITLE = 'The way home';
 
 export function createReplicaRunbook(database: Replica, { home, standby }: Regions): DatabaseRunbook {
   const app = { database, home, standby };
-  const wayHome = [
-    renderReadBash(),
-    `prepare_move() { die "The way home of a read replica needs people: runbook.md, \\"${WAY_HOME_TITLE}\\"."; }`,
-    'start_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }',
-  ];
   return {
     listVariables: (from, to) => [
       formatAssignments({
@@ -22,8 +17,10 @@ export function createReplicaRunbook(database: Replica, { home, standby }: Regio
       }),
     ],
     promote: [renderReadBash(), renderPromoteBash()],
-    failback: wayHome,
-    forceHome: wayHome,
+    failback: renderRefusal(`The way home of a read replica needs people: runbook.md, section '${WAY_HOME_TITLE}'.`),
+    forceHome: renderRefusal(
+      'DELETE NOTHING: the database in $TO may be the only copy that is left. If it is a read replica, promote it (aws rds promote-read-replica). If it is stale, wait for $FROM, or accept the loss of all writes since you left $TO. Then start capacity and move users by hand: runbook.md.',
+    ),
     methods: [['detach', 'the same as failover, and goes on if the replica is promoted already']],
     reconnect: ['  each_to_service restart_service || true'],
     planMove: (isForced) => ({
@@ -44,6 +41,12 @@ export function createReplicaRunbook(database: Replica, { home, standby }: Regio
   };
 }
 
+/** A script that stops before any change. */
+const renderRefusal = (text: string): readonly string[] => [
+  renderReadBash(),
+  `prepare_move() { die "${text}"; }\nstart_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }`,
+];
+
 const formatInstance = (app: ReplicaApp, side: Side): string =>
   `--region ${app[side]} --db-instance-identifier ${shellQuote(app.database[side])}`;
 const formatQuery = (app: ReplicaApp, side: Side, query: string): string =>
@@ -61,18 +64,16 @@ const listPromoteCommands = (app: ReplicaApp, to: Side): readonly string[] => [
 
 /** In the order of Muster's own failback. Only people know the subnets and keys, so there is no script for it. */
 function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
-  const [atHome, snapshot] = [
-    formatInstance(app, 'home'),
-    `--db-snapshot-identifier ${shellQuote(`${name}-home-diverged`)}`,
-  ];
+  const [atHome, snapshot] = [formatInstance(app, 'home'), '--db-snapshot-identifier "$SNAPSHOT"'];
   const arnOf = (side: Side): string => `$(${formatQuery(app, side, 'DBInstanceArn')})`;
   const commands = [
     '# 1. Keep what only home has, and write down how it was set up',
+    `SNAPSHOT=${shellQuote(`${name}-home-diverged`)}-$(date -u +%Y%m%d%H%M%S)`,
     `aws rds create-db-snapshot ${atHome} ${snapshot}`,
     formatQuery(app, 'home', '[DBInstanceClass,DBSubnetGroup.DBSubnetGroupName,KmsKeyId,VpcSecurityGroups]'),
     '# 2. Delete it when its snapshot is available, and create it as a replica. The copy can take hours',
-    `aws rds wait db-snapshot-available --region ${app.home} ${snapshot} && aws rds delete-db-instance ${atHome} --skip-final-snapshot`,
-    `aws rds create-db-instance-read-replica ${atHome} --source-db-instance-identifier "${arnOf('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
+    `aws rds wait db-snapshot-available --region ${app.home} ${snapshot} && aws rds delete-db-instance ${atHome} --skip-final-snapshot --no-delete-automated-backups`,
+    `aws rds wait db-instance-deleted ${atHome} && aws rds create-db-instance-read-replica ${atHome} --source-db-instance-identifier "${arnOf('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
     `# 3. Follow "By hand, planned" with the regions exchanged, and these commands for the database`,
     ...listLastWritesCommands(app, 'home'),
     '# The tag tells Muster which of the two databases is stale',
@@ -90,15 +91,19 @@ function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
 
 const renderReadBash = (): string => bash`
 # ---- The database ----
-# The instance that takes over: TO_STATUS, SOURCE (None: it is no replica), ENGINE, RETENTION, SUCCESSOR (None: not known as stale).
+# The instance that takes over: TO_STATUS, SOURCE (None: it is no replica), ENGINE, RETENTION, SUCCESSOR (None: not known as stale),
+# REPLICATION.
 read_instance() {
   local answer
   answer=$(aws rds describe-db-instances --region "$TO" --db-instance-identifier "$TO_CLUSTER" --query "DBInstances[0].[
-    DBInstanceStatus, ReadReplicaSourceDBInstanceIdentifier, Engine, BackupRetentionPeriod, TagList[?starts_with(Key, 'muster:succeeded')]|[0].Value]") || return 1
-  read -r TO_STATUS SOURCE ENGINE RETENTION SUCCESSOR <<<"$answer"
+    DBInstanceStatus, ReadReplicaSourceDBInstanceIdentifier, Engine, BackupRetentionPeriod, TagList[?starts_with(Key, 'muster:succeeded')]|[0].Value,
+    StatusInfos[0].Status]") || return 1
+  read -r TO_STATUS SOURCE ENGINE RETENTION SUCCESSOR REPLICATION <<<"$answer"
   PROGRESS="$TO_CLUSTER is $TO_STATUS, its source is $SOURCE"
 }
-has_moved() { read_instance && [ "$SOURCE" = None ]; }
+is_standalone() { read_instance && [ "$SOURCE" = None ]; }
+# A stale instance has no source either. Users are led to the one that is in use.
+has_moved() { is_standalone && [ "$SUCCESSOR" = None ] && is_dns_switched; }
 read_source_status() {
   read_status aws rds describe-db-instances --region "$FROM" --db-instance-identifier "$FROM_CLUSTER" --query "DBInstances[0].$\{1:-DBInstanceStatus}"
 }
@@ -131,6 +136,9 @@ prepare_move() {
     "$FROM:$(echo "$FROM_CLUSTER" | tr '[:upper:]' '[:lower:]')") ;;
     *) die "$TO_CLUSTER is a replica of $SOURCE, not of $FROM_CLUSTER. Correct muster.yaml." ;;
   esac
+  if [ "$SOURCE" != None ] && [ "$REPLICATION" != replicating ]; then
+    log "THE REPLICATION IS BROKEN ($REPLICATION): the loss is UNKNOWN, whatever lag is printed below, and may be days."
+  fi
   [ -z "$ACTION" ] || return 0
   home="$(read_source_status) $(sleep 5 && read_source_status)"
   log "home’s database, twice: $home"
@@ -153,7 +161,7 @@ start_database_move() {
   HOME_RETENTION=$(read_source_status BackupRetentionPeriod)
   wait_for "$STUCK_S" "AWS to accept the promotion" call_promotion || die "AWS refuses the promotion: $PROGRESS. Run this script again."
 }
-is_promoted() { has_moved && case $TO_STATUS in modifying | rebooting) false ;; esac; }
+is_promoted() { is_standalone && case $TO_STATUS in modifying | rebooting) false ;; esac; }
 await_database_move() {
   wait_for "$STUCK_S" "the database" is_promoted || die "The promotion has not ended: $PROGRESS. To wait on: bash $SCRIPT detach"
 }

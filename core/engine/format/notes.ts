@@ -38,6 +38,8 @@ export function formatNote(note: Note): string {
       return `not in step any more: ${note.says}`;
     case 'writes-stopped':
       return `nothing has run in the old region since ${note.since}`;
+    case 'fence-broken':
+      return 'tasks were started again in the old region, so Muster cannot confirm that the replica has every write';
     case 'writes-again':
       return 'something runs in the old region again: Muster stops it';
     case 'checks-pass':

@@ -160,10 +160,14 @@ export function createReplicaClient(database: Replica, { home, standby }: Region
               () => undefined,
             ),
       ]);
-      if (isPlanned) {
+      const markStale = async (): Promise<void> => {
+        if (!isPlanned) return;
         const Tags = [{ Key: SUCCESSOR_TAG, Value: targetArn }];
         await getRdsClient(view.home, options).send(new AddTagsToResourceCommand({ ResourceName: writerArn, Tags }));
-      }
+      };
+      // The tag comes first, because the call's answer may get lost. A call that AWS is going to refuse leaves none.
+      const isAvailable = replica.DBInstanceStatus === 'available';
+      if (isAvailable) await markStale();
       // A source without backups can have no replica, and the failback needs one.
       const BackupRetentionPeriod = Math.max(
         1,
@@ -177,10 +181,10 @@ export function createReplicaClient(database: Replica, { home, standby }: Region
         .send(command)
         .catch((error: Error) => {
           // AWS's refusal does not name the status.
-          if (replica.DBInstanceStatus !== 'available')
-            error.message = `The replica is ${replica.DBInstanceStatus}. ${error.message}`;
+          if (!isAvailable) error.message = `The replica is ${replica.DBInstanceStatus}. ${error.message}`;
           throw error;
         });
+      if (!isAvailable) await tryCall(markStale());
     },
     readBack: ({ resource, region }, options) =>
       resource.kind === 'database'

@@ -1,6 +1,7 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
 import { FENCE_STEP_PARTS } from '../../../core/engine/fence/decide.ts';
+import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
@@ -20,25 +21,42 @@ export const isAwaitingLastWrites = (context: Context): boolean =>
   context.operation.steps.get('fence')?.status === 'done' &&
   findNewestCall(context, 'switchover')?.acceptedAt === undefined;
 
-/** Returns whether tasks run again in the old region. The fence then no longer marks the last write. */
-export async function isOldRegionRestarted(context: StepContext): Promise<boolean> {
-  if (!isAwaitingLastWrites(context)) return false;
+export type OldRegionState = 'stopped' | 'restarted' | 'unseen';
+
+/** Returns whether the old region's tasks are still stopped, or undefined if the call does not depend on that. */
+export async function observeOldRegion(context: StepContext): Promise<OldRegionState | undefined> {
+  if (!isAwaitingLastWrites(context)) return undefined;
   const scope = { plan: context.operation.plan, app: context.app, parts: FENCE_STEP_PARTS };
   const { services } = await observeFence(scope, context.config, OLD_REGION_CALL_MS);
-  return services.some((service) => service.ok && service.value.running + service.value.desired > 0);
+  if (services.some((service) => service.ok && service.value.running + service.value.desired > 0)) return 'restarted';
+  return services.every((service) => service.ok) ? 'stopped' : 'unseen';
+}
+
+const wasRestarted = ({ operation }: Context): boolean =>
+  operation.notes.some(({ note }) => note.kind === 'fence-broken');
+
+/** The fence no longer marks the last write, also if people stop the tasks again. So the ledger keeps a restart. */
+export function restartEvents(oldRegion: OldRegionState | undefined, context: Context): readonly NewEvent[] {
+  const wasFenced = getLatestFenceVerdict(context.operation)?.fence === 'fenced';
+  if (oldRegion !== 'restarted' || !wasFenced || wasRestarted(context)) return [];
+  const data = { step: 'promote-database', note: { kind: 'fence-broken' } } as const;
+  return [{ type: 'step-noted', by: 'step:promote-database', data }];
 }
 
 /** Waits or asks people if the kind of database holds up the call. Returns undefined if the call can go out. */
 export function decideIfObstructed(
   observation: DatabaseObserved,
-  isRestarted: boolean,
+  oldRegion: OldRegionState | undefined,
   called: RecordedAct | undefined,
   context: Context,
 ): Decision<never, never> | undefined {
   const { plan } = context.operation;
   const fence = getLatestFenceVerdict(context.operation);
+  const isRestarted = oldRegion === 'restarted' || wasRestarted(context);
   const fencedAt = fence?.fence === 'fenced' && !isRestarted ? fence.at : undefined;
-  const obstacle = getMoveRules(plan).findCallObstacle?.(observation, fencedAt);
+  const unseen = { why: `Muster cannot see whether the tasks in ${plan.from} are still stopped`, isLasting: false };
+  const obstacle =
+    getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ?? (oldRegion === 'unseen' ? unseen : undefined);
   if (obstacle === undefined) return undefined;
   const { why, isLasting } = obstacle;
   if (!isLasting) return escalateIfStuck(context, called, why) ?? { do: 'wait', why, every_s: POLL_INTERVAL_S };

@@ -29,7 +29,14 @@ import { findMovingCall, findNewestCall, getCallMethod, hasSwitchedOver, isCallP
 import { decideIfCancelled, findOtherCancelledMove } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
 import { decideInstance, handleInstanceRefusal, listInstanceEvents } from './headless.ts';
-import { decideIfObstructed, isAwaitingLastWrites, isOldRegionRestarted, OLD_REGION_CALL_MS } from './last-writes.ts';
+import {
+  decideIfObstructed,
+  isAwaitingLastWrites,
+  OLD_REGION_CALL_MS,
+  type OldRegionState,
+  observeOldRegion,
+  restartEvents,
+} from './last-writes.ts';
 import { findLateAcceptance, handlePromotionRefusal, isFailoverRetryDue, lateAcceptanceEvents } from './refused.ts';
 import { renewPromotion } from './renew.ts';
 import { escalateIfStuck, escalateIfUnobserved, isAwaitingApproval, secondsSince, stuckAfter_s } from './stuck.ts';
@@ -44,7 +51,7 @@ interface PromotionObservation {
   readonly home: FenceObservation | undefined;
   /** Searched only right before a switchover's call. */
   readonly blocker?: Blocker | undefined;
-  readonly isRestarted?: boolean;
+  readonly oldRegion?: OldRegionState | undefined;
 }
 type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
@@ -73,22 +80,23 @@ export const promoteDatabase: Step<
   pollsWhilePaused: true,
   pollInterval_s: 1,
   observe: async (context) => {
-    const [database, home, blocker, isRestarted] = await Promise.all([
+    const [database, home, blocker, oldRegion] = await Promise.all([
       observeWriter(context),
       observeFallbackFence(context),
       findLateBlocker(context),
-      isOldRegionRestarted(context),
+      observeOldRegion(context),
     ]);
-    return { database, home, blocker, isRestarted };
+    return { database, home, blocker, oldRegion };
   },
-  eventsToRecord: ({ database }, context) => [
+  eventsToRecord: ({ database, oldRegion }, context) => [
     ...databaseEvents(database, context),
     ...lateAcceptanceEvents(context),
     ...listInstanceEvents(database, context),
+    ...restartEvents(oldRegion, context),
   ],
-  decide: ({ database, home, blocker, isRestarted }, context) => {
+  decide: ({ database, home, blocker, oldRegion }, context) => {
     const { first, fence } = home === undefined ? {} : decideFallbackFence(home, context);
-    const next = decidePromotion(database, context, fence, isRestarted);
+    const next = decidePromotion(database, context, fence, oldRegion);
     // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
     if (next.do !== 'change' || next.changes.every(({ noReturn }) => noReturn !== true)) return next;
     return first ?? (blocker === undefined ? next : decideBlocked(blocker, context.elapsed_s));
@@ -158,7 +166,7 @@ export function decidePromotion(
   context: Context,
   /** Home as it was seen right before a fallback's call. */
   home?: FenceState,
-  isRestarted = false,
+  oldRegion?: OldRegionState,
 ): PromotionDecision {
   const { plan } = context.operation;
   const { database } = plan;
@@ -196,7 +204,7 @@ export function decidePromotion(
   const prerequisite = findPendingPrerequisite(context, database);
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, forStep: true };
   return (
-    decideIfObstructed(observation.value, isRestarted, called, context) ??
+    decideIfObstructed(observation.value, oldRegion, called, context) ??
     planPromotionCall(database, observation.value, context, home)
   );
 }

@@ -10,6 +10,7 @@ import { SUCCESSOR_TAG, toMembership, toPart } from '../../../core/data/rds-repl
 import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
 import { getCheck } from '../../../core/features/readiness/checks.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
+import { hasWriteAfter } from '../../../core/plan/loss.ts';
 import { planPromote } from '../../../core/plan/plan.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { withReplica } from '../../../sandbox/world/databases.ts';
@@ -64,6 +65,11 @@ describe('the loss', () => {
     // From the point before the silence until the end of the check that found it.
     expect(result.ok && result.facts.expectedLoss_s).toEqual(known(30 + 200 + 3));
   });
+});
+
+test('only a lag above 0 proves that a silent home still writes', () => {
+  const provesWrite = (lag_s: number) => hasWriteAfter(later(-300), toLossLag(points(lag_s, 900)), START);
+  expect([0, 2, 400].map(provesWrite)).toEqual([false, true, false]);
 });
 
 describe('a planned move', () => {
