@@ -209,8 +209,15 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         const is = list();
         // Latency and geolocation records keep users in the standby, and Muster lowers no capacity under users.
         const isShared = routedTo === undefined && servedIn.includes(app.config.standby);
+        // A standby whose instance was left behind stays fenced until it has a replica again.
+        const { database } = app.config;
+        const isStale =
+          database.kind === 'rds-replica' &&
+          app.services.rds.lagOf_ms(app.config.standby, database.standby) === undefined;
         const mayStay = (line: string): boolean =>
-          isShared && app.config.services.some((one) => !isWorker(one) && line.startsWith(`standby: ${one.name} `));
+          app.config.services.some(
+            (one) => (isStale || (isShared && !isWorker(one))) && line.startsWith(`standby: ${one.name} `),
+          );
         const listMissing = (lines: string[], from: string[]) =>
           lines.filter((one) => !from.includes(one) && !mayStay(one));
         const [added, gone] = [listMissing(is, was), listMissing(was, is)];
