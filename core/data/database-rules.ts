@@ -138,7 +138,7 @@ export interface DatabaseRunbook {
   readonly failback: readonly string[];
   /**
    * It also defines `read_lag_ms` and `read_source_status`. Its `prepare_move` asks only home, stops if home cannot take
-   * over, and sets `ALREADY_MOVED=yes` if no database is left to move.
+   * over, and sets `ALREADY_MOVED=yes` if no database is left to move. People must confirm a `WARNING` that it sets.
    */
   readonly forceHome: readonly string[];
   /** The methods that `promote-dr.sh` accepts beside switchover and failover, and what each means. */

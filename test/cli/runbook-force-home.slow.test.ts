@@ -77,6 +77,25 @@ describe('force-home.sh', () => {
     expect(changes).toContain('update-health-check us-east-1');
   });
 
+  test('asks apart before it leads users to a writer that may have woken up stale', () => {
+    const { said, changes } = forceHome({ 'describe-global-clusters': global(HOME) });
+    expect([said, changes]).toEqual([
+      expect.stringContaining('it is STALE and lacks everything since the promote'),
+      [],
+    ]);
+  });
+
+  test('does not end well while a worker is off', () => {
+    const place = { name: 'nightly', bus: 'default' };
+    const app: ApplicationConfig = {
+      ...shop,
+      workers: [{ kind: 'eventbridge-rule', name: 'nightly', home: place, standby: place }],
+    };
+    const done = { 'describe-global-clusters': global(HOME), 'get-health-check': 'True\tFalse', curl: '200' };
+    const { code, said } = forceHome({ ...done, 'enable-rule': SILENT }, [], app);
+    expect([code, said]).toEqual([1, expect.stringContaining('did not start there')]);
+  });
+
   test('finds nothing to do the second time', () => {
     const done = { 'describe-global-clusters': global(HOME), 'get-health-check': 'True\tFalse', curl: '200' };
     const { code, said, changes } = forceHome(done);

@@ -41,6 +41,16 @@ describe.runIf(hasCli)('the scripts move users in the simulator (run only where 
     expect(JSON.stringify(readSets()).match(/HealthCheckId/g) ?? []).toHaveLength(checks);
   });
 
+  test('a set gets its own health check back, not that of a longer name', async () => {
+    const { app, call, type, pass, readSets } = await openScripts(getVariant('record, failover'));
+    const before = readSets();
+    await call('promote-dr.sh', 'route_to_standby');
+    await type(`printf 'www.${app.traffic.record}. A\\t["home"]\\tNone\\tFalse\\n' >>shop-home-sets.tsv`);
+    await call('failback.sh', 'route_home');
+    await pass(120);
+    expect(readSets()).toEqual(before);
+  });
+
   test.each(['failover', 'latency', 'weighted'])('home without the promote’s file: %s', async (shape) => {
     const { call, type, pass, readSets } = await openScripts(getVariant(`record, ${shape}`));
     const listTargets = () => JSON.stringify(readSets()).replace(/"EvaluateTargetHealth":\w+/g, '');

@@ -67,7 +67,7 @@ plan_set_change() {
     evaluates=False
   else
     [ "$id" = '[null]' ] || [ "$place" != from ] || identify_home_sets
-    saved=$(grep -F "$name_type$TAB$id" <<<"$HOME_SETS" | tail -n 1)
+    saved=$(nl <<<"$HOME_SETS" | grep -F "$TAB$name_type$TAB$id" | tail -n 1 | cut -f2-)
     [ -n "$saved" ] || [ "$id" = '[null]' ] || return
     # A check that another set has too asks the standby.
     [ "$(list_sets '[a-z-]*' | grep -cF "$TAB$check$TAB")" = 1 ] || check=None

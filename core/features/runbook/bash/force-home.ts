@@ -17,7 +17,19 @@ $override"
 $override"
 }
 
-METHOD=failover ALREADY_MOVED=no
+# Users wait for no worker, so a failure is told at the end.
+start_workers() {
+  each_to_service scale_out_if_worker || WORKERS_STARTED=no
+  each_to_worker switch_worker on || WORKERS_STARTED=no
+}
+finish_force_home() {
+  run_own_served
+  clear_denial
+  [ "$WORKERS_STARTED" = yes ] || die "Users are in $TO, but a worker that is named above did not start there."
+  print_heading 'DONE'
+}
+
+METHOD=failover ALREADY_MOVED=no WORKERS_STARTED=yes WARNING=''
 check_caller
 if [ "$ACTION" = fence ]; then
   has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
@@ -30,11 +42,13 @@ print_heading 'Check'
 prepare_move
 check_traffic
 if is_routed_home && [ "$ALREADY_MOVED" = yes ] && are_services_up && is_served; then
-  print_heading 'DONE'
+  each_to_worker switch_worker on || WORKERS_STARTED=no
+  finish_force_home
   log "Nothing to do: the writer is in $TO already, and so are capacity and users."
   exit
 fi
 [ "$ALREADY_MOVED" = yes ] || log "the newest replication lag in ms (None: unknown): $(read_lag_ms 30)"
+[ -z "$WARNING" ] || confirm "$WARNING" "$APP"
 confirm "A failover of $APP: $TO takes over BY FORCE. What was not copied from $FROM is lost." "$TO"
 print_heading "Fence $FROM, as far as it answers"
 fence_source
@@ -46,16 +60,14 @@ run_own_capacity
 await_database_move
 print_heading "Lift the fence of $TO, and start its workers"
 each_home_listener open_listener
-each_to_service scale_out_if_worker || true
-each_to_worker switch_worker on || true
+start_workers
 wait_for 900 "$TO" are_user_services_up || die "After 15 minutes too little runs: $PROGRESS. The events of the service in the console say why."
 run_own_ready
 finish_move
 print_heading "Lead users to $TO"
 force_route_home
 verify_traffic
-run_own_served
-print_heading 'DONE'
+finish_force_home
 log "$APP runs in $TO, and there is NO STANDBY. Write down the time."
 log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
 log "If an operation of Muster was running, it continues then: stop its execution in $FROM at once."
