@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parseConfig } from '../../core/config/parse.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
 import { ROOT } from '../contract/sources.ts';
@@ -13,6 +13,15 @@ const SPEED = 20;
 
 /** Optional on a developer's machine: without it test/core/runbook plays the scripts with answers that are written down. */
 const hasCli = ['aws', 'curl'].every((command) => spawnSync(command, ['--version']).status === 0);
+
+/** The end state of Muster's own promote and failback, too (test/sim). */
+const readState = async (sandbox: RunningSandbox) => {
+  const { body } = await sandbox.control('/state');
+  const { shop } = (
+    body as { applications: Record<string, { writer: string; traffic: { region: string }; running: Running }> }
+  ).applications;
+  return { writer: shop?.writer, users: shop?.traffic.region, running: shop?.running };
+};
 
 describe.runIf(hasCli)(
   'the exported scripts with the real AWS command line (run only where `aws` is installed)',
@@ -32,14 +41,7 @@ describe.runIf(hasCli)(
       rmSync(folder, { recursive: true, force: true });
     });
 
-    /** The end state of Muster's own promote and failback, too (test/sim). */
-    const state = async () => {
-      const { body } = await sandbox.control('/state');
-      const { shop } = (
-        body as { applications: Record<string, { writer: string; traffic: { region: string }; running: Running }> }
-      ).applications;
-      return { writer: shop?.writer, users: shop?.traffic.region, running: shop?.running };
-    };
+    const state = () => readState(sandbox);
 
     test('leave a home that is lost: writer, capacity and users are in the standby', async () => {
       await sandbox.control('/faults', { lose: 'us-east-1' });
@@ -75,6 +77,65 @@ describe.runIf(hasCli)(
       });
     });
   },
+);
+
+const EXAMPLE = readFileSync(join(ROOT, 'muster.yaml'), 'utf8');
+const WITH_PAIR = EXAMPLE.replace('strategy: stop', 'strategy: record\n      routing: failover').replace(
+  /^ {6}(flag|healthCheckId|interval_s|threshold):.*\n/gm,
+  '',
+);
+
+/** Two people promote the shop in Slack. On a busy machine they miss Slack's 3 s, and try again. */
+async function promoteInSlack(sandbox: RunningSandbox): Promise<void> {
+  const submitDialog = (user: string, open: object, fields: Readonly<Record<string, string>>) => async () => {
+    const fills = Object.entries(fields).map(([name, value]) => ({ fill: { [name]: value } }));
+    for (const action of [{ dismiss: true }, open, { waitForDialog: 'approval' }, ...fills])
+      await sandbox.control(`/people/${user}`, action);
+    await sandbox.control(`/people/${user}`, { submit: true });
+    // A submission that Slack has given up on may count all the same.
+    return JSON.stringify((await sandbox.control('/operations')).body);
+  };
+  const request = submitDialog('U0ANA', { type: '/dr promote shop' }, { region: 'us-west-2', reason: 'maintenance' });
+  await expect.poll(request, { timeout: 90_000 }).toContain('operation-requested');
+  await expect
+    .poll(submitDialog('U0BO', { click: 'approve' }, { region: 'us-west-2' }), { timeout: 90_000 })
+    .toContain('approval-decided');
+  const readOutcomes = async () =>
+    ((await sandbox.control('/operations')).body as { outcome: string }[]).map(({ outcome }) => outcome);
+  await expect.poll(readOutcomes, { timeout: 240_000, interval: 2_000 }).toContain('succeeded');
+}
+
+test.runIf(hasCli).each([
+  ['the strategy stop', EXAMPLE],
+  ['a failover pair', WITH_PAIR],
+])(
+  'force-home.sh brings the shop home with %s, and it stays there when the standby wakes up',
+  async (_, yaml) => {
+    const folder = mkdtempSync(join(tmpdir(), 'muster-scripts-'));
+    const parsed = parseConfig(yaml);
+    if (!parsed.ok) throw new Error('the configuration is not valid');
+    for (const { name, text } of [{ name: 'muster.yaml', text: yaml }, ...renderRunbook(parsed.config, 'shop')])
+      writeFileSync(join(folder, name), text);
+    const sandbox = await startSandbox(SPEED, '--config', join(folder, 'muster.yaml'));
+    onTestFinished(async () => {
+      await sandbox.stop();
+      rmSync(folder, { recursive: true, force: true });
+    });
+    const terminal = await openTerminal(folder, sandbox, SPEED, 'shop');
+    await promoteInSlack(sandbox);
+    await sandbox.control('/faults', { lose: 'us-west-2' });
+    const home = { writer: 'us-east-1', users: 'us-east-1', running: { web: { home: 6 }, orders: { home: 3 } } };
+    for (const words of ['AWS took it', 'Nothing to do']) {
+      const { code, said } = await terminal.run('force-home.sh', [], ['us-east-1']);
+      expect([code, said]).toEqual([0, expect.stringContaining(words)]);
+      expect(await readState(sandbox)).toMatchObject(home);
+    }
+    await sandbox.control('/faults', { wake: 'us-west-2' });
+    const message = await sandbox.control('/people/U0BO', { waitForMessage: 'outside Muster', timeout_s: 600 });
+    expect(message.body).toMatchObject({ text: expect.stringContaining('shop was moved to us-east-1') });
+    expect(await readState(sandbox)).toMatchObject(home);
+  },
+  900_000,
 );
 
 type Running = Readonly<Record<string, { readonly home: number; readonly standby: number }>>;
