@@ -1,4 +1,5 @@
 import { findPauseDecision } from '../../core/engine/approvals.ts';
+import { isGroupRound, isPausedForWave } from '../../core/engine/groups.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { listPausedSteps } from '../../core/slack/messages/state.ts';
 import { fieldsOf } from '../../simulator/slack/inputs.ts';
@@ -6,6 +7,7 @@ import { objectsOf } from '../../simulator/slack/json.ts';
 import type { Message, View } from '../../simulator/slack/model.ts';
 import type { Person } from '../../simulator/slack/person.ts';
 import { confirmRetry, pickApplication } from '../rehearsal/actions.ts';
+import { GROUP } from '../rehearsal/scenarios/groups.ts';
 import { answersFor, atTerminal } from '../rehearsal/scenarios/without-slack.ts';
 import { confirms, hasField, isChecking, isRefusal } from '../rehearsal/seen.ts';
 import type { RunningApplication } from '../world/applications.ts';
@@ -73,6 +75,14 @@ export class People {
     }
   }
 
+  /** Asks once for the promote of the whole group. */
+  async requestGroup(): Promise<void> {
+    const stage = this.#stage;
+    await this.#type(stage.app, PLAIN_ACT, GROUP).catch((error: Error) =>
+      stage.note(`not requested: ${error.message.slice(0, 300)}`),
+    );
+  }
+
   /** Deals with the open operations in one manner, until they have ended or the time is up. */
   async attend(manner: Act['people'], minutes: number): Promise<void> {
     const stage = this.#stage;
@@ -88,7 +98,9 @@ export class People {
     }
   }
 
-  async abort({ id }: Operation): Promise<void> {
+  /** Aborts the whole group of an operation that has one. */
+  async abort(operation: Operation): Promise<void> {
+    const { id } = operation.request.group ?? operation;
     const { world } = this.#stage;
     const member = this.#members.findLast(({ isApprover }) => isApprover);
     if (member === undefined) return;
@@ -113,7 +125,7 @@ export class People {
     return requester;
   }
 
-  async #type(app: RunningApplication, { operation, method }: Act): Promise<void> {
+  async #type(app: RunningApplication, { operation, method }: Act, name = app.name): Promise<void> {
     const isAway = this.isAway(app);
     const command = {
       move: isAway ? 'failback' : 'promote',
@@ -121,7 +133,7 @@ export class People {
       drill: 'drill',
       unfence: 'unfence',
     };
-    const line = `${command[operation]} ${app.name}${operation === 'live-drill' ? ' live' : ''}`;
+    const line = `${command[operation]} ${name}${operation === 'live-drill' ? ' live' : ''}`;
     const region = app.config[isAway || operation === 'unfence' ? 'home' : 'standby'];
     const { id, account } = this.#findRequester();
     this.#stage.note(`${id} types ${line}`);
@@ -132,8 +144,8 @@ export class People {
     }
     const person = this.#sitDown(account);
     const picks = this.#setup['picker'] === true;
-    await person.type(`/dr ${picks ? line.replace(` ${app.name}`, '') : line}`);
-    if (picks) await pickApplication(person, app.name);
+    await person.type(`/dr ${picks ? line.replace(` ${name}`, '') : line}`);
+    if (picks) await pickApplication(person, name);
     const hasPlan = (one: View): boolean => hasField('reason')(one) && !isChecking(one);
     const view = await person.waitForModal((one) => hasPlan(one) || isRefusal(one), { timeout_s: 60 });
     if (isRefusal(view)) throw new Error(person.read(view));
@@ -189,8 +201,11 @@ export class People {
   }
 
   /** An approver who has not answered the open question decides. The requester comes last. */
-  async #decide({ id, application, plan, rounds }: Operation, button: string): Promise<void> {
+  async #decide(operation: Operation, button: string): Promise<void> {
+    const { plan, request, rounds } = operation;
     const round = rounds.at(-1);
+    const isOfGroup = round?.decision === undefined ? isGroupRound(operation, round) : isPausedForWave(operation);
+    const { id } = (isOfGroup && request.group) || operation;
     const voted = round?.decision === undefined ? (round?.votes ?? []).map(({ identity }) => identity) : [];
     const requester = this.#findRequester();
     const member = [...this.#members.filter((one) => one !== requester), requester].find(
@@ -198,7 +213,7 @@ export class People {
     );
     if (member === undefined) return;
     if (member.account === undefined) {
-      const line = `${button.replace('modal:', '')} ${application}`;
+      const line = `${button.replace('modal:', '')} ${id}`;
       await atTerminal(this.#stage.world, member.id).type(line, { answers: answersFor(plan.to) });
       return;
     }
@@ -212,7 +227,7 @@ export class People {
     const isLoaded = (view: View): boolean => confirms('approve')(view) || hasField('reason')(view) || isRefusal(view);
     const view = await person.waitForModal(isLoaded, { timeout_s: 60 });
     if (isRefusal(view)) throw new Error(person.read(view));
-    if (button === 'skip') this.#stage.note(`${member.id} skips a step`, 'hand');
+    if (button === 'skip' && !isOfGroup) this.#stage.note(`${member.id} skips a step`, 'hand');
     await this.#submit(person, view);
   }
 }

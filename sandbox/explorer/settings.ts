@@ -6,6 +6,7 @@ import { byControls } from '../rehearsal/scenarios/arc.ts';
 import { checkReadinessSoon } from '../rehearsal/scenarios/armed.ts';
 import { asGroup, CACHES, changeShop } from '../rehearsal/scenarios/aws.ts';
 import { withListener } from '../rehearsal/scenarios/fence.ts';
+import { GROUP_WAVES, withGroup } from '../rehearsal/scenarios/groups.ts';
 import { withIsolation } from '../rehearsal/scenarios/isolation.ts';
 import { neighbourOf } from '../rehearsal/scenarios/neighbours.ts';
 import { withOnCallGroup } from '../rehearsal/scenarios/on-call.ts';
@@ -108,6 +109,11 @@ const REPLICA_VERSIONS: Readonly<Record<string, string>> = { postgres: '16.6', m
 
 /** They are applied in this order. The plainest value of each changes nothing. */
 export const SETTINGS: Readonly<Record<string, Setting>> = {
+  /** Two more applications, each like the plainest shop. People promote the group, and do all else with the shop alone. */
+  group: define<'none' | keyof typeof GROUP_WAVES>({
+    values: [...NO_PARTS, ...NO_PARTS, 'one-wave', 'shop-first', 'shop-last'],
+    configure: (config, value) => (value === 'none' ? config : withGroup(GROUP_WAVES[value])(config)),
+  }),
   database: define({
     values: ['global', 'cluster', 'none'],
     configure: inShop(({ database }, value) => ({
@@ -193,7 +199,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   /** `blog` has the same regions. It stays where it is, or people treat it like the shop. */
   neighbour: define({
     values: ['none', 'none', 'none', 'none', 'none', 'none', 'none', 'none', 'stays', 'moves'],
-    fits: (_, { listener }) => listener === undefined,
+    fits: (_, { listener, group }) => listener === undefined && group === undefined,
     configure: (config) => {
       const { shop } = config.applications;
       return shop === undefined ? config : { ...config, applications: { shop, blog: createNeighbour(shop) } };
@@ -201,11 +207,11 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   }),
   anotherAccount: define({
     values: oneIn(10),
-    fits: (_, { neighbour }) => neighbour === undefined,
+    fits: (_, { neighbour, group }) => neighbour === undefined && group === undefined,
     configure: inAnotherAccount,
   }),
   /** People leave out the application's name, and pick it from the list. */
-  picker: define({ values: oneIn(2), fits: (_, { neighbour }) => neighbour !== undefined }),
+  picker: define({ values: oneIn(2), fits: (_, { neighbour, group }) => (neighbour ?? group) !== undefined }),
   /** A member of the group whom `people` does not list presses Approve before each approver. */
   onCall: define({ values: oneIn(8), configure: withOnCallGroup }),
   isolate: define({
@@ -307,7 +313,8 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   /** After a disaster, people come during the veto window or after it (story.ts). */
   armed: define({
     values: ['no', 'people-late', 'people-asleep', 'people-asleep'],
-    fits: (_, { traffic }) => ['stop-and-check', 'failover', 'latency', 'failover-page'].includes(`${traffic}`),
+    fits: (_, { traffic, group }) =>
+      group !== 'shop-last' && ['stop-and-check', 'failover', 'latency', 'failover-page'].includes(`${traffic}`),
     configure: inShop((_, value) => ({ armed: { veto_s: value === 'people-late' ? 180 : 60, maxLoss_s: 300 } })),
   }),
   /** Before the first act, the standby cannot reach home for some minutes. */

@@ -35,7 +35,9 @@ export async function playStory(stage: Stage, { setup, acts }: Run): Promise<voi
   const people = new People(stage, setup);
   const troubles = new Troubles(stage, people);
   const moving = setup['neighbour'] === 'moves' ? world.applications : [app];
-  followDetach(world, app);
+  const isGroup = setup['group'] !== undefined;
+  const involved = isGroup ? world.applications : moving;
+  for (const one of isGroup ? involved : [app]) followDetach(world, one);
   if (setup['pathBreaks'] === true) await playBrokenPath(stage);
   for (const act of acts) {
     const isAway = people.isAway(app);
@@ -45,6 +47,7 @@ export async function playStory(stage: Stage, { setup, acts }: Run): Promise<voi
     await sleep(act.notice_min + (act.isDisaster ? (LATER_MINUTES[`${setup['armed']}`] ?? 0) : 0));
     // Muster may have requested the promote by itself.
     const isRequested = stage.listOperations().length > known;
+    if (isGroup && !isAway && act.operation === 'move') await people.requestGroup();
     for (const one of moving) if (one !== app || !isRequested) await people.request(one, act);
     await people.attend(act.people, ACT_MINUTES);
     troubles.reachEnd();
@@ -56,7 +59,7 @@ export async function playStory(stage: Stage, { setup, acts }: Run): Promise<voi
   const healed_ms = stage.now_ms();
   await people.attend('approve', HEALING_MINUTES);
   const waits_min = Math.max(app.config.bake_minutes, app.config.prewarmKept_minutes, HELD_MINUTES) + 3;
-  const ends_ms = moving
+  const ends_ms = involved
     .flatMap((one) => stage.listOperations(one))
     .map(({ ended }) => Date.parse(ended?.at ?? '') || 0);
   const until_ms = Math.max(

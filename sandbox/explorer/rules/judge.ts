@@ -9,6 +9,7 @@ import { HONESTY } from './honesty.ts';
 import { LIVENESS } from './liveness.ts';
 import { type Rule, SAMPLE_EVERY_MS } from './rule.ts';
 import { SAFETY } from './safety.ts';
+import { WAVES } from './waves.ts';
 
 export interface Failure {
   readonly at_ms: number;
@@ -16,7 +17,7 @@ export interface Failure {
   readonly detail: string;
 }
 
-export const RULES: Readonly<Record<string, Rule>> = { ...SAFETY, ...LIVENESS, ...HONESTY, ...FORESIGHT };
+export const RULES: Readonly<Record<string, Rule>> = { ...SAFETY, ...LIVENESS, ...HONESTY, ...FORESIGHT, ...WAVES };
 
 const formatTruth = ({ users, writer, workers }: Truth): string =>
   [

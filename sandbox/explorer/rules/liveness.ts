@@ -4,7 +4,7 @@ import { isMusters } from '../../rehearsal/invariants/rule.ts';
 import { hampersCopies } from '../settings.ts';
 import { MINUTE_MS } from '../stage.ts';
 import { HEALING_MINUTES } from '../story.ts';
-import { isApprovedMove, isWaitingForPeople, type Rule, requestedAt_ms } from './rule.ts';
+import { isApprovedMove, isWaitingForPeople, type Rule, requestedAt_ms, SAMPLE_EVERY_MS } from './rule.ts';
 
 /** What must happen in time. Where users cannot write, either Muster is at work, or people know that they are needed. */
 export const LIVENESS: Readonly<Record<string, Rule>> = {
@@ -21,7 +21,10 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const isCreating =
         instance !== undefined && app.services.rds.statusOf(app.config.standby, instance.id) === 'creating';
       const isSilent = isDown && canRoute && operation !== undefined && !isWaitingForPeople(operation) && !isCreating;
-      if (countMinutes(isSilent) <= 12) return;
+      // The 12 minutes begin again when the wait for an earlier wave is over.
+      const released = operation?.request.isWaveReleased && operation.steps.get('preflight')?.resumedAt;
+      const isJustReleased = at_ms - Date.parse(released || '') <= SAMPLE_EVERY_MS;
+      if (countMinutes(isSilent && !isJustReleased) <= 12) return;
       const ends_ms = [...(operation?.steps.values() ?? [])].map(({ endedAt }) => Date.parse(endedAt ?? '') || 0);
       if (at_ms - Math.max(...ends_ms) > 3 * MINUTE_MS)
         fail(`for 12 minutes Muster has asked no one, and users meet ${users}`);
@@ -98,7 +101,8 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const call = world.ownCalls.findLast(
         (one) => one.operation === operation.id && one.do === 'run' && `own-${one.point}` === paused.step,
       );
-      if (paused.pause?.isQuestion || (call !== undefined && call.answer !== 'done')) return;
+      // The earlier application answers for its own pause.
+      if (paused.pause?.isOfWave || paused.pause?.isQuestion || (call !== undefined && call.answer !== 'done')) return;
       // A health check that moves users defeats a table with one writing region, and only people can accept that.
       const mayFailOver = /check|failover|weighted/.test(`${setup['traffic']}`) && app.config.listener === undefined;
       const isForeseen = mayFailOver || setup['longDrain'] === true;

@@ -35,6 +35,13 @@ export const withGroup =
     };
   };
 
+/** The groups of three that the explorer draws. */
+export const GROUP_WAVES = {
+  'one-wave': [['shop', 'blog', 'wiki']],
+  'shop-first': [['shop'], ['blog', 'wiki']],
+  'shop-last': [['blog', 'wiki'], ['shop']],
+} as const;
+
 export const listRequested = (world: World): readonly Operation[] =>
   world.operationIds().flatMap((id) => (world.operation(id)?.request.requestedAt && world.operation(id)) || []);
 
