@@ -1,5 +1,6 @@
 import { assertNever } from '../../../core/base/refusals.ts';
 import { evaluateGate } from '../../../core/engine/gate.ts';
+import { isAwaitingWave } from '../../../core/engine/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { StepDefinition } from '../../../core/engine/step-definition.ts';
@@ -28,6 +29,7 @@ import {
   toIsoTime,
 } from './entries.ts';
 import { type AttemptResult, evaluateStep, isPastLimit, recordCancellation } from './evaluate.ts';
+import { reactToLostRegion } from './lost-region.ts';
 import { recordExternalPromotion } from './no-return.ts';
 import { observeAndDecide } from './observe.ts';
 import { applyPauseVerdict } from './paused.ts';
@@ -80,7 +82,7 @@ async function runIfAllowed<Observation, Action, Data>(
   const { step, deps, operation, now_ms } = attempt;
   const { id, runsWithoutApproval } = step.definition;
   const verdict = evaluateGate(deps.config, operation, id, toIsoTime(now_ms));
-  const held = verdict.go === 'run' || verdict.go === 'wait' ? await step.awaitTurn?.(deps, operation) : undefined;
+  const held = verdict.go === 'run' || verdict.go === 'wait' ? await awaitTurn(attempt) : undefined;
   if (held !== undefined) return held;
   switch (verdict.go) {
     case 'done':
@@ -106,6 +108,18 @@ async function runIfAllowed<Observation, Action, Data>(
     default:
       return assertNever(verdict);
   }
+}
+
+/** An operation that waits for its wave asks about a lost region at once. So one question covers all waves. */
+async function awaitTurn<Observation, Action, Data>(
+  attempt: Attempt<Observation, Action, Data>,
+): Promise<StepResult | undefined> {
+  const { step, deps, operation } = attempt;
+  const app = getApprovedApp(operation);
+  if (step.awaitTurn === undefined || app === undefined || !isAwaitingWave(operation)) return undefined;
+  const context = createStepContext(attempt, app);
+  const reaction = context.state?.status === 'paused' ? undefined : await reactToLostRegion(attempt, context);
+  return reaction ?? step.awaitTurn(deps, operation);
 }
 
 /**

@@ -157,7 +157,7 @@ export interface Step<Observation, Action, Data = unknown> {
    * not be read each time.
    */
   observe(context: StepContext, last?: PreviousObservation<Observation>): Promise<Observation>;
-  /** Waits for other operations before the step begins, also while it is paused. Returns undefined if it need not. */
+  /** Waits for the earlier waves of a group before the step begins. Returns undefined only to leave a pause as it is. */
   awaitTurn?(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined>;
   /** Pure. */
   decide(observation: Observation, context: StepContext): Decision<Action, Data>;

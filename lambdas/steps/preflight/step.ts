@@ -111,9 +111,10 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
       const why = findSecondApprovalReason(operation, configured);
       if (why !== undefined) return { why, topology: await reobserve(), isNext: true };
     }
-    // After the wait for a wave, people are asked before home is fenced.
+    // After the wait for a wave, people are asked before home is fenced. The facts are checked below.
+    const checked = { ...operation, facts: { ...operation.facts, observedAt: new Date(now_ms).toISOString() } };
     const { valid_minutes } = getApprovalRule(operation);
-    const stale = operation.request.isWaveReleased && findApprovalStaleness(operation, valid_minutes, now_ms);
+    const stale = operation.request.isWaveReleased && findApprovalStaleness(checked, valid_minutes, now_ms);
     if (stale) return { why: stale, topology: await reobserve(), isNext: true };
     // The standby's answer and home's silence are enough to check the approval.
     const [database, home, objection] = await Promise.all([

@@ -1,4 +1,4 @@
-import { hasServed, isAwaitingWave, listAwaited } from '../../../core/engine/groups.ts';
+import { hasServed, listAwaited } from '../../../core/engine/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { decideWave } from '../../../core/steps/preflight/waves.ts';
@@ -11,11 +11,9 @@ const POLL_INTERVAL_S = 3;
 const STEP = 'preflight';
 
 /**
- * Holds an operation of a group until the earlier waves serve users. Returns undefined if it waits for none. A pause
- * ends by itself when they do.
+ * Holds an operation of a group until the earlier waves serve users. A pause ends by itself when they do.
  */
 export async function awaitEarlierWaves(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined> {
-  if (!isAwaitingWave(operation)) return undefined;
   const decision = decideWave(operation, await loadEarlier(deps, operation), deps.now_ms());
   const state = operation.steps.get(STEP);
   if (decision.do === 'release') {
