@@ -104,7 +104,8 @@ async function confirmGroupVote(
   const text = escapeProse(receipt);
   if (payload.kind === 'command' || terminal !== undefined)
     await slack.respond(payload.kind === 'command' ? payload.responseUrl : '', text);
-  else if (isPartial) return { response_action: 'update', view: modalView('receipt', {}, 'Abort', [section(text)]) };
+  else if (isPartial)
+    return { response_action: 'update', view: modalView('receipt', {}, 'Some go on', [section(text)]) };
   return null;
 }
 

@@ -8,6 +8,7 @@ import { firstSentence, formatSlackTime, replaceSlackDates } from '../../engine/
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage, isSingleApproverRule } from '../../slack/messages/decision.ts';
+import { formatSoloWarning } from '../../slack/messages/root-top.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
@@ -59,6 +60,7 @@ export function getGroupStatus(view: GroupView): GroupStatus {
   }
   const leftOut = group.leftOut.map(({ application }) => application);
   const lines = [
+    ...new Set(members.flatMap((member) => formatSoloWarning(member, config))),
     ...formatStateLines(members, config, now),
     ...(leftOut.length === 0 ? [] : [`• *Left out: ${leftOut.length}* (${kit.formatList(leftOut, 3)})`]),
   ];
@@ -72,12 +74,13 @@ export function getGroupStatus(view: GroupView): GroupStatus {
   return { headline, lines: [first, ...lines, last], buttons: [], people: listPeople(members), keys: ['end'] };
 }
 
-function describeApproval({ group, config, now }: GroupView, asking: readonly Operation[]) {
+function describeApproval({ group, members, config, now }: GroupView, asking: readonly Operation[]) {
   const open = asking.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
   const missing = Math.max(...open.map((phase) => phase.missing));
   const by = formatSlackTime(open.map(({ round }) => round.deadline).toSorted()[0] ?? now);
   const needed = missing === 1 ? 'One approval is' : `${missing} approvals are`;
   const plans = asking.map((member) => toMemberPlan(member, config));
+  const unstarted = members.filter(({ request }) => !request.requestedAt).map(({ application }) => application);
   const repeatReason = open[0]?.round.why;
   const outage = asking.map(formatHomeOutage).find((text) => text !== undefined);
   const reason = `${kit.quoteText(asking[0]?.request.reason ?? '', 60)}.`;
@@ -90,6 +93,7 @@ function describeApproval({ group, config, now }: GroupView, asking: readonly Op
         : `${needed} needed by ${by}.`,
       `*Why:* ${repeatReason ? `${firstSentence(repeatReason.replace(/, and .*/, ''), 70)}.` : (outage ?? reason)}`,
       ...formatGroupSummary(group, plans),
+      ...(unstarted.length === 0 ? [] : [`:warning: *Not started:* ${kit.formatList(unstarted, 3)}.`]),
       ...sortWorstFirst(plans)
         .slice(0, 3)
         .map(({ plan, facts }) => `• ${plan.application}: ${formatLossShort(plan, facts).replace(/, .*/, '')}`),
@@ -100,6 +104,13 @@ function describeApproval({ group, config, now }: GroupView, asking: readonly Op
       ...(canExtend ? [['extend', `Extend ${EXTENSION_MINUTES} minutes`] as const] : []),
     ],
   };
+}
+
+/** Returns who has answered for the group, and how. One click is a vote on many members, and is named once. */
+function formatVoters({ members, config }: GroupView): string {
+  const votes = members.flatMap(({ rounds }) => rounds.flatMap((round) => round.votes));
+  const said = new Set(votes.map(({ identity, choice }) => `${formatPersonName(config, identity)}: ${choice}`));
+  return said.size === 0 ? '' : `${kit.formatList([...said], 8)}. `;
 }
 
 /** Returns the one message of a group, from the request to the end of its last operation. */
@@ -127,7 +138,7 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
       kit.header(title),
       kit.section(body),
       ...kit.actions(buttons),
-      kit.context(`Requested by ${requester}. The thread lists all applications.`),
+      kit.context(`Requested by ${requester}. ${isAsking ? '' : formatVoters(view)}The thread lists all applications.`),
     ],
   };
 }

@@ -111,7 +111,7 @@ export function renderGroupStopModal(kind: ReasonKind, id: string, name: string)
   const [title, effect] =
     kind === 'abort'
       ? ['Abort', 'ends each operation that is before its point of no return. The others go on']
-      : ['Decline', 'stops each application that waits for this approval'];
+      : ['Decline', 'answers for each application that waits for this approval. The others go on'];
   const blocks = [section(`*${title} of the group ${name}* ${effect}.`), reasonInput()];
   return modalView(REASON_MODAL, { operation: id, kind }, title, blocks, title);
 }

@@ -104,7 +104,7 @@ function formatDecision(config: Config, phase: Extract<Phase, { phase: 'decided'
 }
 
 /** Every approver must see it while an abort can still stop it. */
-function formatSoloWarning({ rounds }: Operation, config: Config): readonly string[] {
+export function formatSoloWarning({ rounds }: Operation, config: Config): readonly string[] {
   if (isApprovedByMuster({ rounds })) return [':warning: *Muster approved this by itself.* No one declined.'];
   const vote = rounds.map(findSoloVote).findLast((soloVote) => soloVote !== undefined);
   return vote == null

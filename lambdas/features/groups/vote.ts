@@ -3,7 +3,6 @@ import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
 import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
-import { isApproval } from '../../../core/engine/folds/rounds.ts';
 import { formatList, type ModalView } from '../../../core/engine/format/block-kit.ts';
 import { isAskingWithGroup, isGroupRound } from '../../../core/engine/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
@@ -54,9 +53,10 @@ export async function renderGroupVoteModal(context: RequestContext, press: Butto
   if (view === undefined) return reject(refuse('nothing-running', { application: target }));
   const { members, config, now } = view;
   const open = isStepChoice(choice) ? listHeld(members, config) : members.filter(isAskingWithGroup);
-  const rounds = members.map((member) => (isApproval(choice) || open.includes(member) ? member.rounds.length : 0));
-  const { shown, hash, nonce } = proveRounds(members, rounds, choice);
-  const verdicts = shown.map((question) => {
+  const listRounds = (chosen: readonly Operation[]): readonly number[] =>
+    members.map((member) => (chosen.includes(member) ? member.rounds.length : 0));
+  const candidates = isStepChoice(choice) ? open : members;
+  const verdicts = proveRounds(members, listRounds(candidates), choice).shown.map((question) => {
     const vote = { ...question, slackUser: press.user, choice, step: getStep(choice), reason: undefined };
     return { member: question.member, ...evaluateVote(createBallot(config, question.member), vote, now) };
   });
@@ -68,11 +68,11 @@ export async function renderGroupVoteModal(context: RequestContext, press: Butto
   const unverified =
     (await checkAccountWithSlack(context, press.user)) ?? (await checkApproverGroup(context, press.user));
   if (unverified !== undefined) return reject(unverified);
-  return renderGroupConfirmation({ ...view, members: counted.map(({ member }) => member) }, choice, {
-    hash,
-    nonce,
-    rounds,
-  });
+  // The vote covers exactly the members that the dialog shows.
+  const listed = counted.map(({ member }) => member);
+  const rounds = listRounds(listed);
+  const { hash, nonce } = proveRounds(members, rounds, choice);
+  return renderGroupConfirmation({ ...view, members: listed }, choice, { hash, nonce, rounds });
 }
 
 const refuseNoQuestion = (group: string): Refusal => refuse('group-asks-nothing', { group });
@@ -90,7 +90,7 @@ export async function recordGroupVote(
   const name = findGroupName(context.config, target) ?? target;
   const selected = await selectQuestions(context, incoming, name);
   if ('code' in selected) return selected;
-  const { questions, hash } = selected;
+  const { questions, hash, members } = selected;
   let verification: ReturnType<VerifyVoter> | undefined;
   const verifyOnce: VerifyVoter = (...voter) => (verification ??= verifyVoter(...voter));
   const results = await finishAll(questions, async ({ member, round, nonce }) => {
@@ -104,6 +104,14 @@ export async function recordGroupVote(
   if (counted.length === 0) {
     return refusals[0] ?? refuse('group-past-no-return', { group: name, applications: late.join(', ') });
   }
+  if (choice === 'decline') {
+    const others = members.filter(
+      ({ application, request, ended }) => request.requestedAt && !ended && !counted.includes(application),
+    );
+    const names = others.map(({ application }) => application);
+    const rest = ` It does not stop ${formatList(names, 30)}. \`/dr abort ${name}\` stops what is before its point of no return.`;
+    return { receipt: `${formatVoteReceipt(incoming)}${names.length === 0 ? '' : rest}`, isPartial: names.length > 0 };
+  }
   if (choice !== 'abort') return { receipt: formatVoteReceipt(incoming), isPartial: false };
   const receipt = [
     `Muster is aborting ${formatCount(counted.length, 'operation')} of the group ${name}: ${formatList(counted, 30)}.`,
@@ -113,11 +121,17 @@ export async function recordGroupVote(
   return { receipt: receipt.join('\n'), isPartial: counted.length < results.length };
 }
 
+interface Selection {
+  readonly members: readonly Operation[];
+  readonly questions: readonly Question[];
+  readonly hash?: string;
+}
+
 async function selectQuestions(
   context: RequestContext,
   incoming: IncomingVote,
   name: string,
-): Promise<{ readonly questions: readonly Question[]; readonly hash?: string } | Refusal> {
+): Promise<Selection | Refusal> {
   const { choice, operation: target, rounds = [] } = incoming;
   const toQuestion = (member: Operation): Question => ({ member, round: member.rounds.length, nonce: undefined });
   const members =
@@ -129,11 +143,11 @@ async function selectQuestions(
     const running = members.filter(({ request, ended }) => request.requestedAt !== undefined && ended === undefined);
     const open = choice === 'abort' ? running : running.filter(isAskingWithGroup);
     if (running.length === 0) return refuse('nothing-running', { application: name });
-    return open.length === 0 ? refuseNoQuestion(name) : { questions: open.map(toQuestion) };
+    return open.length === 0 ? refuseNoQuestion(name) : { members, questions: open.map(toQuestion) };
   }
   const { shown, hash, nonce } = proveRounds(members, rounds, choice);
   if (shown.length === 0 || nonce !== incoming.nonce) return refuse('request-outdated');
-  if (isStepChoice(choice)) return { questions: shown, hash };
+  if (isStepChoice(choice)) return { members, questions: shown, hash };
   const asked = shown.filter(({ member, round }) => isGroupRound(member, member.rounds[round - 1]));
   const open = asked.filter(
     ({ member, round }) => getCurrentRound(member)?.round === round && isAskingWithGroup(member),
@@ -144,7 +158,9 @@ async function selectQuestions(
   // If nothing is open any more, one member says why.
   return (
     missing ??
-    (asked.length === 0 ? refuseNoQuestion(name) : { questions: open.length > 0 ? open : asked.slice(0, 1), hash })
+    (asked.length === 0
+      ? refuseNoQuestion(name)
+      : { members, questions: open.length > 0 ? open : asked.slice(0, 1), hash })
   );
 }
 
