@@ -17,11 +17,15 @@ export async function loadConfig(file = packagePath('muster.yaml')): Promise<Con
 
 /** The bundles, built if anything changed, and the committed state machines. */
 export async function loadArtifacts(config: Config, transport: SdkTransport = 'wire'): Promise<Artifacts> {
-  const built = await loadBundles(transport);
+  const bundleTexts = await loadBundles(transport);
   const code =
     transport === 'direct'
-      ? { bundles: built, constants: { MUSTER_CONFIG: JSON.stringify(config) } }
-      : { bundles: Object.fromEntries(Object.entries(built).map(([name, text]) => [name, withConfig(text, config)])) };
+      ? { bundles: bundleTexts, constants: { MUSTER_CONFIG: JSON.stringify(config) } }
+      : {
+          bundles: Object.fromEntries(
+            Object.entries(bundleTexts).map(([name, text]) => [name, withConfig(text, config)]),
+          ),
+        };
   const machines = await Promise.all(
     KINDS.map(async (name) => [name, await readFile(packagePath(`statemachines/${name}.asl.json`), 'utf8')] as const),
   );
@@ -52,7 +56,7 @@ export async function loadScenario(
 }
 
 async function loadChanged(config: Config, scenario: string, transport: SdkTransport): Promise<LoadedDeployment> {
-  const changed = stringify(config, { aliasDuplicateObjects: false });
-  const accepted = requireValidConfig(parseConfig(changed), scenario);
-  return { config: accepted, artifacts: await loadArtifacts(accepted, transport) };
+  const yamlText = stringify(config, { aliasDuplicateObjects: false });
+  const validConfig = requireValidConfig(parseConfig(yamlText), scenario);
+  return { config: validConfig, artifacts: await loadArtifacts(validConfig, transport) };
 }

@@ -3,13 +3,13 @@ import { isDenied, toCallFailure } from '../lambdas/base/errors.ts';
 
 /** A command must not hang; a throttled call is tried three times. */
 const TIMEOUT_MS = 10_000;
-const ATTEMPTS = 3;
+const MAX_ATTEMPTS = 3;
 
 /** Returns the settings of every SDK client of the command line. Credentials and endpoint come from the SDK's own chain. */
 export function createCliClientConfig(region: string) {
   return {
     region,
-    maxAttempts: ATTEMPTS,
+    maxAttempts: MAX_ATTEMPTS,
     requestHandler: { connectionTimeout: 3_000, requestTimeout: TIMEOUT_MS, throwOnRequestTimeout: true },
     customUserAgent: [['muster', 'cli']] as [string, string][],
   };
@@ -66,21 +66,21 @@ const UNKNOWN_KEY_PATTERN =
 function toCredentialsError(error: unknown): NoCredentials | undefined {
   const { name = '' } = (error ?? {}) as { name?: string };
   const profile = process.env['AWS_PROFILE'];
-  const where = profile === undefined ? 'AWS_PROFILE is not set' : `the profile '${profile}' (AWS_PROFILE)`;
+  const profileNote = profile === undefined ? 'AWS_PROFILE is not set' : `the profile '${profile}' (AWS_PROFILE)`;
   if (name === 'CredentialsProviderError') {
     return new NoCredentials(
-      `there are no AWS credentials: neither AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY nor a profile (${where})`,
+      `there are no AWS credentials: neither AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY nor a profile (${profileNote})`,
       'set AWS_PROFILE to a profile of ~/.aws/config and sign in (aws sso login), or export the two keys',
       error,
     );
   }
   if (EXPIRED_PATTERN.test(name)) {
     const todo = 'sign in again (aws sso login), or export fresh keys with AWS_SESSION_TOKEN';
-    return new NoCredentials(`the AWS credentials have expired (${name}; ${where})`, todo, error);
+    return new NoCredentials(`the AWS credentials have expired (${name}; ${profileNote})`, todo, error);
   }
   if (UNKNOWN_KEY_PATTERN.test(name)) {
     const todo = 'check AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, or the profile they come from';
-    return new NoCredentials(`AWS does not know these credentials (${name}; ${where})`, todo, error);
+    return new NoCredentials(`AWS does not know these credentials (${name}; ${profileNote})`, todo, error);
   }
   return undefined;
 }

@@ -39,10 +39,12 @@ function readModels(folder: string): ReadonlyMap<string, Model> {
   const models = new Map<string, Model>();
   for (const service of readdirSync(folder, { withFileTypes: true })) {
     if (!service.isDirectory()) continue;
-    const newest = readdirSync(join(folder, service.name)).sort().at(-1) ?? '';
-    const file = readdirSync(join(folder, service.name, newest)).find((name) => name.startsWith('service-2.json'));
+    const newestVersion = readdirSync(join(folder, service.name)).sort().at(-1) ?? '';
+    const file = readdirSync(join(folder, service.name, newestVersion)).find((name) =>
+      name.startsWith('service-2.json'),
+    );
     if (file === undefined) continue;
-    const bytes = readFileSync(join(folder, service.name, newest, file));
+    const bytes = readFileSync(join(folder, service.name, newestVersion, file));
     const model = JSON.parse((file.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString()) as Model;
     models.set(model.metadata.serviceId.toLowerCase().replaceAll(' ', '-'), model);
   }
@@ -52,7 +54,7 @@ function readModels(folder: string): ReadonlyMap<string, Model> {
 /** Returns the constraints on the inputs of the simulated operations, by structure and member. */
 function extractConstraints(service: Service, model: Model): Structures {
   const { schemas, operations } = service;
-  const known = modelOf(service).operations;
+  const sdkOperations = modelOf(service).operations;
   const structures: Record<string, Record<string, Rule>> = {};
   const toRule = (name: string): Rule | undefined => {
     const shape = model.shapes[name];
@@ -87,7 +89,7 @@ function extractConstraints(service: Service, model: Model): Structures {
   for (const name of inputs.sort()) toRule(name);
   // The SDK may know operations that these models do not have yet.
   for (const name of Object.keys(operations)) {
-    const input = known.get(name)?.input.getName();
+    const input = sdkOperations.get(name)?.input.getName();
     if (model.operations[name] === undefined && input !== undefined) structures[input] = {};
   }
   // An input without constraints stays: a test sees by it that the list knows the operation.
@@ -99,10 +101,10 @@ function extractConstraints(service: Service, model: Model): Structures {
 /** The patterns are Java's. Those that JavaScript cannot read are left out, and those that a short text keeps busy. */
 function isUsablePattern(pattern: string): boolean {
   try {
-    const whole = new RegExp(`^(?:${pattern})$`, 'u');
-    const before = process.cpuUsage();
-    for (const letter of ['a', '0', ' ', '.', '-', '/']) whole.test(`a${letter.repeat(26)}\n`);
-    return process.cpuUsage(before).user < 100_000;
+    const anchoredPattern = new RegExp(`^(?:${pattern})$`, 'u');
+    const startUsage = process.cpuUsage();
+    for (const letter of ['a', '0', ' ', '.', '-', '/']) anchoredPattern.test(`a${letter.repeat(26)}\n`);
+    return process.cpuUsage(startUsage).user < 100_000;
   } catch {
     return false;
   }

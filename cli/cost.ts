@@ -50,8 +50,8 @@ export function costCommand(args: readonly string[]): Promise<number> {
         return typeof input === 'string' ? [[name, parseFigure(name, input)]] : [];
       }),
     );
-    const [first] = findFigureProblems(figures);
-    if (first !== undefined) throw new UsageError(`--${toFlagName(first.name)} ${first.problem}`);
+    const [firstProblem] = findFigureProblems(figures);
+    if (firstProblem !== undefined) throw new UsageError(`--${toFlagName(firstProblem.name)} ${firstProblem.problem}`);
     const isJson = values['json'] === true;
     console.log(
       isJson
@@ -95,7 +95,7 @@ function formatOutageCost(figures: Figures): string {
     `Such an outage costs ${formatMoney(cost.total)}${costPerHour === undefined ? '' : `: ${formatMoney(costPerHour)} an hour`}.`,
     ...parts
       .filter(([, value]) => value > 0)
-      .map(([what, value]) => `  ${formatMoney(value).padStart(width)}  ${what}`),
+      .map(([label, value]) => `  ${formatMoney(value).padStart(width)}  ${label}`),
     ...(businessCase === undefined ? [] : ['', ...formatStandbyCase(figures, businessCase)]),
   ].join('\n');
 }

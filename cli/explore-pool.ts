@@ -82,7 +82,7 @@ export async function distribute<T, R>(
   const queue = items.entries();
   await Promise.all(
     players.map(async (player) => {
-      for (const [nth, item] of queue) results[nth] = await work(player, item);
+      for (const [index, item] of queue) results[index] = await work(player, item);
     }),
   );
   return results;

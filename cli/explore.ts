@@ -158,10 +158,10 @@ async function readRun(target: Target, input: string): Promise<Run> {
 
 async function printRun(target: Target, run: Run): Promise<number> {
   const played = await playRun(target, run, loadDirect);
-  const broken = [...new Set(played.failures.map(({ rule }) => rule))];
-  const verdict = broken.length === 0 ? 'Every rule held.' : `Broken: ${broken.join(', ')}`;
+  const brokenRules = [...new Set(played.failures.map(({ rule }) => rule))];
+  const verdict = brokenRules.length === 0 ? 'Every rule held.' : `Broken: ${brokenRules.join(', ')}`;
   console.log(`${JSON.stringify(compactRun(run))}\n${formatTimeline(played)}\n${verdict}`);
-  return broken.length === 0 ? 0 : 1;
+  return brokenRules.length === 0 ? 0 : 1;
 }
 
 interface Options {
@@ -191,11 +191,11 @@ async function explore(players: readonly Player[], runs: readonly Run[], options
     print(`\n${run.seed} breaks ${rule}. To read the smallest such run, add:\n--tell '${JSON.stringify(smallest)}'`);
     return smallest;
   });
-  const listed = failed.map((failedRun) => {
-    const { run, ...found } = failedRun;
-    return { seed: run.seed, ...found, run: shrunk[firstFailurePerRule.indexOf(failedRun)] ?? compactRun(run) };
+  const failureReports = failed.map((failedRun) => {
+    const { run, ...details } = failedRun;
+    return { seed: run.seed, ...details, run: shrunk[firstFailurePerRule.indexOf(failedRun)] ?? compactRun(run) };
   });
-  if (options.isJson) console.log(JSON.stringify({ runs: runs.length, failed: listed }));
+  if (options.isJson) console.log(JSON.stringify({ runs: runs.length, failed: failureReports }));
   print(`${failed.length > 0 ? '\n' : ''}${runs.length - failed.length} passed, ${failed.length} failed`);
   return failed.length === 0 ? 0 : 1;
 }

@@ -16,13 +16,13 @@ export async function exists(file: string): Promise<boolean> {
  * there, even since a moment ago, is left alone and an error thrown.
  */
 export async function writeNew(file: string, text: string | Uint8Array, overwrite: boolean): Promise<void> {
-  const old = await stat(file).catch(() => undefined);
+  const oldStats = await stat(file).catch(() => undefined);
   // What is no ordinary file, such as /dev/stdout, cannot be replaced by another one.
-  if (overwrite && old?.isFile() === true) return replaceAtomically(await realpath(file), text, old.mode);
+  if (overwrite && oldStats?.isFile() === true) return replaceAtomically(await realpath(file), text, oldStats.mode);
   try {
     await writeFile(file, text, { flag: overwrite ? 'w' : 'wx' });
   } catch (error) {
-    if (old === undefined && (error as { code?: unknown }).code !== 'EEXIST') await rm(file, { force: true });
+    if (oldStats === undefined && (error as { code?: unknown }).code !== 'EEXIST') await rm(file, { force: true });
     throw error;
   }
 }

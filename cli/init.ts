@@ -136,11 +136,11 @@ async function promptForAnswers(
   );
   const pair = requireRegionPair(home, standby, anyRegion);
   let pastedChannelId: string | undefined;
-  const givenOrSkip = (given: string | undefined, shouldPrompt = true) =>
-    given ?? (terminal && shouldPrompt ? undefined : '');
+  const flagValueOrSkip = (flagValue: string | undefined, shouldPrompt = true) =>
+    flagValue ?? (terminal && shouldPrompt ? undefined : '');
   const team = await prompt(
     '--team',
-    givenOrSkip(values.team),
+    flagValueOrSkip(values.team),
     "Slack workspace id (T...) or the channel's address in a browser (empty: muster setup finds the ids)",
     (text) => {
       // https://app.slack.com/client/T.../C... names both.
@@ -151,20 +151,20 @@ async function promptForAnswers(
   const hasIds = !isPlaceholder(team);
   const channelId = await prompt(
     '--channel',
-    givenOrSkip(values.channel ?? pastedChannelId, hasIds),
+    flagValueOrSkip(values.channel ?? pastedChannelId, hasIds),
     'Slack channel id (C...) or link (empty: later)',
     async (text) =>
       createValidator('--channel', channel)((await resolveSlackId('channel', text)) || PLACEHOLDERS.channel),
   );
   const app = await prompt(
     '--app',
-    givenOrSkip(values.app, hasIds),
+    flagValueOrSkip(values.app, hasIds),
     'Slack app id (A...; empty: it does not exist yet)',
     (text) => createValidator('--app', AppId)(parsePastedId('app', text) ?? (text || PLACEHOLDERS.app)),
   );
   const people = await promptForApprovers(values.approver, terminal);
   const question = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
-  const me = await prompt('--me', givenOrSkip(values.me, values.offline !== true), question, (text) =>
+  const me = await prompt('--me', flagValueOrSkip(values.me, values.offline !== true), question, (text) =>
     findApprover(text, people),
   );
   return { pair, answers: { team, app, channel: channelId, people, init: { me, email } } };
@@ -173,8 +173,8 @@ async function promptForAnswers(
 /** Returns the key of the approver whom the text names, or '' for an empty text. */
 function findApprover(text: string, people: readonly ApproverAnswer[]): string {
   const byName = people.filter(({ name }) => name.toLowerCase() === text.toLowerCase());
-  const [answer, other] = byName.length > 0 ? byName : people.filter(({ id }) => id === text.toLowerCase());
-  if (text === '' || (answer !== undefined && other === undefined)) return answer?.id ?? '';
+  const [answer, secondMatch] = byName.length > 0 ? byName : people.filter(({ id }) => id === text.toLowerCase());
+  if (text === '' || (answer !== undefined && secondMatch === undefined)) return answer?.id ?? '';
   throw new UsageError(
     `--me '${text}' does not name one approver: write one of ${people.map(({ id }) => id).join(', ')}`,
   );
@@ -207,15 +207,15 @@ const createValidator =
 
 type Prompt = (
   flag: string,
-  given: string | undefined,
+  flagValue: string | undefined,
   question: string,
   accept: (text: string) => string | Promise<string>,
 ) => Promise<string>;
 
 /** Asks again until the answer is good; a flag that is wrong ends it. */
 function createPrompt(terminal: Interface | undefined): Prompt {
-  return async (flag, given, question, accept) => {
-    if (given !== undefined) return accept(given);
+  return async (flag, flagValue, question, accept) => {
+    if (flagValue !== undefined) return accept(flagValue);
     if (terminal === undefined) throw new UsageError(`${flag} is missing, and there is no terminal to ask at`);
     return promptUntilValid(() => readLine(terminal, `${question}: `), accept);
   };
@@ -225,20 +225,20 @@ function createPrompt(terminal: Interface | undefined): Prompt {
 const MIN_APPROVERS = 2;
 
 async function promptForApprovers(
-  given: readonly string[] | undefined,
+  flagValue: readonly string[] | undefined,
   terminal: Interface | undefined,
 ): Promise<ApproverAnswer[]> {
   const ids = new Set<string>();
   const people: ApproverAnswer[] = [];
-  for (const text of given ?? []) people.push(await parseApprover(text, ids));
-  if (given === undefined && terminal !== undefined) {
+  for (const text of flagValue ?? []) people.push(await parseApprover(text, ids));
+  if (flagValue === undefined && terminal !== undefined) {
     const prompt = createPrompt(terminal);
-    for (let done = false; !done; ) {
-      const more = people.length >= MIN_APPROVERS ? '; empty: no more' : '';
-      const example = `the name in Slack, such as Ana Souza${more}`;
+    for (let isDone = false; !isDone; ) {
+      const stopHint = people.length >= MIN_APPROVERS ? '; empty: no more' : '';
+      const example = `the name in Slack, such as Ana Souza${stopHint}`;
       await prompt('--approver', undefined, `Approver ${people.length + 1} (${example})`, async (text) => {
-        done = text === '' && people.length >= MIN_APPROVERS;
-        if (!done) people.push(await parseApprover(text, ids));
+        isDone = text === '' && people.length >= MIN_APPROVERS;
+        if (!isDone) people.push(await parseApprover(text, ids));
         return text;
       });
     }
@@ -254,13 +254,13 @@ async function promptForApprovers(
 
 /** `Ana Souza:U024BE7LH,U0ANA2`. A name alone is looked up in Slack, or gets a placeholder without a token. */
 async function parseApprover(text: string, ids: Set<string>): Promise<ApproverAnswer> {
-  const at = text.indexOf(':');
-  const name = (at < 0 ? text : text.slice(0, at)).trim();
+  const colonIndex = text.indexOf(':');
+  const name = (colonIndex < 0 ? text : text.slice(0, colonIndex)).trim();
   const example = "write a name, ':' and Slack user ids, such as 'Ana Souza:U024BE7LH'";
   const needsPlaceholder =
-    at < 0 && name !== '' && createSlackCallerFromEnv() === undefined && !isSlackId('person', name);
+    colonIndex < 0 && name !== '' && createSlackCallerFromEnv() === undefined && !isSlackId('person', name);
   const slack = needsPlaceholder ? [formatPersonPlaceholder(ids.size + 1)] : [];
-  for (const account of needsPlaceholder ? [] : text.slice(at + 1).split(',')) {
+  for (const account of needsPlaceholder ? [] : text.slice(colonIndex + 1).split(',')) {
     slack.push(
       await resolveSlackId('person', account.trim()).catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error;

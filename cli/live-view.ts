@@ -44,13 +44,13 @@ export class LiveView {
 
   /** Lets as much real time pass as the pace asks for, drawing as it goes. */
   async advance(from_ms: number, to_ms: number): Promise<void> {
-    let left_ms = (to_ms - from_ms) / SPEEDUP;
+    let remaining_ms = (to_ms - from_ms) / SPEEDUP;
     this.#draw(from_ms);
-    while (left_ms > 2) {
-      const sleep_ms = Math.min(FRAME_MS, left_ms);
+    while (remaining_ms > 2) {
+      const sleep_ms = Math.min(FRAME_MS, remaining_ms);
       await new Promise((resolve) => setTimeout(resolve, sleep_ms));
-      left_ms -= sleep_ms;
-      this.#draw(to_ms - left_ms * SPEEDUP);
+      remaining_ms -= sleep_ms;
+      this.#draw(to_ms - remaining_ms * SPEEDUP);
     }
   }
 
@@ -69,11 +69,11 @@ export class LiveView {
     const { columns, rows } = process.stdout;
     const lines = fitToTerminal(this.#lines(now_ms), columns || 110, rows || 50);
     const cursorUp = this.#height > 0 ? `\x1b[${this.#height}A` : '';
-    const rest = Math.max(0, this.#height - lines.length);
+    const blankLines = Math.max(0, this.#height - lines.length);
     process.stdout.write(
-      `${cursorUp}${lines.map((line) => `\x1b[2K${colorize(line)}\n`).join('')}${'\x1b[2K\n'.repeat(rest)}`,
+      `${cursorUp}${lines.map((line) => `\x1b[2K${colorize(line)}\n`).join('')}${'\x1b[2K\n'.repeat(blankLines)}`,
     );
-    this.#height = lines.length + rest;
+    this.#height = lines.length + blankLines;
   }
 
   #lines(now_ms: number): string[] {
@@ -81,9 +81,9 @@ export class LiveView {
     if (world === undefined) return [];
     const zero_ms = this.#zero_ms() ?? now_ms;
     const operation = this.#operation(world);
-    const at = new Date(now_ms).toISOString().slice(11, 19);
+    const timeText = new Date(now_ms).toISOString().slice(11, 19);
     return [
-      `${formatRehearsalHeadline({ application: this.#scenario.application, scenario: this.#scenario.name, seed: this.#seed, kind: this.#scenario.kind ?? 'promote' })}   ${at} UTC  ${formatElapsedClock((now_ms - zero_ms) / 1000)}`,
+      `${formatRehearsalHeadline({ application: this.#scenario.application, scenario: this.#scenario.name, seed: this.#seed, kind: this.#scenario.kind ?? 'promote' })}   ${timeText} UTC  ${formatElapsedClock((now_ms - zero_ms) / 1000)}`,
       `  ${this.#scenario.says}`,
       '',
       ...this.#regions(world),
@@ -97,8 +97,8 @@ export class LiveView {
   }
 
   #operation(world: World): Operation | undefined {
-    const [first] = world.operationIds();
-    return first === undefined ? undefined : world.operation(first);
+    const [firstId] = world.operationIds();
+    return firstId === undefined ? undefined : world.operation(firstId);
   }
 
   #regions(world: World): string[] {
@@ -150,10 +150,10 @@ function renderChannel(world: World): readonly string[] | undefined {
       (message) => message.thread_ts === undefined && message.user === spec.botUserId && message.blocks.length > 0,
     );
   if (root === undefined) return undefined;
-  const [top = ''] = withNames(renderMessage(root), spec).split('\n----');
+  const [topText = ''] = withNames(renderMessage(root), spec).split('\n----');
   return [
     '  In Slack',
-    ...asSimulated(top.replaceAll('*', ''))
+    ...asSimulated(topText.replaceAll('*', ''))
       .split('\n')
       .slice(0, 12)
       .map((line) => `  │ ${line}`),
@@ -161,9 +161,9 @@ function renderChannel(world: World): readonly string[] | undefined {
 }
 
 function renderSteps(operation: Operation | undefined, now_ms: number): string[] {
-  const all =
+  const stepIds =
     operation === undefined ? listVisibleSteps('promote').map(({ id }) => id) : listApplicableSteps(operation);
-  return all.map((id) => {
+  return stepIds.map((id) => {
     const step = operation?.steps.get(id);
     const title = stepTitle(id, operation).padEnd(36);
     if (step === undefined) return `  .            ${title}`;

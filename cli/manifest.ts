@@ -90,9 +90,9 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
  * Returns `slack.command` of muster.yaml, or undefined if the file is missing or does not set it. Reads nothing else,
  * because the app's ids are missing there until the app is created from this manifest.
  */
-async function readConfiguredCommand(named: string | undefined): Promise<string | undefined> {
-  const file = named ?? 'muster.yaml';
-  if (named === undefined && !(await exists(file))) return undefined;
+async function readConfiguredCommand(configPath: string | undefined): Promise<string | undefined> {
+  const file = configPath ?? 'muster.yaml';
+  if (configPath === undefined && !(await exists(file))) return undefined;
   const bytes = readLimited(file, FILE_LIMITS.config_bytes);
   const text = bytes === undefined ? { ok: false as const, failure: TOO_LARGE_PROBLEM } : decodeConfigFile(bytes);
   const yaml = text.ok ? readYaml(text.value) : { ok: false as const, failure: [text.failure] };

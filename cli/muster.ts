@@ -119,20 +119,25 @@ const USAGE = [
 
 /** Exit status: 0 done, 1 the operation did not succeed, 2 wrong usage. */
 async function main(args: readonly string[]): Promise<number> {
-  const [name, ...rest] = args;
-  const empty = rest.findIndex((arg, at) => /^--[a-z-]+=$/.test(arg) || (arg === '' && rest[at - 1]?.startsWith('--')));
-  if (empty >= 0)
-    throw new UsageError(`${(rest[empty] || rest[empty - 1])?.replace('=', '')} is empty: leave it out, or say what`);
+  const [name, ...commandArgs] = args;
+  const emptyIndex = commandArgs.findIndex(
+    (arg, index) => /^--[a-z-]+=$/.test(arg) || (arg === '' && commandArgs[index - 1]?.startsWith('--')),
+  );
+  if (emptyIndex >= 0)
+    throw new UsageError(
+      `${(commandArgs[emptyIndex] || commandArgs[emptyIndex - 1])?.replace('=', '')} is empty: leave it out, or say what`,
+    );
   if (name === undefined) {
     console.log(USAGE);
     return 2;
   }
   const metaCommand = Object.hasOwn(META_COMMANDS, name) ? META_COMMANDS[name] : undefined;
-  if (metaCommand !== undefined) return metaCommand(rest);
-  if (REMOTE_COMMANDS.some((row) => row.name === name)) return (await import('./remote.ts')).remoteCommand(name, rest);
-  const isHelp = rest.length === 1 && rest.every(isHelpWord);
+  if (metaCommand !== undefined) return metaCommand(commandArgs);
+  if (REMOTE_COMMANDS.some((row) => row.name === name))
+    return (await import('./remote.ts')).remoteCommand(name, commandArgs);
+  const isHelp = commandArgs.length === 1 && commandArgs.every(isHelpWord);
   if (Object.hasOwn(LOCAL_COMMANDS, name))
-    return LOCAL_COMMANDS[name as keyof typeof LOCAL_COMMANDS].run(isHelp ? ['--help'] : rest);
+    return LOCAL_COMMANDS[name as keyof typeof LOCAL_COMMANDS].run(isHelp ? ['--help'] : commandArgs);
   const { typed, meant } = suggestCommands(listCommandNames(), args);
   const suggestion = meant.length === 0 ? undefined : meant.join("' or '");
   console.error(
@@ -144,13 +149,13 @@ async function main(args: readonly string[]): Promise<number> {
 
 /** The SDK reads it from the environment, where a profile goes before keys. */
 function applyProfileFlag(args: readonly string[]): readonly string[] {
-  const at = args.findIndex((arg) => /^--profile(=|$)/.test(arg));
-  if (at < 0) return args;
-  const [, joined] = (args[at] ?? '').split('=');
-  const profile = joined ?? args[at + 1] ?? '';
+  const index = args.findIndex((arg) => /^--profile(=|$)/.test(arg));
+  if (index < 0) return args;
+  const [, inlineValue] = (args[index] ?? '').split('=');
+  const profile = inlineValue ?? args[index + 1] ?? '';
   if (profile === '' || profile.startsWith('-')) throw new UsageError(MISSING_PROFILE_TEXT);
   process.env['AWS_PROFILE'] = profile;
-  return args.toSpliced(at, joined === undefined ? 2 : 1);
+  return args.toSpliced(index, inlineValue === undefined ? 2 : 1);
 }
 const MISSING_PROFILE_TEXT = '--profile needs the name of a profile of ~/.aws/config';
 

@@ -4,7 +4,7 @@ import type { Config } from '../core/base/config/schema.ts';
 export const PLACEHOLDERS = { team: 'T0PLACEHOLDER', app: 'A0PLACEHOLDER', channel: 'C0PLACEHOLDER' } as const;
 
 /** An account belongs to one person, so each person has a placeholder of their own. */
-export const formatPersonPlaceholder = (nth: number): string => `U0PLACEHOLDER${nth}`;
+export const formatPersonPlaceholder = (ordinal: number): string => `U0PLACEHOLDER${ordinal}`;
 
 export const isPlaceholder = (id: string): boolean => id.includes('PLACEHOLDER');
 

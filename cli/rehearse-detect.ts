@@ -59,13 +59,13 @@ export const rehearseDetect = (args: readonly string[]): Promise<number> =>
     const options = { config, application, artifacts: await loadArtifacts(config, 'direct') };
     const detections = await playLosses(options, seeds);
     const quiet = await playBlips({ ...options, seed: '1' }, days);
-    const detected = {
+    const report = {
       application,
       losses: [...new Set(detections.map(({ loss }) => loss))].map((loss) => summarizeDetections(loss, detections)),
       detections,
       quiet,
     };
-    console.log(values.json ? JSON.stringify(detected) : formatDetectionReport(detected));
+    console.log(values.json ? JSON.stringify(report) : formatDetectionReport(report));
     return detections.every(({ told_s }) => told_s !== null) && quiet.falseAlarms.length + quiet.moves === 0 ? 0 : 1;
   });
 

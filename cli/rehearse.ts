@@ -83,23 +83,23 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const { group } = values;
     if (group !== undefined && (isAll || values.app !== undefined || (positionals.join() || 'promote') !== 'promote'))
       throw new UsageError('--group goes with promote, and without --app and --all');
-    const known =
+    const available =
       group === undefined
         ? listScenarios(config, positionals, values.app)
         : [createGroupScenario(config, chooseGroup(config, group))];
     if (values.list === true) {
-      const width = Math.max(...known.map((s) => s.name.length));
-      console.log(known.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
+      const width = Math.max(...available.map((s) => s.name.length));
+      console.log(available.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
       return 0;
     }
     const json = values.json === true;
     const wantsPace = args.length === 0 || values.pace === true;
     const isPaced = !json && values['no-pace'] !== true && process.stdout.isTTY === true && wantsPace;
     const transport = values.wire === true ? 'wire' : 'direct';
-    const chosen = isAll
+    const selected = isAll
       ? listScenarioPerApplication(config, positionals, values.scenario)
-      : [requireScenario(values.scenario, known, positionals[0])];
-    const scenarios = chosen.map((scenario) => withOwnAnswers(scenario, config, values));
+      : [requireScenario(values.scenario, available, positionals[0])];
+    const scenarios = selected.map((scenario) => withOwnAnswers(scenario, config, values));
     const seed = parseSeed(values.seed);
     const failed: string[] = [];
     for (const scenario of scenarios)
@@ -107,9 +107,9 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
         failed.push(scenario.application);
     const played = scenarios.map(({ application }) => application);
     // A scenario of the example chooses its own application.
-    const isChosen =
+    const isApplicationNamed =
       (values.app ?? group) !== undefined || (!isAll && values.scenario !== undefined && isExample(config));
-    if (!json && !isChosen && Object.keys(config.applications).length > 1)
+    if (!json && !isApplicationNamed && Object.keys(config.applications).length > 1)
       console.log(`\n${formatPlayed(config, played, isAll ? failed : undefined)}`);
     return failed.length === 0 ? 0 : 1;
   });
@@ -126,19 +126,21 @@ function listScenarioPerApplication(
   );
   const { name } = requireScenario(requested, scenariosByApplication.flat(), positionals[0]);
   return scenariosByApplication
-    .filter((known) => (requested === undefined ? known.length > 0 : known.some((scenario) => scenario.name === name)))
-    .map((known) => requireScenario(requested, known, positionals[0]));
+    .filter((available) =>
+      requested === undefined ? available.length > 0 : available.some((scenario) => scenario.name === name),
+    )
+    .map((available) => requireScenario(requested, available, positionals[0]));
 }
 
 /** Says which applications were played, so that one run is not taken for a proof of all. `failed` is given with --all. */
 function formatPlayed(config: Config, played: readonly string[], failed: readonly string[] | undefined): string {
-  const others = Object.keys(config.applications).filter((name) => !played.includes(name));
+  const unplayed = Object.keys(config.applications).filter((name) => !played.includes(name));
   if (failed === undefined)
-    return `Only ${played.join(', ')} was played, not ${formatList(others, 5)}. --all plays each application, and --app NAME one.`;
+    return `Only ${played.join(', ')} was played, not ${formatList(unplayed, 5)}. --all plays each application, and --app NAME one.`;
   return [
     `Played: ${played.join(', ')}.`,
     failed.length === 0 ? 'All succeeded.' : `DID NOT SUCCEED: ${failed.join(', ')}.`,
-    ...(others.length === 0 ? [] : [`The scenario does not apply to ${others.join(', ')}.`]),
+    ...(unplayed.length === 0 ? [] : [`The scenario does not apply to ${unplayed.join(', ')}.`]),
   ].join(' ');
 }
 
@@ -190,27 +192,33 @@ function listScenarios(config: Config, [kind, extra]: readonly string[], app: st
     throw new UsageError(`'${kind}' cannot be rehearsed, only ${Object.keys(SCENARIOS_BY_KIND).join(', ')}`);
   }
   const application = chooseApplication(config, app);
-  const own = [...ownScenarios(config, application), ...ownArmedScenarios(config, application)].filter(
+  const appScenarios = [...ownScenarios(config, application), ...ownArmedScenarios(config, application)].filter(
     (scenario) => kind === undefined || (scenario.kind ?? 'promote') === kind,
   );
   const isolations = (kind ?? 'drill') === 'drill' ? listIsolationScenarios(application, config) : [];
-  if (app !== undefined || !isExample(config)) return [...own, ...isolations];
+  if (app !== undefined || !isExample(config)) return [...appScenarios, ...isolations];
   const kinds = kind === undefined ? Object.values(SCENARIOS_BY_KIND) : [SCENARIOS_BY_KIND[kind]];
   const examples = kinds.flatMap(({ scenarios }) => scenarios);
   // The example names no store, so a file that does is a team's own.
-  const named = config.applications[application]?.data === undefined ? [] : own;
-  return [...named, ...examples.filter(({ name }) => !named.some((scenario) => scenario.name === name)), ...isolations];
+  const preferred = config.applications[application]?.data === undefined ? [] : appScenarios;
+  return [
+    ...preferred,
+    ...examples.filter(({ name }) => !preferred.some((scenario) => scenario.name === name)),
+    ...isolations,
+  ];
 }
 
-function requireScenario(requested: string | undefined, known: readonly Scenario[], kind = 'promote'): Scenario {
+function requireScenario(requested: string | undefined, available: readonly Scenario[], kind = 'promote'): Scenario {
   const defaultName = isRehearsableKind(kind) ? SCENARIOS_BY_KIND[kind].first : '';
   const name =
-    requested ?? (known.some((candidate) => candidate.name === defaultName) ? defaultName : known[0]?.name) ?? '';
-  const scenario = known.find((candidate) => candidate.name === (FORMER_NAMES.get(name) ?? name));
+    requested ??
+    (available.some((candidate) => candidate.name === defaultName) ? defaultName : available[0]?.name) ??
+    '';
+  const scenario = available.find((candidate) => candidate.name === (FORMER_NAMES.get(name) ?? name));
   if (scenario !== undefined) return scenario;
   const suggestion = findNearest(
     name,
-    known.map((candidate) => candidate.name),
+    available.map((candidate) => candidate.name),
   );
   throw new UsageError(
     `there is no scenario '${name}' here${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}; --list names them`,

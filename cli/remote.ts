@@ -68,7 +68,7 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
         : await writeDocument(
             document,
             terminal,
-            (to) => runRemoteCommand(connection, to, { ...options, render: document.render }),
+            (target) => runRemoteCommand(connection, target, { ...options, render: document.render }),
             values,
           );
     } catch (error) {
@@ -154,12 +154,12 @@ const REQUEST_TIMEOUT_MS = 70_000;
 const TOLERATED_SKEW_MS = 10_000;
 
 export async function connect({
-  region: given,
+  region: regionFlag,
   url,
   config,
   prefix = DEFAULT_PREFIX,
 }: ConnectOptions): Promise<Connection> {
-  const region = given ?? parseUrlRegion(url) ?? (await readConfiguredRegion(config));
+  const region = regionFlag ?? parseUrlRegion(url) ?? (await readConfiguredRegion(config));
   const lambda = new LambdaClient(createCliClientConfig(region));
   let skew_ms = 0;
   return {
@@ -179,8 +179,8 @@ export async function connect({
     now_ms: () => Date.now() + skew_ms,
     sleep: (delay_ms) => new Promise((resolve) => setTimeout(resolve, delay_ms)),
     newId: () => randomUUID(),
-    send: async ({ url: to, ...request }) => {
-      const answer = await fetch(to, { ...request, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    send: async ({ url: target, ...request }) => {
+      const answer = await fetch(target, { ...request, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
       // Signatures follow the server's clock, as those of the AWS SDKs do. A fast sandbox is far ahead of this machine.
       const ahead_ms = Date.parse(answer.headers.get('date') ?? '') - Date.now();
       if (!Number.isNaN(ahead_ms)) skew_ms = Math.abs(ahead_ms) < TOLERATED_SKEW_MS ? 0 : ahead_ms;

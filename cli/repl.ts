@@ -35,13 +35,13 @@ export async function runRepl(world: World): Promise<void> {
     buttons = printNewMessages(person, printed, buttons);
     const line = (await terminal.prompt(`\n${name}> `))?.trim();
     if (line === undefined || line === 'quit') return terminal.close();
-    const [word = '', ...rest] = line.split(' ');
-    const other = people.get(rest[0] ?? '');
+    const [word = '', ...inputArgs] = line.split(' ');
+    const otherAccount = people.get(inputArgs[0] ?? '');
     try {
-      if (word === 'as' && other !== undefined) [name, account] = [rest[0] ?? '', other];
+      if (word === 'as' && otherAccount !== undefined) [name, account] = [inputArgs[0] ?? '', otherAccount];
       else if (word === 'as') console.log(`There are ${[...people.keys()].join(', ')}.`);
-      else if (word === 'lose') world.lose(rest[0] ?? '');
-      else if (word === 'wake') world.wake(rest[0] ?? '');
+      else if (word === 'lose') world.lose(inputArgs[0] ?? '');
+      else if (word === 'wake') world.wake(inputArgs[0] ?? '');
       else if (line !== '') await runInput(person, line, buttons, terminal, (message) => !printed.has(message.ts));
     } catch (error) {
       // The screen does not offer this action.
@@ -78,8 +78,8 @@ async function runInput(
 }
 
 /** A dialog opens empty, and is filled within seconds; one that only tells has nothing to submit. */
-const waitForFilledModal = (person: Person, opened: View): Promise<View> =>
-  person.waitForModal(/\] \[[^\]]+\]$/, { timeout_s: 20 }).catch(() => person.waitForModal().catch(() => opened));
+const waitForFilledModal = (person: Person, emptyModal: View): Promise<View> =>
+  person.waitForModal(/\] \[[^\]]+\]$/, { timeout_s: 20 }).catch(() => person.waitForModal().catch(() => emptyModal));
 
 async function answerModal(person: Person, view: View, terminal: Terminal): Promise<void> {
   const show = (text: string): void => console.log(asSimulated(text));
@@ -104,15 +104,19 @@ async function answerModal(person: Person, view: View, terminal: Terminal): Prom
  * Prints the new and changed messages, with the first lines of an edited one. Returns the buttons that a person can
  * press now.
  */
-function printNewMessages(person: Person, printed: Map<string, string>, before: readonly Button[]): readonly Button[] {
+function printNewMessages(
+  person: Person,
+  printed: Map<string, string>,
+  previousButtons: readonly Button[],
+): readonly Button[] {
   const messages = person.messages();
   for (const message of messages) {
     const text = asSimulated(person.read(message));
-    const known = printed.get(message.ts);
-    if (known === text) continue;
+    const printedText = printed.get(message.ts);
+    if (printedText === text) continue;
     printed.set(message.ts, text);
     const indent = message.thread_ts === undefined ? '' : '  ';
-    const visibleText = known === undefined ? text : (text.split('\n----')[0] ?? text);
+    const visibleText = printedText === undefined ? text : (text.split('\n----')[0] ?? text);
     console.log(`\n${indent}${visibleText.replaceAll('\n', `\n${indent}`)}`);
   }
   const buttons = messages.flatMap((message) =>
@@ -123,10 +127,10 @@ function printNewMessages(person: Person, printed: Map<string, string>, before: 
         : [];
     }),
   );
-  const newest = buttons.slice(-9);
+  const newestButtons = buttons.slice(-9);
   const formatButtons = (all: readonly Button[]): string =>
-    all.map(({ label }, at) => `${at + 1} ${label}`).join('   ');
-  if (newest.length > 0 && formatButtons(newest) !== formatButtons(before))
-    console.log(`\nButtons: ${formatButtons(newest)}`);
-  return newest;
+    all.map(({ label }, index) => `${index + 1} ${label}`).join('   ');
+  if (newestButtons.length > 0 && formatButtons(newestButtons) !== formatButtons(previousButtons))
+    console.log(`\nButtons: ${formatButtons(newestButtons)}`);
+  return newestButtons;
 }

@@ -22,7 +22,7 @@ export const formatRehearsalHeadline = (
 /** Returns the report that a terminal shows after a rehearsal. */
 export function formatRehearsalReport(result: RehearsalResult, people: Config['people'] = {}): string {
   const { world } = result;
-  const home = result.calls.filter((call) => call.bestEffort);
+  const bestEffortCalls = result.calls.filter((call) => call.bestEffort);
   const unanswered = result.calls.filter((call) => call.outcome === 'NoAnswer');
   const root = result.channel.find(({ ts }) => ts === result.message) ?? result.channel[0];
   return [
@@ -56,7 +56,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     ...world.services.map((s) => `  ${s.region}  ${s.service}: ${s.running} of ${s.desired} running`),
     `  home's fence: ${world.fence ?? 'not part of it'}`,
     '',
-    `AWS calls: ${result.calls.length}, of these ${home.length} best effort and ${unanswered.length} never answered`,
+    `AWS calls: ${result.calls.length}, of these ${bestEffortCalls.length} best effort and ${unanswered.length} never answered`,
     ...formatViolations(result),
     `Ledger: ${formatCount(result.ledger.events, 'event')}, ${result.ledger.verified ? 'chain verified' : 'CHAIN BROKEN'}`,
     '',
@@ -126,17 +126,17 @@ function formatViolations({ violations }: RehearsalResult): readonly string[] {
 }
 
 function formatStep(step: StepResultLine): string {
-  const took = step.endedAt_s === null ? '' : ` in ${formatDuration(step.endedAt_s - step.startedAt_s)}`;
+  const durationText = step.endedAt_s === null ? '' : ` in ${formatDuration(step.endedAt_s - step.startedAt_s)}`;
   const outcomeLabel = OUTCOME_LABELS[step.outcome ?? ''] ?? `[${step.outcome ?? '?'}]`;
   const title = step.title.padEnd(34);
-  return `  ${formatElapsedClock(step.startedAt_s)}  ${outcomeLabel.padEnd(13)} ${title} ${step.region}${took}${step.detail === '' ? '' : `: ${step.detail}`}`;
+  return `  ${formatElapsedClock(step.startedAt_s)}  ${outcomeLabel.padEnd(13)} ${title} ${step.region}${durationText}${step.detail === '' ? '' : `: ${step.detail}`}`;
 }
 
 const formatMeasured = (value_s: number | null): string =>
   value_s === null ? 'not measured' : formatDuration(value_s);
 
-const formatIfMeasured = (before: string, value_s: number | null): string =>
-  value_s === null ? '' : `${before}${formatDuration(value_s)}`;
+const formatIfMeasured = (prefix: string, value_s: number | null): string =>
+  value_s === null ? '' : `${prefix}${formatDuration(value_s)}`;
 
 /** A terminal cannot look up the account in a mention. */
 const replaceMentions = (text: string, people: Config['people']): string =>
@@ -147,9 +147,9 @@ const replaceMentions = (text: string, people: Config['people']): string =>
 
 /** `+06:41` from zero, `+2:06:41` after two hours. */
 export function formatElapsedClock(at_s: number): string {
-  const whole = Math.max(0, Math.round(at_s));
+  const rounded_s = Math.max(0, Math.round(at_s));
   const padTwoDigits = (n: number): string => String(n).padStart(2, '0');
-  const minutes = Math.floor(whole / 60);
+  const minutes = Math.floor(rounded_s / 60);
   const hours = minutes < 60 ? '' : `${Math.floor(minutes / 60)}:`;
-  return `+${hours}${padTwoDigits(minutes % 60)}:${padTwoDigits(whole % 60)}`;
+  return `+${hours}${padTwoDigits(minutes % 60)}:${padTwoDigits(rounded_s % 60)}`;
 }

@@ -4,8 +4,8 @@ import type { World } from '../sandbox/world/world.ts';
 /** Returns the text for the terminal once the ports are open: each port with a command to try. */
 export function formatSandboxHelp(world: World, ports: PortNumbers, speed: number): string {
   const { config, slack } = world;
-  const [first = ''] = Object.keys(config.applications);
-  const app = config.applications[first];
+  const [firstName = ''] = Object.keys(config.applications);
+  const app = config.applications[firstName];
   const localUrl = (port: number): string => `http://127.0.0.1:${port}`;
   const control = localUrl(ports.control);
   return [
@@ -32,6 +32,6 @@ export function formatSandboxHelp(world: World, ports: PortNumbers, speed: numbe
     `By hand (curl ${control}/ lists all)`,
     `  curl ${control}/state`,
     `  curl ${control}/faults -d '{"lose": "${app?.home ?? ''}"}'`,
-    `  curl ${control}/people/${Object.values(config.people)[0]?.slack[0] ?? ''} -d '{"type": "/dr status ${first}"}'`,
+    `  curl ${control}/people/${Object.values(config.people)[0]?.slack[0] ?? ''} -d '{"type": "/dr status ${firstName}"}'`,
   ].join('\n');
 }

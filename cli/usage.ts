@@ -32,8 +32,8 @@ function printUsageError(command: string, usage: string, why: string, todo: stri
   const [, flag] = /^Unknown option '(--[^']+)'/.exec(why) ?? [];
   const suggestion = flag && findNearest(flag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
   // Node adds how to write an argument that begins with '-', which no command takes.
-  const short = why.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
-  console.error(`muster ${command}: ${short}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
+  const shortReason = why.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
+  console.error(`muster ${command}: ${shortReason}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
   console.error(todo ?? `'npx muster ${command} --help' shows its options.`);
   return 2;
 }

@@ -51,9 +51,11 @@ export class RemoteCommandError extends Error {
 
 /** Sends a form (lambdas/slack/slack-forms.ts) and returns what Slack would show. Throws RemoteCommandError, in one sentence. */
 export async function sendForm(connection: Connection, form: string): Promise<CliResponse> {
-  const first = await postSigned(connection, form);
+  const firstResponse = await postSigned(connection, form);
   const { status, text } =
-    first.status !== 200 && CLOCK_SKEW_PATTERN.test(first.text) ? await postSigned(connection, form) : first;
+    firstResponse.status !== 200 && CLOCK_SKEW_PATTERN.test(firstResponse.text)
+      ? await postSigned(connection, form)
+      : firstResponse;
   return parseResponse(status, text);
 }
 
@@ -114,11 +116,11 @@ function parseResponse(status: number, text: string): CliResponse {
 }
 
 function createForbiddenError(reason: string): RemoteCommandError {
-  const what = `AWS refused your credentials (${reason})`;
+  const refusalText = `AWS refused your credentials (${reason})`;
   return /expired/i.test(reason)
-    ? new RemoteCommandError(`${what}: sign in again, such as with \`aws sso login\``, 'signed-out')
+    ? new RemoteCommandError(`${refusalText}: sign in again, such as with \`aws sso login\``, 'signed-out')
     : new RemoteCommandError(
-        `${what}: sign in as the person whom muster.yaml names; that identity needs the policy that the deployment printed as CommandLinePolicyArn`,
+        `${refusalText}: sign in as the person whom muster.yaml names; that identity needs the policy that the deployment printed as CommandLinePolicyArn`,
         'refused',
       );
 }

@@ -6,7 +6,7 @@ import type { RemoteCommandOptions, Terminal } from './terminal.ts';
 
 const POLL_INTERVAL_MS = 2_000;
 /** A person may need this long to bring back a lost network or to renew an expired session. */
-const RECONNECT_FOR_MS = 30 * 60_000;
+const RECONNECT_TIMEOUT_MS = 30 * 60_000;
 
 export const isWatchData = (data: object | undefined): data is WatchData => data !== undefined && 'upTo' in data;
 
@@ -18,9 +18,9 @@ export async function followOperation(
   connection: Connection,
   terminal: Terminal,
   { json, watch }: RemoteCommandOptions,
-  first: WatchData,
+  initialProgress: WatchData,
 ): Promise<number> {
-  let progress = first;
+  let progress = initialProgress;
   let lastSummary = '';
   for (;;) {
     const { operation, lines, upTo } = progress;
@@ -39,8 +39,8 @@ export async function followOperation(
 
 /** Asks until there is an answer, and complains once. What is refused once would be refused again. */
 async function pollWithRetry(connection: Connection, terminal: Terminal, text: string): Promise<WatchData> {
-  const until_ms = connection.now_ms() + RECONNECT_FOR_MS;
-  for (let tries = 1; ; tries += 1) {
+  const until_ms = connection.now_ms() + RECONNECT_TIMEOUT_MS;
+  for (let attempt = 1; ; attempt += 1) {
     try {
       const { data } = await sendForm(connection, encodeCommandForm({ text, triggerId: connection.newId() }));
       if (isWatchData(data)) return data;
@@ -48,9 +48,9 @@ async function pollWithRetry(connection: Connection, terminal: Terminal, text: s
     } catch (error) {
       if (!(error instanceof RemoteCommandError) || error.kind === 'refused' || connection.now_ms() > until_ms)
         throw error;
-      if (tries === 1)
+      if (attempt === 1)
         terminal.printError(`${error.message}. The operation goes on, and so does this as soon as it can`);
-      await connection.sleep(Math.min(30_000, POLL_INTERVAL_MS * tries));
+      await connection.sleep(Math.min(30_000, POLL_INTERVAL_MS * attempt));
     }
   }
 }

@@ -34,9 +34,9 @@ function listBlockTexts(block: Block): readonly string[] {
 export async function promptForModal(
   view: ModalView,
   prompter: Prompter,
-  known: ModalValues = {},
+  knownValues: ModalValues = {},
 ): Promise<ModalValues | undefined> {
-  const values: Record<string, string> = { ...known };
+  const values: Record<string, string> = { ...knownValues };
   let hasTypedText = false;
   for (const block of view.blocks) {
     if (block.type !== 'input' || block.block_id in values) continue;
@@ -60,17 +60,17 @@ async function promptForInput(
   const question = [label.text, hint?.text].filter(Boolean).join(' ');
   if (element.type === 'datepicker') return (await prompter.prompt(`${question} (such as 2026-11-20): `))?.trim();
   if (element.type === 'plain_text_input') return (await prompter.prompt(`${question}: `))?.trim();
-  const { options, initial_option: initial } = element;
+  const { options, initial_option: initialOption } = element;
   const lines = options.map(
     ({ text, description }, index) =>
       `  ${index + 1}  ${text.text}${description === undefined ? '' : `: ${description.text}`}`,
   );
   prompter.show([question, ...lines].join('\n'));
-  const first = options.findIndex(({ value }) => value === initial?.value) + 1;
+  const defaultNumber = options.findIndex(({ value }) => value === initialOption?.value) + 1;
   for (;;) {
-    const input = await prompter.prompt(`Number [${first}]: `);
+    const input = await prompter.prompt(`Number [${defaultNumber}]: `);
     if (input === undefined) return undefined;
-    const chosen = options[Number(input.trim() || first) - 1];
+    const chosen = options[Number(input.trim() || defaultNumber) - 1];
     if (chosen !== undefined) return chosen.value;
   }
 }

@@ -60,9 +60,9 @@ async function completeModal(
   connection: Connection,
   terminal: Terminal,
   options: RemoteCommandOptions,
-  first: ModalView,
+  initialView: ModalView,
 ): Promise<number> {
-  let view = first;
+  let view = initialView;
   let validValues: ModalValues = {};
   terminal.show(formatModal(view, terminal.isColored));
   for (;;) {

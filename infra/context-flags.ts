@@ -31,7 +31,7 @@ export function getContextFlag(app: Stage, name: string): string | undefined {
  * a flag has a value that its key cannot have.
  */
 export function applyContextFlags(app: Stage, deployment: DeploymentConfig): DeploymentConfig {
-  const chosen = Object.entries(FLAGS).flatMap(([name, { key, accepted }]) => {
+  const overrides = Object.entries(FLAGS).flatMap(([name, { key, accepted }]) => {
     const input = getContextFlag(app, name);
     if (input === undefined) return [];
     const parsed = v.safeParse(accepted, input);
@@ -41,5 +41,5 @@ export function applyContextFlags(app: Stage, deployment: DeploymentConfig): Dep
     );
     return [[key, parsed.output] as const];
   });
-  return { ...deployment, ...Object.fromEntries(chosen) };
+  return { ...deployment, ...Object.fromEntries(overrides) };
 }

@@ -47,10 +47,10 @@ export const logGroupName = (deployment: DeploymentTarget, name: string): string
   names.logGroupName(deployment.prefix, name);
 
 /** `arn:<partition>:<service>:<region>:<this account>:<rest>`. */
-export const arn = (service: string, region: string, rest: string): string =>
-  `arn:${PARTITION}:${service}:${region}:${ACCOUNT_ID}:${rest}`;
+export const arn = (service: string, region: string, resource: string): string =>
+  `arn:${PARTITION}:${service}:${region}:${ACCOUNT_ID}:${resource}`;
 /** Global resources of Route 53 and objects in S3 have neither region nor account in their names. */
-export const globalArn = (service: string, rest: string): string => `arn:${PARTITION}:${service}:::${rest}`;
+export const globalArn = (service: string, resource: string): string => `arn:${PARTITION}:${service}:::${resource}`;
 
 export const functionArn = (deployment: DeploymentTarget, name: string): string =>
   arn('lambda', deployment.region, `function:${functionName(deployment, name)}`);

@@ -60,7 +60,7 @@ import { allowRestoreWorkers, allowStopWorkers } from './grants/workers.ts';
  * The rights of each function. Only this table grants rights. Synth refuses a function of core/operations/functions.ts
  * without a line here. test/infra/privilege.slow.test.ts checks that each right is needed.
  */
-type GrantBuilder = (deployment: DeploymentTarget, own: OwnArns) => readonly Grant[];
+type GrantBuilder = (deployment: DeploymentTarget, ownArns: OwnArns) => readonly Grant[];
 
 type ApplicationGrantBuilder = (deployment: DeploymentTarget) => readonly Grant[];
 /** The rights to check an application from outside, in both regions. */
@@ -90,10 +90,10 @@ const listArmedStreams = ({ config }: DeploymentTarget): readonly StreamKind[] =
  */
 const createStepGrantBuilder = (id: StepId): GrantBuilder => {
   const reads = [...OPERATION_STREAMS, ...listExtraStreams(id)];
-  return (deployment, own) => [
-    ...allowLedger(deployment, own, reads, ['op', 'abort']),
-    ...(verifiesVotes(id) ? allowVerifyVotes(own) : []),
-    ...getStepOwnGrants(id, deployment, own),
+  return (deployment, ownArns) => [
+    ...allowLedger(deployment, ownArns, reads, ['op', 'abort']),
+    ...(verifiesVotes(id) ? allowVerifyVotes(ownArns) : []),
+    ...getStepOwnGrants(id, deployment, ownArns),
   ];
 };
 
@@ -151,9 +151,9 @@ const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
 
 const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
   // Open to the internet: it may hand a request over and read what proves that Slack sent it. Nothing else.
-  slack: (deployment, own) => [
+  slack: (deployment, ownArns) => [
     ...allowInvoke(deployment, 'command', 'approve'),
-    ...allowReadSecrets(own, 'signing', 'botToken', 'selfTest'),
+    ...allowReadSecrets(ownArns, 'signing', 'botToken', 'selfTest'),
   ],
   // Every principal with the right to call its URL reaches this function. It may only hand a request over.
   api: (deployment) => allowInvoke(deployment, 'command', 'approve'),
@@ -162,12 +162,12 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowInvoke(deployment, 'watch'),
     { sid: 'Secrets', actions: ['secretsmanager:GetSecretValue'], resources: [webhookSecretArn] },
   ],
-  command: (deployment, own) => [
-    ...allowReadSecrets(own, 'signing', 'botToken', 'selfTest'),
+  command: (deployment, ownArns) => [
+    ...allowReadSecrets(ownArns, 'signing', 'botToken', 'selfTest'),
     ...allowInvoke(deployment, 'approve'),
     ...allowLedger(
       deployment,
-      own,
+      ownArns,
       ['app', 'drill', 'lock', 'ready', 'watch', 'placement', ...OPERATION_STREAMS, 'view'],
       ['app', 'drill', 'lock', 'op'],
     ),
@@ -175,61 +175,66 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowDescribeExecutions(deployment),
   ],
   // The only one that may write votes; beside them it may append an abort, before or after the point of no return.
-  approve: (deployment, own) => [
-    ...allowReadSecrets(own, 'signing', 'botToken', 'selfTest'),
+  approve: (deployment, ownArns) => [
+    ...allowReadSecrets(ownArns, 'signing', 'botToken', 'selfTest'),
     // The lock tells which operation `/dr abort <application>` means.
-    ...allowLedger(deployment, own, ['app', ...listArmedStreams(deployment), ...OPERATION_STREAMS], ['vote', 'abort']),
+    ...allowLedger(
+      deployment,
+      ownArns,
+      ['app', ...listArmedStreams(deployment), ...OPERATION_STREAMS],
+      ['vote', 'abort'],
+    ),
     ...allowSendTaskSuccess(),
   ],
   // It posts to Slack, and cannot pose as Slack: it may not read what proves that a request is Slack's.
-  notify: (deployment, own) => [
-    ...allowReadSecrets(own, 'botToken'),
+  notify: (deployment, ownArns) => [
+    ...allowReadSecrets(ownArns, 'botToken'),
     // A report compares with earlier runs, and has the findings; what a drill showed by itself is written down with it.
-    ...allowLedger(deployment, own, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
-    ...allowReadStream(own),
+    ...allowLedger(deployment, ownArns, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
+    ...allowReadStream(ownArns),
   ],
-  reminders: (deployment, own) => [
-    ...allowReadSecrets(own, 'botToken'),
-    ...allowLedger(deployment, own, ['app', 'drill', 'lock', ...OPERATION_STREAMS], ['drill']),
+  reminders: (deployment, ownArns) => [
+    ...allowReadSecrets(ownArns, 'botToken'),
+    ...allowLedger(deployment, ownArns, ['app', 'drill', 'lock', ...OPERATION_STREAMS], ['drill']),
   ],
-  crashed: (deployment, own) => allowLedger(deployment, own, OPERATION_STREAMS, ['op']),
-  undelivered: (_, own) => allowReadSecrets(own, 'signing', 'botToken'),
+  crashed: (deployment, ownArns) => allowLedger(deployment, ownArns, OPERATION_STREAMS, ['op']),
+  undelivered: (_, ownArns) => allowReadSecrets(ownArns, 'signing', 'botToken'),
   // It plays a person at the front door, and may read in the ledger what becomes of the request.
-  'self-test': (deployment, own) => [
-    ...allowReadSecrets(own, 'selfTest'),
-    ...allowLedger(deployment, own, OPERATION_STREAMS, []),
+  'self-test': (deployment, ownArns) => [
+    ...allowReadSecrets(ownArns, 'selfTest'),
+    ...allowLedger(deployment, ownArns, OPERATION_STREAMS, []),
   ],
   // The reconciler works without a request: on dead executions, an unfenced home, and pre-warmed capacity.
-  reconciler: (deployment, own) => [
-    ...allowLedger(deployment, own, ['app', 'placement', 'shape', ...OPERATION_STREAMS, 'view'], ['op', 'shape']),
+  reconciler: (deployment, ownArns) => [
+    ...allowLedger(deployment, ownArns, ['app', 'placement', 'shape', ...OPERATION_STREAMS, 'view'], ['op', 'shape']),
     ...allowStartExecutions(deployment),
     ...allowDescribeExecutions(deployment),
     ...allowInvoke(deployment, 'notify', 'readiness'),
   ],
   // The watch checks applications from outside, records news and notifies people. It cannot start an operation or vote.
-  watch: (deployment, own) => [
-    ...allowReadSecrets(own, 'botToken'),
-    ...allowLedger(deployment, own, ['app', 'watch', 'placement', ...OPERATION_STREAMS], ['watch', 'placement']),
+  watch: (deployment, ownArns) => [
+    ...allowReadSecrets(ownArns, 'botToken'),
+    ...allowLedger(deployment, ownArns, ['app', 'watch', 'placement', ...OPERATION_STREAMS], ['watch', 'placement']),
     ...allowInvokeIfArmed(deployment, 'command'),
     ...allowPage(deployment),
   ],
   // Readiness checks everything that an application needs, records the result, and notifies people of changes.
-  readiness: (deployment, own) => [
-    ...allowReadSecrets(own, 'botToken'),
-    ...allowLedger(deployment, own, ['app', 'ready', ...OPERATION_STREAMS], ['ready']),
+  readiness: (deployment, ownArns) => [
+    ...allowReadSecrets(ownArns, 'botToken'),
+    ...allowLedger(deployment, ownArns, ['app', 'ready', ...OPERATION_STREAMS], ['ready']),
     ...allowListExecutions(deployment),
   ],
-  released: (deployment, own) => allowLedger(deployment, own, ['app', ...OPERATION_STREAMS], ['op']),
+  released: (deployment, ownArns) => allowLedger(deployment, ownArns, ['app', ...OPERATION_STREAMS], ['op']),
   // It compares the ends of all streams with what it kept of them.
-  archive: (deployment, own) => [
-    ...allowLedger(deployment, own, STREAM_KINDS, [], { follows: false }),
-    ...allowReadStream(own),
-    ...allowWriteArchive(own),
+  archive: (deployment, ownArns) => [
+    ...allowLedger(deployment, ownArns, STREAM_KINDS, [], { follows: false }),
+    ...allowReadStream(ownArns),
+    ...allowWriteArchive(ownArns),
     ...allowExportRunbooks(deployment),
   ],
   // It sees what runs, and writes into its thread that it was overridden.
-  'deploy-guard': (deployment, own) => [
-    ...allowLedger(deployment, own, ['app', ...OPERATION_STREAMS], ['op']),
+  'deploy-guard': (deployment, ownArns) => [
+    ...allowLedger(deployment, ownArns, ['app', ...OPERATION_STREAMS], ['op']),
     ...allowListExecutions(deployment),
   ],
   relay: allowRelayPages,
@@ -242,10 +247,10 @@ export const STREAM_READERS = ['notify', 'archive'] as const;
  * Events that Lambda gave up on go to a function that notifies people, or to a queue with an alarm. The function's own
  * role sends them.
  */
-function allowFailureDestination(spec: FunctionSpec, deployment: DeploymentTarget, own: OwnArns): readonly Grant[] {
+function allowFailureDestination(spec: FunctionSpec, deployment: DeploymentTarget, ownArns: OwnArns): readonly Grant[] {
   if (spec.onFailure !== undefined)
     return [{ ...requireSingle(allowInvoke(deployment, spec.onFailure)), sid: 'GivenUp' }];
-  return isAsynchronous(spec) || STREAM_READERS.some((name) => name === spec.name) ? allowSendDropped(own) : [];
+  return isAsynchronous(spec) || STREAM_READERS.some((name) => name === spec.name) ? allowSendDropped(ownArns) : [];
 }
 
 /**
@@ -261,17 +266,21 @@ export const isAsynchronous = (spec: FunctionSpec): boolean =>
   ['notify', 'relay'].includes(spec.name);
 
 /** Everything that the role of a function grants. Throws for a function that has no line here. */
-export function getFunctionGrants(spec: FunctionSpec, deployment: DeploymentTarget, own: OwnArns): readonly Grant[] {
+export function getFunctionGrants(
+  spec: FunctionSpec,
+  deployment: DeploymentTarget,
+  ownArns: OwnArns,
+): readonly Grant[] {
   const { name } = spec;
   const step = parseStepId(name);
   const grants = step !== undefined ? createStepGrantBuilder(step) : FUNCTION_GRANTS[name];
   if (grants === undefined) throw new Error(`infra/grants.ts says nothing of the function ${name}`);
   return [
     ...allowWriteLogs(deployment, name),
-    ...grants(deployment, own),
+    ...grants(deployment, ownArns),
     ...getApplicationGrants(name, scopeToAccount(deployment, undefined)),
     ...allowAssumeRoles(name, deployment),
-    ...allowFailureDestination(spec, deployment, own),
+    ...allowFailureDestination(spec, deployment, ownArns),
     ...(needsLease(spec, deployment.config) ? allowLease(deployment, name) : []),
   ];
 }
@@ -302,8 +311,8 @@ function allowAssumeRoles(name: string, deployment: DeploymentTarget): readonly 
 }
 
 function requireSingle(grants: readonly Grant[]): Grant {
-  const [grant, ...more] = grants;
-  if (grant === undefined || more.length > 0) throw new Error('one grant is expected here');
+  const [grant, ...extraGrants] = grants;
+  if (grant === undefined || extraGrants.length > 0) throw new Error('one grant is expected here');
   return grant;
 }
 

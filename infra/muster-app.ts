@@ -42,13 +42,13 @@ export function addStacks(app: Stage, config: Config): MusterStacks {
     runbookUrl: runbook = 'docs/operate.md',
     warmReceiver: warm,
     tags,
-    ...choices
+    ...otherSettings
   } = applyContextFlags(app, config.deployment);
   // It belongs to one deployment, so no file has it (core/features/deploy-check/deploys.ts).
   const deployDuringOperation = getContextFlag(app, 'deployDuringOperation');
   // CDK sets it before it deploys, so a failed first deployment could not be removed. The ledger and its key are kept in
   // any case.
-  const terminationProtection = choices.protected;
+  const terminationProtection = otherSettings.protected;
   // Deployed with another account's credentials, the app still describes Muster's stacks in its own.
   const account = config.account ?? process.env['CDK_DEFAULT_ACCOUNT'];
   const inOwnAccount = scopeToAccount(deployment, undefined);
@@ -89,7 +89,7 @@ export function addStacks(app: Stage, config: Config): MusterStacks {
         home,
       }),
   );
-  const others = listOtherAccounts(config).map((other) => {
+  const otherAccounts = listOtherAccounts(config).map((other) => {
     const otherAccount = { region: deployment.region, account: other.id };
     return {
       access: new AccessStack(app, accessStackName(other.id), {
@@ -103,11 +103,11 @@ export function addStacks(app: Stage, config: Config): MusterStacks {
       stop: addStopStack(`Stop-${other.id}`, { deployment: scopeToAccount(deployment, other.id), env: otherAccount }),
     };
   });
-  const added: MusterStacks = { muster, stop, homes, others };
+  const stacks: MusterStacks = { muster, stop, homes, others: otherAccounts };
   const allTags = { application: 'muster', 'muster-prefix': deployment.prefix, ...tags };
-  for (const stack of listStacks(added))
+  for (const stack of listStacks(stacks))
     for (const [key, value] of Object.entries(allTags)) Tags.of(stack).add(key, value);
-  return added;
+  return stacks;
 }
 
 /** Every stack, Muster's own first. */

@@ -123,13 +123,13 @@ function stepStates({ id, comment }: StepDefinition, exits: Exits, waitingState?
  * The states behind a part that failed for good: the function `crashed` writes it to the ledger, where people decide.
  * Whatever is broken there, too, the operation goes on trying: it never ends because something crashed.
  */
-function crashStates(name: string, about: string, exits: Exits & { readonly again: string }): States {
+function crashStates(name: string, blamedStep: string, exits: Exits & { readonly again: string }): States {
   return {
     [`${name}-crashed`]: invokeTask({
       comment: `Writes to the ledger that ${name} failed for good, and asks people.`,
       function: 'crashed',
       timeout_s: functionTimeout_s('crashed'),
-      step: about,
+      step: blamedStep,
       error: '$.error',
       next: `${name}-crashed-next`,
       caught: `${name}-crashed-wait`,
@@ -177,8 +177,8 @@ function approvalStates(part: Extract<FlowNode, { kind: 'approval' }>, exits: Ex
  */
 function parallelStates(part: Extract<FlowNode, { kind: 'together' }>, exits: Exits): States {
   const { name, branches } = part;
-  const [about] = flattenSteps(branches[0] ?? []);
-  if (about === undefined) throw new Error(`${name}: its first branch has no step`);
+  const [blamedStep] = flattenSteps(branches[0] ?? []);
+  if (blamedStep === undefined) throw new Error(`${name}: its first branch has no step`);
   return {
     [name]: {
       Type: 'Parallel',
@@ -189,7 +189,7 @@ function parallelStates(part: Extract<FlowNode, { kind: 'together' }>, exits: Ex
       Next: exits.done,
     },
     [`${name}-wait`]: waitState(name, name),
-    ...crashStates(name, about.id, { ...exits, again: `${name}-wait` }),
+    ...crashStates(name, blamedStep.id, { ...exits, again: `${name}-wait` }),
   };
 }
 
@@ -244,15 +244,15 @@ function waitState(name: string, next: string): State {
  * A path that is missing ends an execution with States.Runtime, which nothing can catch
  * (https://docs.aws.amazon.com/step-functions/latest/dg/concepts-error-handling.html): so presence is asked first.
  */
-function choiceState(comment: string, to: Exits & { readonly again: string; readonly unknown: string }): State {
+function choiceState(comment: string, targets: Exits & { readonly again: string; readonly unknown: string }): State {
   const status = '$.result.answer.status';
   const wait_s = '$.result.answer.wait_s';
   return {
     Type: 'Choice',
     Comment: comment,
     Choices: [
-      { Not: { Variable: status, IsPresent: true }, Next: to.unknown },
-      { Variable: status, StringEquals: 'done', Next: to.done },
+      { Not: { Variable: status, IsPresent: true }, Next: targets.unknown },
+      { Variable: status, StringEquals: 'done', Next: targets.done },
       {
         And: [
           { Variable: status, StringEquals: 'again' },
@@ -260,12 +260,12 @@ function choiceState(comment: string, to: Exits & { readonly again: string; read
           { Variable: wait_s, NumericGreaterThanEquals: 1 },
           { Variable: wait_s, NumericLessThanEquals: 3600 },
         ],
-        Next: to.again,
+        Next: targets.again,
       },
-      ...(to.ask === undefined ? [] : [{ Variable: status, StringEquals: 'ask', Next: to.ask }]),
-      { Variable: status, StringEquals: 'stop', Next: to.stop },
+      ...(targets.ask === undefined ? [] : [{ Variable: status, StringEquals: 'ask', Next: targets.ask }]),
+      { Variable: status, StringEquals: 'stop', Next: targets.stop },
     ],
-    Default: to.unknown,
+    Default: targets.unknown,
   };
 }
 

@@ -106,10 +106,10 @@ export function callbackTask(options: TaskOptions & { readonly failed: string })
 }
 
 /** `${Prefix}` is filled in at deployment; the context object is the same inside a Parallel's branches. */
-function taskParameters(options: TaskOptions, more: Readonly<Record<string, string>>): object {
+function taskParameters(options: TaskOptions, extraPayload: Readonly<Record<string, string>>): object {
   return {
     FunctionName: `\${Prefix}-${options.function}`,
-    Payload: { 'operation.$': '$$.Execution.Input.operation', step: options.step, ...more },
+    Payload: { 'operation.$': '$$.Execution.Input.operation', step: options.step, ...extraPayload },
   };
 }
 

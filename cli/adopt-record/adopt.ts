@@ -31,17 +31,17 @@ export async function adoptRecord(
 ): Promise<number> {
   const { terminal } = dependencies;
   const names = listRecordNames(traffic).join(', ');
-  const before = await readSets(dependencies, traffic);
+  const oldSets = await readSets(dependencies, traffic);
   const pair = listPairSets(traffic, await findPrimaryCheck(dependencies, traffic));
-  const changes = diffRecordSets(before, pair);
+  const changes = diffRecordSets(oldSets, pair);
   if (changes.length === 0) {
     terminal.print(`The failover pair of ${names} is there already. Nothing was changed.`);
     return 0;
   }
-  const blockers = findPairBlockers(before, traffic);
+  const blockers = findPairBlockers(oldSets, traffic);
   if (blockers.length > 0) throw new AdoptionError(blockers.join('.\n'));
   await requireFlagCheck(dependencies, traffic, { isNew: true });
-  const unreadCheckIds = await requireHomeChecks(dependencies, traffic, before, pair);
+  const unreadCheckIds = await requireHomeChecks(dependencies, traffic, oldSets, pair);
   terminal.print(`One change batch for the hosted zone ${traffic.hostedZoneId}:\n${formatChanges(changes)}`);
   for (const id of unreadCheckIds)
     terminal.print(`Route 53's API does not show whether ${id} is healthy: check it in the console.`);
@@ -50,11 +50,11 @@ export async function adoptRecord(
     if (answer?.trim().toLowerCase() !== 'yes') throw new AdoptionError('you did not answer yes');
     // The question may have been open for long.
     await requireFlagCheck(dependencies, traffic, { isNew: false });
-    await requireHomeChecks(dependencies, traffic, before, pair);
+    await requireHomeChecks(dependencies, traffic, oldSets, pair);
   }
   // Printed first, because the answer to the change may be lost.
   terminal.print(
-    `Keep this command. It undoes the change:\n${formatUndoCommand(traffic, diffRecordSets(pair, before))}`,
+    `Keep this command. It undoes the change:\n${formatUndoCommand(traffic, diffRecordSets(pair, oldSets))}`,
   );
   return sendChanges(dependencies, traffic, changes, pair);
 }
@@ -71,11 +71,11 @@ async function readSets({ route53 }: AdoptDependencies, traffic: StopTraffic): P
 async function requireHomeChecks(
   dependencies: AdoptDependencies,
   traffic: StopTraffic,
-  before: readonly RecordSet[],
+  oldSets: readonly RecordSet[],
   pair: readonly RecordSet[],
 ): Promise<readonly string[]> {
   const exemptCheckIds = [traffic.healthCheckId, ...pair.map(({ HealthCheckId }) => HealthCheckId)];
-  const currentCheckIds = before.filter((set) => routesHome(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
+  const currentCheckIds = oldSets.filter((set) => routesHome(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
   const unreadCheckIds: string[] = [];
   for (const id of new Set([traffic.homeCheckId, ...currentCheckIds])) {
     if (id !== undefined && !exemptCheckIds.includes(id) && !(await requireHomeCheck(dependencies, id)))
@@ -97,9 +97,9 @@ async function sendChanges(
   );
   if (!sent.ok) {
     // The SDK repeats a call whose answer was lost, and Route 53 then refuses it. So only the zone tells.
-    const now = await tryCall(readSets(dependencies, traffic));
-    if (!now.ok || diffRecordSets(now.value, pair).length > 0) {
-      if (now.ok && sent.failure.kind === 'refused') {
+    const currentSets = await tryCall(readSets(dependencies, traffic));
+    if (!currentSets.ok || diffRecordSets(currentSets.value, pair).length > 0) {
+      if (currentSets.ok && sent.failure.kind === 'refused') {
         throw new AdoptionError(`Route 53 refused the batch (${sent.failure.text})`);
       }
       terminal.printError(`Route 53 did not confirm the change (${sent.failure.text}). Run this command again.`);
@@ -119,10 +119,10 @@ async function sendChanges(
   return 0;
 }
 
-const IN_SYNC_WITHIN_MS = 180_000;
+const IN_SYNC_TIMEOUT_MS = 180_000;
 
 async function waitForInSync({ route53, timer }: AdoptDependencies, Id: string | undefined): Promise<boolean> {
-  const until_ms = timer.now_ms() + IN_SYNC_WITHIN_MS;
+  const until_ms = timer.now_ms() + IN_SYNC_TIMEOUT_MS;
   while (timer.now_ms() < until_ms) {
     const change = await tryCall(route53.send(new GetChangeCommand({ Id })));
     if (change.ok && change.value.ChangeInfo?.Status === 'INSYNC') return true;

@@ -5,7 +5,7 @@ import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
 import {
   readCheckers,
   readHealthCheck,
-  SETTLES_WITHIN_MINUTES,
+  SETTLE_TIMEOUT_MINUTES,
   type Timer,
   waitForStableStatus,
 } from '../../lambdas/aws/health-check.ts';
@@ -52,7 +52,7 @@ export async function requireFlagCheck(
   const reports = await (isNew ? waitForStableStatus(route53, id, config, timer) : readCheckers(route53, id));
   if (reports === undefined || reports.length === 0) {
     throw new AdoptionError(
-      `the checkers of ${id} gave no steady result within ${SETTLES_WITHIN_MINUTES} minutes. Read their reports in the Route 53 console`,
+      `the checkers of ${id} gave no steady result within ${SETTLE_TIMEOUT_MINUTES} minutes. Read their reports in the Route 53 console`,
     );
   }
   if (isPassing(reports)) throw new AdoptionError(`the flag s3://${flag.bucket}/${flag.key} exists. ${PROMOTED_HINT}`);
@@ -81,16 +81,16 @@ export async function requireHomeCheck(dependencies: AdoptDependencies, id: stri
 export async function findPrimaryCheck({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<string> {
   const { healthCheckId, homeCheckId } = traffic;
   if (homeCheckId === undefined) return healthCheckId;
-  const wanted = [healthCheckId, homeCheckId].toSorted().join();
+  const childIdsKey = [healthCheckId, homeCheckId].toSorted().join();
   for await (const { HealthChecks = [] } of paginateListHealthChecks({ client: route53 }, {})) {
-    const found = HealthChecks.find(
+    const calculatedCheck = HealthChecks.find(
       ({ HealthCheckConfig: config }) =>
-        config?.ChildHealthChecks?.toSorted().join() === wanted &&
+        config?.ChildHealthChecks?.toSorted().join() === childIdsKey &&
         config.HealthThreshold === 2 &&
         config.Inverted !== true &&
         config.Disabled !== true,
     );
-    if (found?.Id !== undefined) return found.Id;
+    if (calculatedCheck?.Id !== undefined) return calculatedCheck.Id;
   }
   throw new AdoptionError(
     `no CALCULATED health check needs both ${healthCheckId} and ${homeCheckId}. Deploy the stack Stop, which creates it`,

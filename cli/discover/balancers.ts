@@ -39,7 +39,7 @@ export function sortPublicFirst(
     const ports = findTargetGroups(inventory.targetGroups.items, arn)[0]?.ports ?? [];
     const isPublic = findBalancersForGroups([arn], inventory).some((balancer) => !balancer.isInternal);
     return [preferredArns.includes(arn), isPublic, ports.includes(443), ports.includes(80)].reduce(
-      (sum, is) => 2 * sum + Number(is),
+      (sum, isMet) => 2 * sum + Number(isMet),
       0,
     );
   };
@@ -69,13 +69,13 @@ export function findCounterpartBalancer(
       findCounterpart(group, otherRegion.groups.items, getName, regions),
     ),
   ];
-  const found = findOnlyPublicBalancer(
+  const counterpartBalancer = findOnlyPublicBalancer(
     findBalancersForGroups(
       counterparts.flatMap((each) => each?.targetGroupArns ?? []),
       otherRegion,
     ),
   );
-  if (found !== undefined) return foundValue(found);
+  if (counterpartBalancer !== undefined) return foundValue(counterpartBalancer);
   return searchCounterpart(balancer, sourceRegion.loadBalancers.items, otherRegion.loadBalancers, {
     nameOf: getName,
     shownAs: (balancer) => balancer.host,

@@ -18,12 +18,12 @@ interface Member {
 export function readCaches(pair: RegionPair, reader: AccountReader): Promise<Listing<CacheConfig>> {
   const elasticache = new ElastiCacheClient(createCliClientConfig(pair.standby));
   return reader.list(pair.standby, 'elasticache:DescribeGlobalReplicationGroups', async () => {
-    const found = await readAllPages(async (marker) => {
+    const datastores = await readAllPages(async (marker) => {
       const input = { ShowMemberInfo: true, ...withMarker('Marker', marker) };
       const page = await elasticache.send(new DescribeGlobalReplicationGroupsCommand(input));
       return { items: page.GlobalReplicationGroups, next: page.Marker };
     });
-    const members = found.flatMap(({ GlobalReplicationGroupId: globalDatastore = '', Members = [] }) =>
+    const members = datastores.flatMap(({ GlobalReplicationGroupId: globalDatastore = '', Members = [] }) =>
       Members.map((member) => ({
         globalDatastore,
         region: member.ReplicationGroupRegion,
@@ -46,8 +46,8 @@ export function listTerraformCaches(resources: readonly TerraformResource[], pai
     .filter(({ type }) => type === 'aws_elasticache_global_replication_group')
     .flatMap(({ of }) => {
       const globalDatastore = asString(of['global_replication_group_id']) || asString(of['id']);
-      const own = findGroups([`in ${globalDatastore}`, asString(of['primary_replication_group_id'])]);
-      return own.map((resource) => ({ globalDatastore, region: resource.region, id: idOf(resource) }));
+      const memberGroups = findGroups([`in ${globalDatastore}`, asString(of['primary_replication_group_id'])]);
+      return memberGroups.map((resource) => ({ globalDatastore, region: resource.region, id: idOf(resource) }));
     });
   return pairMembers(members, pair);
 }
@@ -56,7 +56,7 @@ function pairMembers(members: readonly Member[], { home, standby }: RegionPair):
   const findMembers = indexBy(members, (member) => member.globalDatastore);
   return [...new Set(members.map((member) => member.globalDatastore))].flatMap((globalDatastore) => {
     const idIn = (region: string) => findMembers(globalDatastore).find((member) => member.region === region)?.id;
-    const [atHome, atStandby] = [idIn(home), idIn(standby)];
-    return atHome && atStandby ? [{ globalDatastore, home: atHome, standby: atStandby }] : [];
+    const [homeId, standbyId] = [idIn(home), idIn(standby)];
+    return homeId && standbyId ? [{ globalDatastore, home: homeId, standby: standbyId }] : [];
   });
 }

@@ -14,16 +14,18 @@ export async function withCertificates(
   records: readonly AliasRecord[],
   reader: AccountReader,
 ): Promise<RegionInventory> {
-  const used = [...inventory.services.items, ...inventory.groups.items].flatMap((each) => each.targetGroupArns);
-  const unnamed = findBalancersForGroups(used, inventory).filter(
+  const usedGroupArns = [...inventory.services.items, ...inventory.groups.items].flatMap(
+    (each) => each.targetGroupArns,
+  );
+  const balancersWithoutRecord = findBalancersForGroups(usedGroupArns, inventory).filter(
     ({ host }) => !records.some((record) => record.target === host),
   );
-  const certified = new Map<LoadBalancer, readonly string[]>();
+  const namesByBalancer = new Map<LoadBalancer, readonly string[]>();
   // One after the other: a large account has hundreds, and would be throttled.
-  for (const balancer of unnamed)
-    certified.set(balancer, await readCertificateNames(balancer.arn, inventory.region, reader));
+  for (const balancer of balancersWithoutRecord)
+    namesByBalancer.set(balancer, await readCertificateNames(balancer.arn, inventory.region, reader));
   const items = inventory.loadBalancers.items.map((item) => {
-    const names = certified.get(item);
+    const names = namesByBalancer.get(item);
     return names === undefined ? item : { ...item, certified: { names, hostedZoneId: undefined } };
   });
   return { ...inventory, loadBalancers: { ...inventory.loadBalancers, items } };

@@ -79,31 +79,37 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
   const records = listPublicRecords(inventory);
   const names = [...new Set(records.map((record) => record.name))];
   const sideOf = (name: string): Side | undefined => findOnlyEnd(inventory, name)?.side;
-  const findTwins = indexBy(names, removeLocationLabels);
+  const findSameBaseNames = indexBy(names, removeLocationLabels);
   const isNamedAfterRegion = (name: string): boolean => {
     const end = findOnlyEnd(inventory, name);
     if (end === undefined) return false;
     if (hasRegionCode(name, inventory.standby.region)) return true;
     const hasOtherName = (): boolean => listNamesLeadingTo(inventory, end.host).length > 1;
     if (hasRegionCode(name, inventory.home.region) && hasOtherName()) return true;
-    const twins = findTwins(removeLocationLabels(name)).filter((twin) => (sideOf(twin) ?? end.side) !== end.side);
+    const otherSideNames = findSameBaseNames(removeLocationLabels(name)).filter(
+      (otherName) => (sideOf(otherName) ?? end.side) !== end.side,
+    );
     // Of `app` and `app-dr`, the first is the users' name.
     const labelCount = name.split(/[.-]/).length;
-    return twins.length > 0 && labelCount > removeLocationLabels(name).split(/[.-]/).filter(Boolean).length;
+    return otherSideNames.length > 0 && labelCount > removeLocationLabels(name).split(/[.-]/).filter(Boolean).length;
   };
   const origins = (inventory.edges ?? [])
     .filter((edge) => new Set(edge.origins.flatMap((host) => sideOf(host) ?? [])).size > 1)
     .flatMap((edge) => edge.origins);
   const routedTargets = records.filter((record) => record.set !== undefined).map((record) => record.target);
-  const isOwnName = (name: string): boolean => resolveSets(inventory, name).length > 0 && sideOf(name) !== undefined;
-  const regional = new Set([...[...routedTargets, ...origins].filter(isOwnName), ...names.filter(isNamedAfterRegion)]);
+  const isSingleRegionName = (name: string): boolean =>
+    resolveSets(inventory, name).length > 0 && sideOf(name) !== undefined;
+  const regional = new Set([
+    ...[...routedTargets, ...origins].filter(isSingleRegionName),
+    ...names.filter(isNamedAfterRegion),
+  ]);
   for (const name of regional)
-    for (const { target } of findSets(inventory, name)) if (isOwnName(target)) regional.add(target);
+    for (const { target } of findSets(inventory, name)) if (isSingleRegionName(target)) regional.add(target);
   return regional;
 });
 
 /** Returns where a record set leads, if a move must change the set itself and no name behind it. */
 export function findDecidedEnd(inventory: Inventory, { target }: AliasRecord): ChainEnd | undefined {
-  const isLast = findSide(inventory, target) !== undefined || listRegionalNames(inventory).has(target);
-  return isLast ? findOnlyEnd(inventory, target) : undefined;
+  const isRegionalTarget = findSide(inventory, target) !== undefined || listRegionalNames(inventory).has(target);
+  return isRegionalTarget ? findOnlyEnd(inventory, target) : undefined;
 }

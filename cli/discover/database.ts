@@ -35,8 +35,8 @@ export function findDatabase(inventory: Inventory, { words, only }: DatabaseHint
   const nameMatches = findDatabasesNamedAfter(words, inventory);
   const [draft, ...others] = nameMatches.length === 0 && only ? usable : nameMatches;
   if (draft !== undefined && others.length === 0) {
-    const atHome = findCluster(draft.home, inventory.home);
-    return foundValue(atHome?.instances === undefined ? draft : { ...draft, instances: atHome.instances });
+    const homeCluster = findCluster(draft.home, inventory.home);
+    return foundValue(homeCluster?.instances === undefined ? draft : { ...draft, instances: homeCluster.instances });
   }
   return toSearchResult<DatabaseDraft>(undefined, globals, listUsableNames(inventory));
 }
@@ -62,9 +62,12 @@ export const listUsableDatabases = memoize((inventory: Inventory): readonly Data
 function listReplicaPairs({ home, standby }: Inventory): readonly DatabaseDraft[] {
   return standby.unmoved.items.flatMap(({ name, source = '', engine = '' }) => {
     const id = getArnClusterId(source);
-    const atHome = home.unmoved.items.find((item) => item.kind === 'aws_db_instance' && item.name.toLowerCase() === id);
-    const isSupported = [engine, atHome?.engine].every((named) => !named || REPLICA_ENGINES.includes(named));
-    if (getArnRegion(source) !== home.region || !source.includes(':db:') || atHome?.source || !isSupported) return [];
+    const homeCluster = home.unmoved.items.find(
+      (item) => item.kind === 'aws_db_instance' && item.name.toLowerCase() === id,
+    );
+    const isSupported = [engine, homeCluster?.engine].every((named) => !named || REPLICA_ENGINES.includes(named));
+    if (getArnRegion(source) !== home.region || !source.includes(':db:') || homeCluster?.source || !isSupported)
+      return [];
     return [{ isReplica: true, globalCluster: id, home: foundValue(id), standby: foundValue(name.toLowerCase()) }];
   });
 }
@@ -109,16 +112,16 @@ export function findDatabasesNamedAfter(nameStems: readonly string[], inventory:
  */
 const listGlobalClusters = memoize(({ globals, home, standby }: Inventory): Listing<GlobalCluster> => {
   const clusters = [...home.clusters.items, ...standby.clusters.items];
-  const known = new Set(globals.items.map((item) => item.id));
+  const listedIds = new Set(globals.items.map((item) => item.id));
   const unlisted = [...new Map(clusters.map((cluster) => [cluster.globalCluster, cluster])).values()].flatMap(
     ({ globalCluster: id, engine, version }) =>
-      id === undefined || known.has(id)
+      id === undefined || listedIds.has(id)
         ? []
         : [{ id, engine, version, members: partialListing([]), writer: undefined }],
   );
   const items = [...globals.items, ...unlisted].map((global) => {
-    const joined = findByGlobal(clusters, global.id).map((cluster) => cluster.arn);
-    return { ...global, members: { ...global.members, items: [...new Set([...global.members.items, ...joined])] } };
+    const memberArns = findByGlobal(clusters, global.id).map((cluster) => cluster.arn);
+    return { ...global, members: { ...global.members, items: [...new Set([...global.members.items, ...memberArns])] } };
   });
   return { items, isComplete: globals.isComplete && unlisted.length === 0 };
 });
@@ -134,15 +137,15 @@ function findMember(
   const member = cluster.members.items.find((arn) => getArnRegion(arn) === regionInventory.region);
   if (member !== undefined) return foundValue(getArnClusterId(member));
   if (cluster.members.isComplete) return { is: 'absent' };
-  return undetermined(listFreeClusters(inventory, regionInventory));
+  return undetermined(listUnattachedClusters(inventory, regionInventory));
 }
 
-const listFreeClusters = memoize(
+const listUnattachedClusters = memoize(
   (inventory: Inventory, { clusters }: RegionInventory): readonly string[] => {
-    const taken = new Set(
+    const memberIds = new Set(
       listGlobalClusters(inventory).items.flatMap((item) => item.members.items.map(getArnClusterId)),
     );
-    return clusters.items.map((item) => item.id).filter((id) => !taken.has(id));
+    return clusters.items.map((item) => item.id).filter((id) => !memberIds.has(id));
   },
   (regionInventory) => regionInventory,
 );

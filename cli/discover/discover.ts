@@ -60,9 +60,13 @@ async function discover(args: readonly string[]): Promise<number> {
 }
 
 /** A shell that expands `--tfstate *.tfstate` puts all files but the first behind the flag. Throws UsageError. */
-export function listStateFiles(named: readonly string[] = [], others: readonly string[] = []): readonly string[] {
-  if (named.length === 0 && others[0] !== undefined) throw new UsageError(`Unexpected argument '${others[0]}'`);
-  return [...named, ...others];
+export function listStateFiles(
+  flagFiles: readonly string[] = [],
+  extraFiles: readonly string[] = [],
+): readonly string[] {
+  if (flagFiles.length === 0 && extraFiles[0] !== undefined)
+    throw new UsageError(`Unexpected argument '${extraFiles[0]}'`);
+  return [...flagFiles, ...extraFiles];
 }
 
 export interface DiscoveryScope {
@@ -123,12 +127,12 @@ function listDistinctFailures({ unread }: AccountReader): AccountReader['unread'
 export function formatDiscoverySummary(
   { problems, warnings, notes, unread }: DiscoveryResult,
   out: string,
-  next = 'doctor',
+  nextCommand = 'doctor',
 ): string {
   const file = out === '-' ? 'The text' : out;
   const lines = [
     problems.length === 0
-      ? `${file} is complete. Read it, then: npx muster ${next}`
+      ? `${file} is complete. Read it, then: npx muster ${nextCommand}`
       : `${file} is written; ${problems.length} ${problems.length === 1 ? 'key is' : 'keys are'} left to fill in:`,
     ...problems.map(({ key, fix }) => `  ${key}: ${fix}`),
     ...warnings.map(({ key, value, fix }) => `warning: ${key} is ${value}: ${fix}`),

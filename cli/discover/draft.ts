@@ -65,10 +65,10 @@ export function draftApplications(inventory: Inventory): readonly ApplicationDra
     only: fronts.length === 1,
   };
   const drafts = fronts.map((front) => draftApplication(front, inventory, context));
-  const free = inventory.home.services.items
+  const unclaimedServices = inventory.home.services.items
     .map((item) => `${item.cluster}/${item.name}`)
     .filter((name) => !context.claimed.has(name));
-  return drafts.map((draft) => ({ ...draft, free }));
+  return drafts.map((draft) => ({ ...draft, free: unclaimedServices }));
 }
 
 function draftApplication(front: Front, inventory: Inventory, context: DraftContext): Omit<ApplicationDraft, 'free'> {
@@ -79,8 +79,8 @@ function draftApplication(front: Front, inventory: Inventory, context: DraftCont
   const database = findDatabase(inventory, { words: nameStems, only: context.only });
   const { targetGroups } = inventory.home;
   const frontGroups = services.items.flatMap((service) => service.at.home.targetGroupArns);
-  const [first = []] = sortPublicFirst(frontGroups, inventory.home, front.targetGroupArns);
-  const healthPath = findTargetGroups(targetGroups.items, first)[0]?.healthPath;
+  const [publicGroupArn = []] = sortPublicFirst(frontGroups, inventory.home, front.targetGroupArns);
+  const healthPath = findTargetGroups(targetGroups.items, publicGroupArn)[0]?.healthPath;
   return {
     name,
     database,
@@ -106,7 +106,7 @@ function draftWorkers(
     .filter((pair) => !context.claimed.has(keyOf(pair)))
     .map((pair) => {
       context.claimed.add(keyOf(pair));
-      const short = toConfigKey(toNameStem(pair.home.name, context.regions) || pair.home.name);
-      return { ...pair, name: claimUniqueName(short, names) };
+      const shortName = toConfigKey(toNameStem(pair.home.name, context.regions) || pair.home.name);
+      return { ...pair, name: claimUniqueName(shortName, names) };
     });
 }

@@ -6,16 +6,16 @@ import { formatNameList } from './yaml.ts';
 
 /** Returns the distributions and accelerators that were read, and those that only a record shows. */
 const listEdges = memoize((inventory: Inventory): readonly Edge[] => {
-  const read = inventory.edges ?? [];
-  const hosts = new Set(read.map((edge) => edge.host));
-  const unread = distinctNonEmpty(listPublicRecords(inventory).map((record) => record.target)).flatMap(
+  const readEdges = inventory.edges ?? [];
+  const hosts = new Set(readEdges.map((edge) => edge.host));
+  const inferredEdges = distinctNonEmpty(listPublicRecords(inventory).map((record) => record.target)).flatMap(
     (host): Edge[] => {
       const isAccelerator = host.endsWith('.awsglobalaccelerator.com');
       if (hosts.has(host) || !(isAccelerator || host.endsWith('.cloudfront.net'))) return [];
       return [{ kind: isAccelerator ? 'accelerator' : 'cloudfront', host, aliases: [], origins: [], hasGroup: false }];
     },
   );
-  return [...read, ...unread];
+  return [...readEdges, ...inferredEdges];
 });
 
 const listNames = (inventory: Inventory, { host, aliases }: Edge): readonly string[] =>
@@ -55,14 +55,14 @@ function formatOrigins({ origins, hasGroup }: Edge, isMoved: (host: string) => b
     'give the application one origin whose name is a Route 53 record, such as origin.example.com, and write that name in traffic.record';
   if (origins.length === 0)
     return `, which Muster does not change. Its origins were not read. To move its users, ${todo}`;
-  const [moved, fixed] = [origins.filter(isMoved), origins.filter((host) => !isMoved(host))];
+  const [moved, unmovedOrigins] = [origins.filter(isMoved), origins.filter((host) => !isMoved(host))];
   return [
     moved.length === 0
       ? ''
       : `. Muster moves its origin ${formatNameList(moved)}, and leaves the distribution as it is`,
-    fixed.length === 0
+    unmovedOrigins.length === 0
       ? ''
-      : `. No record that Muster moves decides its origins ${formatNameList(fixed)}: a promote does NOT move these users`,
+      : `. No record that Muster moves decides its origins ${formatNameList(unmovedOrigins)}: a promote does NOT move these users`,
     hasGroup ? '. Its origin group fails over by itself, and only for GET, HEAD and OPTIONS' : '',
     moved.length === 0 ? `. To move them, ${todo}` : '',
   ].join('');

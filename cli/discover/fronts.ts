@@ -22,13 +22,15 @@ export function findFronts(inventory: Inventory): readonly Front[] {
     [...byName.values()].flatMap((records) => findRoutedName(records, inventory) ?? []),
     (name) => name.homeHost,
   );
-  const recorded = [...byHost].flatMap(([host, all]) => {
+  const recorded = [...byHost].flatMap(([host, hostNames]) => {
     // Beside a name that leads to home, a simple one that leads to the standby is the standby's own.
-    const isOwnName = (name: RoutedName): boolean =>
-      name.serves === 'standby' && !name.isRouted && all.some((other) => other.serves === 'home' || other.isRouted);
-    const names = all.filter((name) => !isOwnName(name));
-    const notes = all
-      .filter(isOwnName)
+    const isStandbyOnlyName = (name: RoutedName): boolean =>
+      name.serves === 'standby' &&
+      !name.isRouted &&
+      hostNames.some((other) => other.serves === 'home' || other.isRouted);
+    const names = hostNames.filter((name) => !isStandbyOnlyName(name));
+    const notes = hostNames
+      .filter(isStandbyOnlyName)
       .map(
         ({ record }) =>
           `${record} leads to ${inventory.standby.region} only: it counts as that region's own name, and is not moved`,
@@ -61,52 +63,54 @@ function createFront(
   notes: readonly string[],
   inventory: Inventory,
 ): Front {
-  const [first, ...others] = names.toSorted((a, b) => compareByLength(a.record, b.record));
-  if (first === undefined) throw new Error('a load balancer without a name');
-  const { record, home, standby, mover } = first;
-  const twins = others.filter((name) => name.record === record);
-  const moved = others.filter(
+  const [mainName, ...others] = names.toSorted((a, b) => compareByLength(a.record, b.record));
+  if (mainName === undefined) throw new Error('a load balancer without a name');
+  const { record, home, standby, mover } = mainName;
+  const sameNameInOtherZones = others.filter((name) => name.record === record);
+  const movedNames = others.filter(
     (name) =>
-      name.zoneId === first.zoneId &&
-      name.moverKey === first.moverKey &&
+      name.zoneId === mainName.zoneId &&
+      name.moverKey === mainName.moverKey &&
       (!name.isRouted || name.home.target === home.target),
   );
-  const unmovedNames = others.filter((name) => !moved.includes(name) && !twins.includes(name));
+  const unmovedNames = others.filter((name) => !movedNames.includes(name) && !sameNameInOtherZones.includes(name));
   // A name that only follows the record is what users type, unless it is a longer form of it, such as `www`.
-  const followers = listNamesLeadingTo(inventory, record).filter((name) => !listRegionalNames(inventory).has(name));
-  const [userFacing = record] = followers
+  const aliasNames = listNamesLeadingTo(inventory, record).filter((name) => !listRegionalNames(inventory).has(name));
+  const [userFacing = record] = aliasNames
     .filter((name) => !name.endsWith(`.${record}`) && !isWildcard(name))
     .toSorted(compareByLength);
   const host =
-    followers.length > 0 && (userFacing.length <= record.length || followers.length === 1) ? userFacing : record;
-  const [site = host] = [first, ...moved]
+    aliasNames.length > 0 && (userFacing.length <= record.length || aliasNames.length === 1) ? userFacing : record;
+  const [site = host] = [mainName, ...movedNames]
     .flatMap((name) => listSites(inventory, name.record))
     .toSorted(compareByLength);
-  const zone = findZones(inventory.zones.items, first.zoneId)[0]?.name;
+  const zone = findZones(inventory.zones.items, mainName.zoneId)[0]?.name;
   const title = (site === `www.${zone}` ? site.slice(4) : site).replace(/^\*\./, '');
   return {
     title: title.split('.')[0] ?? title,
     loadBalancerArn: balancerArn,
     targetGroupArns,
     clusters: [],
-    serves: first.serves,
+    serves: mainName.serves,
     traffic: {
       record: foundValue(record),
       isCertified: false,
-      names: moved.map((name) => name.record),
-      followers,
+      names: movedNames.map((name) => name.record),
+      followers: aliasNames,
       healthHost: isWildcard(record) ? findCoveredHost(record, inventory) : host,
       zoneId:
-        twins.length === 0 ? foundValue(first.zoneId) : undetermined([first, ...twins].map((name) => name.zoneId)),
+        sameNameInOtherZones.length === 0
+          ? foundValue(mainName.zoneId)
+          : undetermined([mainName, ...sameNameInOtherZones].map((name) => name.zoneId)),
       home: foundValue(home),
       standby,
-      ipv6: [first, ...moved].every((name) => name.ipv6),
-      ttl_s: first.ttl_s,
-      routing: first.routing,
+      ipv6: [mainName, ...movedNames].every((name) => name.ipv6),
+      ttl_s: mainName.ttl_s,
+      routing: mainName.routing,
       mover,
     },
     notes: [
-      ...[first, ...moved].flatMap((name) => name.notes),
+      ...[mainName, ...movedNames].flatMap((name) => name.notes),
       ...notes,
       ...unmovedNames.map(
         (name) =>

@@ -19,11 +19,11 @@ const SIDE_WORDS = [
 /** `us-west-2` -> `us-west-2`, `uswest2`, `usw2`, `usw`, `west`, `us`, ... */
 function listRegionForms(region: string): readonly string[] {
   const [area = '', direction = '', digit = ''] = region.split('-');
-  const short = direction.replace(/(north|south)(?=.)/, (word) => word.charAt(0)).charAt(0);
+  const directionInitial = direction.replace(/(north|south)(?=.)/, (word) => word.charAt(0)).charAt(0);
   return [
     region,
     `${area}${direction}${digit}`,
-    `${area}${short}${digit}`,
+    `${area}${directionInitial}${digit}`,
     `${area}-${direction}`,
     `${direction}-${digit}`,
     direction,
@@ -65,8 +65,8 @@ export function findCounterpart<T>(
   regions: readonly string[],
 ): T | undefined {
   const { byName, byStem } = indexNames(others, regions)(nameOf as (each: unknown) => string);
-  const [same] = byName(nameOf(item));
-  if (same !== undefined) return same as T;
+  const [sameName] = byName(nameOf(item));
+  if (sameName !== undefined) return sameName as T;
   const stem = toNameStem(nameOf(item), regions);
   const sameStem = stem === '' ? [] : byStem(stem);
   return sameStem.length === 1 ? (sameStem[0] as T) : undefined;
@@ -97,25 +97,26 @@ const groupClaims = memoize(
 export function searchCounterpart<T>(
   item: T,
   all: readonly T[],
-  among: Listing<T>,
+  otherRegionItems: Listing<T>,
   { nameOf, shownAs = nameOf, regions }: NamingOptions<T>,
 ): SearchResult<T> {
-  const find = (each: T): T | undefined => findCounterpart(each, among.items, nameOf, regions);
-  const claims = groupClaims(all, among.items, find as (each: unknown) => unknown);
-  const other = find(item);
-  const isContested = other !== undefined && nameOf(other) !== nameOf(item) && (claims.get(other)?.length ?? 0) > 1;
-  if (other !== undefined && !isContested) return toSearchResult(other, among);
-  const free = among.items.filter((item) => !claims.has(item) || (isContested && item === other));
+  const find = (each: T): T | undefined => findCounterpart(each, otherRegionItems.items, nameOf, regions);
+  const claims = groupClaims(all, otherRegionItems.items, find as (each: unknown) => unknown);
+  const counterpart = find(item);
+  const isContested =
+    counterpart !== undefined && nameOf(counterpart) !== nameOf(item) && (claims.get(counterpart)?.length ?? 0) > 1;
+  if (counterpart !== undefined && !isContested) return toSearchResult(counterpart, otherRegionItems);
+  const available = otherRegionItems.items.filter((item) => !claims.has(item) || (isContested && item === counterpart));
   const lastSegmentStem = (each: T): string => toNameStem(nameOf(each).split('/').at(-1) ?? '', regions);
   // Among hundreds, ranking takes longer than it helps.
-  const likeliest =
-    free.length > MAX_RANKED
-      ? free
-      : free.toSorted(
+  const rankedCandidates =
+    available.length > MAX_RANKED
+      ? available
+      : available.toSorted(
           (a, b) =>
             Number(lastSegmentStem(b) === lastSegmentStem(item)) - Number(lastSegmentStem(a) === lastSegmentStem(item)),
         );
-  return toSearchResult<T>(undefined, among, likeliest.map(shownAs));
+  return toSearchResult<T>(undefined, otherRegionItems, rankedCandidates.map(shownAs));
 }
 
 interface NamingOptions<T> {
@@ -137,9 +138,9 @@ export function toConfigKey(text: string): string {
 }
 
 /** `name`, or `name-2`, `name-3`, ... if it is taken. Takes it. */
-export function claimUniqueName(name: string, taken: Set<string>): string {
-  let free = name;
-  for (let n = 2; taken.has(free); n += 1) free = `${name.slice(0, 28)}-${n}`;
-  taken.add(free);
-  return free;
+export function claimUniqueName(name: string, usedNames: Set<string>): string {
+  let available = name;
+  for (let n = 2; usedNames.has(available); n += 1) available = `${name.slice(0, 28)}-${n}`;
+  usedNames.add(available);
+  return available;
 }

@@ -5,8 +5,8 @@ const EXPORT_HINT = `Export the state in the folder of your Terraform code, and 
 
 /** Says what a file is that is no Terraform state of version 4, and how to export the state. */
 export class InvalidStateFileError extends UsageError {
-  constructor(file: string, what: string, todo: string = EXPORT_HINT) {
-    super(`--tfstate ${file} ${what}`, todo);
+  constructor(file: string, diagnosis: string, todo: string = EXPORT_HINT) {
+    super(`--tfstate ${file} ${diagnosis}`, todo);
   }
 }
 
@@ -24,9 +24,9 @@ export function diagnoseBinary(bytes: Buffer): readonly [what: string, todo: str
 
 /** Returns what JSON is that is not state of version 4. */
 export function diagnoseJson(json: unknown): readonly [what: string, todo: string] {
-  const top = (typeof json === 'object' && json !== null ? json : {}) as Readonly<Record<string, unknown>>;
-  const { version, backend } = top;
-  if ('encrypted_data' in top) {
+  const fields = (typeof json === 'object' && json !== null ? json : {}) as Readonly<Record<string, unknown>>;
+  const { version, backend } = fields;
+  if ('encrypted_data' in fields) {
     const todo = `Export it decrypted in the folder of your OpenTofu code, and name that file: ${STATE_PULL_COMMAND.replace('terraform', 'tofu')}`;
     return ["is OpenTofu's encrypted state", todo];
   }
@@ -37,8 +37,9 @@ export function diagnoseJson(json: unknown): readonly [what: string, todo: strin
       EXPORT_HINT,
     ];
   }
-  if ('planned_values' in top) return ["is a plan, as 'terraform show -json' prints it, not state", EXPORT_HINT];
-  if ('format_version' in top) return ["is not the state that 'terraform show -json' prints in format 1", EXPORT_HINT];
+  if ('planned_values' in fields) return ["is a plan, as 'terraform show -json' prints it, not state", EXPORT_HINT];
+  if ('format_version' in fields)
+    return ["is not the state that 'terraform show -json' prints in format 1", EXPORT_HINT];
   if (typeof version === 'number' && version < 4)
     return [
       `is Terraform state of version ${version}; Muster reads version 4, which Terraform writes since 0.12`,
@@ -59,6 +60,6 @@ export function diagnoseText(text: string, error: unknown): readonly [what: stri
   if (!text.trimStart().startsWith('{')) return ['is no Terraform state: it is not JSON', EXPORT_HINT];
   const reason = error instanceof Error ? error.message : '';
   if (/end of JSON|Unterminated/.test(reason)) return ['is cut off: its JSON has no end', EXPORT_HINT];
-  const [where = ''] = /line \d+ column \d+/.exec(reason) ?? [];
-  return [`is no Terraform state: its JSON has an error${where && ` in ${where}`}`, EXPORT_HINT];
+  const [position = ''] = /line \d+ column \d+/.exec(reason) ?? [];
+  return [`is no Terraform state: its JSON has an error${position && ` in ${position}`}`, EXPORT_HINT];
 }

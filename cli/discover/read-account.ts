@@ -42,7 +42,7 @@ export async function readAccount(
   reader: AccountReader,
 ): Promise<Inventory> {
   const route53 = new Route53Client(createCliClientConfig(standby));
-  const [atHome, atStandby, globals, zones, checks, buckets, caches] = await Promise.all([
+  const [homeInventory, standbyInventory, globalClusters, zones, checks, buckets, caches] = await Promise.all([
     readRegion(home, reader),
     readRegion(standby, reader),
     reader.list(standby, 'rds:DescribeGlobalClusters', () =>
@@ -53,24 +53,28 @@ export async function readAccount(
     reader.list('global', 's3:ListAllMyBuckets', () => listBuckets(new S3Client(createCliClientConfig(standby)))),
     readCaches({ home, standby }, reader),
   ]);
-  const [homeWithRoles, standbyWithRoles] = await withPairedScheduleRoles(atHome, atStandby, reader);
-  const stores = await readStores({ home: atHome, standby: atStandby, buckets }, reader);
+  const [homeWithRoles, standbyWithRoles] = await withPairedScheduleRoles(homeInventory, standbyInventory, reader);
+  const stores = await readStores({ home: homeInventory, standby: standbyInventory, buckets }, reader);
   const records: AliasRecord[] = [];
   const testNames = new Map<string, Pick<Zone, 'testNames'>>();
   let areRecordsComplete = zones.isComplete;
   // One zone after the other: Route 53 takes five requests a second from an account (Developer Guide, "Quotas").
   for (const zone of zones.items.filter((item) => !item.isPrivate)) {
-    const read = await reader.list('global', 'route53:ListResourceRecordSets', () => listRecordSets(route53, zone));
-    records.push(...readAliasRecords(read.items, zone));
-    const names = read.items.map(({ Name = '' }) => plainHost(Name)).filter((name) => name.startsWith(TEST_LABEL));
-    if (read.isComplete) testNames.set(zone.id, { testNames: names });
-    areRecordsComplete &&= read.isComplete;
+    const recordSets = await reader.list('global', 'route53:ListResourceRecordSets', () =>
+      listRecordSets(route53, zone),
+    );
+    records.push(...readAliasRecords(recordSets.items, zone));
+    const names = recordSets.items
+      .map(({ Name = '' }) => plainHost(Name))
+      .filter((name) => name.startsWith(TEST_LABEL));
+    if (recordSets.isComplete) testNames.set(zone.id, { testNames: names });
+    areRecordsComplete &&= recordSets.isComplete;
   }
   return {
     account,
     home: await withHosts(await withCertificates(homeWithRoles, records, reader), records, reader),
     standby: await withHosts(standbyWithRoles, [], reader),
-    globals,
+    globals: globalClusters,
     zones: { ...zones, items: zones.items.map((zone) => ({ ...zone, ...testNames.get(zone.id) })) },
     records: { items: records, isComplete: areRecordsComplete },
     checks,

@@ -52,7 +52,7 @@ export async function readRegion(region: string, reader: AccountReader): Promise
   const schedules = read('scheduler:ListSchedules', () => listSchedules(new SchedulerClient(settings)));
   const triggers = readTriggers(region, reader);
   const unmoved = read('rds:DescribeDBInstances', () => listInstances(new RDSClient(settings)));
-  const timed = readScheduledScaling(region, reader);
+  const scheduledScaling = readScheduledScaling(region, reader);
   const [clusters, services, scaling, groups, targetGroups, loadBalancers, tables, secrets] = await Promise.all([
     read('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(settings))),
     readEcsServices(new ECSClient(settings), region, reader),
@@ -72,7 +72,7 @@ export async function readRegion(region: string, reader: AccountReader): Promise
   const found = { region, clusters, services, scaling, groups, targetGroups, loadBalancers, tables, secrets };
   return {
     ...found,
-    timed: await timed,
+    timed: await scheduledScaling,
     schedules: await schedules,
     triggers: await triggers,
     unmoved: await unmoved,
@@ -174,7 +174,9 @@ async function readScalingTargets(scaling: ApplicationAutoScalingClient): Promis
     .filter((target) => target.ScalableDimension === 'ecs:service:DesiredCount')
     .map((target) => {
       const [, cluster = '', service = ''] = (target.ResourceId ?? '').split('/');
-      const suspended = Object.entries(target.SuspendedState ?? {}).flatMap(([what, is]) => (is ? [what] : []));
+      const suspended = Object.entries(target.SuspendedState ?? {}).flatMap(([processName, isSuspended]) =>
+        isSuspended ? [processName] : [],
+      );
       return { cluster, service, min: target.MinCapacity ?? 0, max: target.MaxCapacity ?? 0, suspended };
     });
 }

@@ -27,11 +27,16 @@ export async function readStores(
   });
   const regions = new Map(buckets.items.map((item) => [item.name, item.region]));
   const regionBuckets = buckets.items.filter(({ region }) => region === home.region || region === standby.region);
-  const copies = await mapInBatches(regionBuckets, async ({ name: from, region: at = '' }) => {
-    const read = await reader.list(at, 's3:GetReplicationConfiguration', () => readReplicationDestinations(from, at));
-    return read.items.map((to) => ({ from, at, to }));
+  const replications = await mapInBatches(regionBuckets, async ({ name: from, region: sourceRegion = '' }) => {
+    const read = await reader.list(sourceRegion, 's3:GetReplicationConfiguration', () =>
+      readReplicationDestinations(from, sourceRegion),
+    );
+    return read.items.map((to) => ({ from, at: sourceRegion, to }));
   });
-  const pairs = pairBuckets(copies, (bucket) => regions.get(bucket), { home: home.region, standby: standby.region });
+  const pairs = pairBuckets(replications, (bucket) => regions.get(bucket), {
+    home: home.region,
+    standby: standby.region,
+  });
   return {
     items: [...tables, ...pairs],
     isComplete: home.tables.isComplete && standby.tables.isComplete && buckets.isComplete,

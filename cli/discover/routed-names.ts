@@ -56,10 +56,10 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
     primary === undefined ? findCounterpartTarget(first, 'home', inventory) : foundValue(getTarget(primary, inventory));
   if (home.is !== 'known' || (primary === undefined && records.some((record) => record.set !== undefined)))
     return undefined;
-  const mover =
+  const strategyDraft =
     primary === undefined ? ({ strategy: 'record' } as const) : detectStrategy(primary, secondary, inventory.checks);
-  const { key, notes } = bindKind(STRATEGY_DETAILS, 'strategy', mover, first, inventory);
-  const isAway =
+  const { key, notes } = bindKind(STRATEGY_DETAILS, 'strategy', strategyDraft, first, inventory);
+  const isServedByStandby =
     primary === undefined || (secondary !== undefined && rank(primary) <= 0 && rank(secondary) > rank(primary));
   const routing = findRouting(
     records.map((record) => ({
@@ -68,7 +68,7 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
       isOwn: findDecidedEnd(inventory, record) !== undefined,
     })),
   );
-  const ignored = others.filter(({ target }) => !isAtHome(target, { home: home.value }));
+  const ignoredSets = others.filter(({ target }) => !isAtHome(target, { home: home.value }));
   return {
     record: first.name,
     zoneId: first.zoneId,
@@ -80,13 +80,13 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
         : foundValue(getTarget(secondary, inventory)),
     ipv6: first.ipv6,
     ttl_s: first.ttl_s,
-    mover,
+    mover: strategyDraft,
     moverKey: key,
     routing,
-    serves: isAway ? 'standby' : 'home',
+    serves: isServedByStandby ? 'standby' : 'home',
     isRouted: first.set !== undefined,
     notes: [
-      ...(isAway
+      ...(isServedByStandby
         ? [`${first.name} leads to ${inventory.standby.region} now: is ${inventory.home.region} really home?`]
         : []),
       ...notes,
@@ -95,7 +95,7 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
             `traffic.routing has no value for the ${first.routing} sets of ${first.name}: a rehearsal simulates a simple record`,
           ]
         : []),
-      ...ignored.map(
+      ...ignoredSets.map(
         ({ name, target }) =>
           `${name} also leads to ${inventory.home.region} through ${target}: a promote leaves that set as it is, so remove it or give it no users`,
       ),
@@ -119,9 +119,12 @@ function listSetNotes(primary: AliasRecord, { checks, home }: Inventory): readon
 /** A CNAME does not tell the zone of its target. */
 function getTarget({ target, targetZoneId, zoneId }: AliasRecord, inventory: Inventory): DnsTarget {
   const regionInventory = inventory[findOnlyEnd(inventory, target)?.side ?? 'home'];
-  const [own] = [...findBalancersByHost(regionInventory, target), ...findSets(inventory, target)];
+  const [targetResource] = [...findBalancersByHost(regionInventory, target), ...findSets(inventory, target)];
   // Nothing reads the zone of a CNAME's target but the test record of a rehearsal.
-  return { target, zoneId: targetZoneId || (own?.zoneId ?? findGateway(regionInventory, target)?.zoneId ?? zoneId) };
+  return {
+    target,
+    zoneId: targetZoneId || (targetResource?.zoneId ?? findGateway(regionInventory, target)?.zoneId ?? zoneId),
+  };
 }
 
 /** Returns the counterpart of a set's target. That of a region's own name is the other region's, if it has one. */
@@ -138,9 +141,11 @@ function findCounterpartTarget(set: AliasRecord, side: Side, inventory: Inventor
   );
   if (counterpart.is !== 'known' || host === set.target) return counterpart;
   // An alias can lead only to a record of its own zone and type.
-  const twin = listNamesLeadingTo(inventory, counterpart.value.target)
+  const regionalRecord = listNamesLeadingTo(inventory, counterpart.value.target)
     .filter((name) => listRegionalNames(inventory).has(name))
     .flatMap((name) => findSets(inventory, name))
     .find((record) => set.ttl_s !== undefined || (record.zoneId === set.zoneId && record.ttl_s === undefined));
-  return twin === undefined ? counterpart : foundValue({ target: twin.name, zoneId: twin.zoneId });
+  return regionalRecord === undefined
+    ? counterpart
+    : foundValue({ target: regionalRecord.name, zoneId: regionalRecord.zoneId });
 }

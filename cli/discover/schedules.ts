@@ -26,12 +26,12 @@ interface SchedulePair {
 
 /** On at home and off in the standby: what works in one region only. What is on in both, or off, works otherwise. */
 function pairSchedules(home: RegionInventory, standby: RegionInventory): readonly SchedulePair[] {
-  const off = standby.schedules.items.filter((item) => !item.enabled);
+  const disabledInStandby = standby.schedules.items.filter((item) => !item.enabled);
   return home.schedules.items
     .filter((item) => item.enabled)
     .flatMap((item) => {
-      const other = findCounterpart(item, off, scheduleName, [home.region, standby.region]);
-      return other === undefined ? [] : [{ home: item, standby: other }];
+      const counterpart = findCounterpart(item, disabledInStandby, scheduleName, [home.region, standby.region]);
+      return counterpart === undefined ? [] : [{ home: item, standby: counterpart }];
     });
 }
 
@@ -60,13 +60,13 @@ export async function withPairedScheduleRoles(
 
 async function withScheduleRoles(
   inventory: RegionInventory,
-  wanted: readonly Schedule[],
+  pairedSchedules: readonly Schedule[],
   reader: AccountReader,
 ): Promise<RegionInventory> {
   const scheduler = new SchedulerClient(createCliClientConfig(inventory.region));
   const schedules = await Promise.all(
     inventory.schedules.items.map(async (item) => {
-      if (!wanted.includes(item)) return item;
+      if (!pairedSchedules.includes(item)) return item;
       const { items } = await reader.list(inventory.region, 'scheduler:GetSchedule', async () => {
         const command = new GetScheduleCommand({ Name: item.name, GroupName: item.group });
         return [parseRoleName((await scheduler.send(command)).Target?.RoleArn)];

@@ -25,9 +25,9 @@ export const partialListing = <T>(items: readonly T[]): Listing<T> => ({ items, 
 /** `value` if there is one; else whether it can be absent: `among` is whole, and nothing in it could be it. */
 export function toSearchResult<T>(
   value: T | undefined,
-  among: { readonly isComplete: boolean },
+  listing: { readonly isComplete: boolean },
   candidates: readonly string[] = [],
 ): SearchResult<T> {
   if (value !== undefined) return foundValue(value);
-  return among.isComplete && candidates.length === 0 ? { is: 'absent' } : undetermined(candidates);
+  return listing.isComplete && candidates.length === 0 ? { is: 'absent' } : undetermined(candidates);
 }

@@ -51,23 +51,23 @@ export interface ServicesDraft {
 }
 
 /** The application's ECS services and, behind its load balancer, EC2 groups, each with its counterpart in the standby. */
-export function draftServices(front: Front, own: readonly EcsService[], found: Inventory): ServicesDraft {
-  const { home, standby } = found;
+export function draftServices(front: Front, ownServices: readonly EcsService[], inventory: Inventory): ServicesDraft {
+  const { home, standby } = inventory;
   const regions = [home.region, standby.region];
   const names = new Set<string>();
-  const notes = own.filter((service) => service.isDaemon).map(formatDaemonNote);
-  const isMoved = (what: string, other: SearchResult<unknown>): boolean => {
-    if (other.is === 'absent') notes.push(`${what} is in home only: it is not moved`);
+  const notes = ownServices.filter((service) => service.isDaemon).map(formatDaemonNote);
+  const isMoved = (resourceName: string, other: SearchResult<unknown>): boolean => {
+    if (other.is === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
     return other.is !== 'absent';
   };
   const { standby: target } = front.traffic;
-  const host = target.is === 'known' ? findOnlyEnd(found, target.value.target)?.host : undefined;
+  const host = target.is === 'known' ? findOnlyEnd(inventory, target.value.target)?.host : undefined;
   const behindStandby = findBalancersByHost(standby, host ?? '').flatMap(({ arn }) => listGroupsBehind(arn, standby));
   const toSides = <T extends EcsService | ScalingGroup>(resource: T, other: SearchResult<T>): Sides<T> => ({
     home: putPublicFirst(resource, home, front.targetGroupArns),
     standby: other.is === 'known' ? foundValue(putPublicFirst(other.value, standby, behindStandby)) : other,
   });
-  const services = own.flatMap((service): ServiceDraft[] => {
+  const services = ownServices.flatMap((service): ServiceDraft[] => {
     if (service.isDaemon) return [];
     const other = searchCounterpart(service, listScalableServices(home).items, listScalableServices(standby), {
       nameOf: nameOf,
@@ -102,8 +102,11 @@ export function draftServices(front: Front, own: readonly EcsService[], found: I
     ];
   });
   // Target groups tie services to the application: without all of them some may be missing.
-  const read = [home.services, home.groups, home.targetGroups, home.loadBalancers];
-  return { services: { items: [...services, ...groups], isComplete: read.every((each) => each.isComplete) }, notes };
+  const listings = [home.services, home.groups, home.targetGroups, home.loadBalancers];
+  return {
+    services: { items: [...services, ...groups], isComplete: listings.every((each) => each.isComplete) },
+    notes,
+  };
 }
 
 const listScalableServices = memoize(
@@ -116,12 +119,12 @@ const listScalableServices = memoize(
 /** Of blue and green, the one that serves stays first. */
 const putPublicFirst = <T extends EcsService | ScalingGroup>(
   resource: T,
-  at: RegionInventory,
-  wanted: readonly string[],
+  regionInventory: RegionInventory,
+  preferredArns: readonly string[],
 ): T =>
   'isSwapped' in resource && resource.isSwapped
     ? resource
-    : { ...resource, targetGroupArns: sortPublicFirst(resource.targetGroupArns, at, wanted) };
+    : { ...resource, targetGroupArns: sortPublicFirst(resource.targetGroupArns, regionInventory, preferredArns) };
 
 const findScaling = createLookup<ScalingTarget>((target) => `${target.cluster}/${target.service}`);
 const findScheduled = createLookup<ScheduledScaling>((scaling) => scaling.of);
@@ -148,12 +151,18 @@ const listGroupNotes = ({ name, suspended }: ScalingGroup, { region, timed }: Re
   ...listSuspendedNotes(name, region, suspended),
   ...listScheduledNotes(name, region, timed),
 ];
-const listSuspendedNotes = (what: string, region: string, suspended: readonly string[]): readonly string[] =>
-  suspended.length === 0 ? [] : [`scaling of ${what} in ${region} is suspended now (${suspended.join(', ')})`];
-function listScheduledNotes(what: string, region: string, timed: RegionInventory['timed']): readonly string[] {
-  const names = findScheduled(timed.items, what).map((scaling) => scaling.name);
+const listSuspendedNotes = (resourceName: string, region: string, suspended: readonly string[]): readonly string[] =>
+  suspended.length === 0 ? [] : [`scaling of ${resourceName} in ${region} is suspended now (${suspended.join(', ')})`];
+function listScheduledNotes(
+  resourceName: string,
+  region: string,
+  scheduledScaling: RegionInventory['timed'],
+): readonly string[] {
+  const names = findScheduled(scheduledScaling.items, resourceName).map((scaling) => scaling.name);
   if (names.length === 0) return [];
-  return [`scheduled actions change the bounds of ${what} in ${region} (${names.join(', ')}): those below are of now`];
+  return [
+    `scheduled actions change the bounds of ${resourceName} in ${region} (${names.join(', ')}): those below are of now`,
+  ];
 }
 
 function draftCapacities<T extends { readonly desired: number }>(
@@ -162,14 +171,14 @@ function draftCapacities<T extends { readonly desired: number }>(
   standby: SearchResult<T>,
   capacityOf: (resource: T) => SearchResult<Capacity>,
 ): Capacities {
-  const atHome = capacityOf(home);
+  const homeCapacity = capacityOf(home);
   if (standby.is !== 'known')
-    return { active: atHome, idle: undetermined(), runsIn: home.desired > 0 ? 'home' : undefined };
-  const atStandby = capacityOf(standby.value);
+    return { active: homeCapacity, idle: undetermined(), runsIn: home.desired > 0 ? 'home' : undefined };
+  const standbyCapacity = capacityOf(standby.value);
   const desiredDifference = standby.value.desired - home.desired;
   if (desiredDifference > 0 || (desiredDifference === 0 && serves === 'standby' && home.desired > 0))
-    return { active: atStandby, idle: atHome, runsIn: 'standby' };
-  return { active: atHome, idle: atStandby, runsIn: home.desired > 0 ? 'home' : undefined };
+    return { active: standbyCapacity, idle: homeCapacity, runsIn: 'standby' };
+  return { active: homeCapacity, idle: standbyCapacity, runsIn: home.desired > 0 ? 'home' : undefined };
 }
 
 /** Without a scaling target the bounds are the desired count; whether there is none only a whole list tells. */
@@ -179,9 +188,11 @@ function findEcsCapacity(service: EcsService, { scaling }: RegionInventory): Sea
   const fixed = { min: desired, desired, max: desired, isFixed: true };
   // A count that was set by hand may lie outside the bounds.
   const scaled = target && { min: Math.min(target.min, desired), desired, max: Math.max(target.max, desired) };
-  const found = toSearchResult(scaled, scaling);
-  if (found.is === 'absent') return foundValue(fixed);
-  return found.is === 'known' ? found : undetermined([`{ min: ${desired}, desired: ${desired}, max: ${desired} }`]);
+  const inventory = toSearchResult(scaled, scaling);
+  if (inventory.is === 'absent') return foundValue(fixed);
+  return inventory.is === 'known'
+    ? inventory
+    : undetermined([`{ min: ${desired}, desired: ${desired}, max: ${desired} }`]);
 }
 
 /**
@@ -193,24 +204,28 @@ export function claimServices(
   home: RegionInventory,
   { claimed, fronts }: { readonly claimed: Set<string>; readonly fronts: readonly Front[] },
 ): readonly EcsService[] {
-  const all = home.services.items;
-  const balancedServices = findServicesBehind(all, front.targetGroupArns);
+  const homeServices = home.services.items;
+  const balancedServices = findServicesBehind(homeServices, front.targetGroupArns);
   const knownClusters = [...front.clusters, ...balancedServices.map((service) => service.cluster)];
   const clusters =
     knownClusters.length > 0
       ? knownClusters
-      : findByShortCluster(all, toConfigKey(front.title)).map((service) => service.cluster);
+      : findByShortCluster(homeServices, toConfigKey(front.title)).map((service) => service.cluster);
   // Services behind other target groups are another application's, unless the whole cluster is this one's.
-  const clusterServices = findByCluster(all, front.targetGroupArns.length > 0 ? front.clusters : clusters);
+  const clusterServices = findByCluster(homeServices, front.targetGroupArns.length > 0 ? front.clusters : clusters);
   // A worker in a cluster that applications share is its application's by name.
   const belongsToOtherApplication = (service: EcsService): boolean => {
-    const named = service.targetGroupArns.length === 0 ? findFrontsNamedIn(fronts, service.name) : [];
-    return !named.includes(front) && named.some((other) => isRunningInCluster(service.cluster, other, home));
+    const namedFronts = service.targetGroupArns.length === 0 ? findFrontsNamedIn(fronts, service.name) : [];
+    return (
+      !namedFronts.includes(front) && namedFronts.some((other) => isRunningInCluster(service.cluster, other, home))
+    );
   };
-  const own = new Set([...clusterServices, ...balancedServices, ...findUnbalanced(all, clusters)]);
-  const free = [...own].filter((service) => !claimed.has(nameOf(service)) && !belongsToOtherApplication(service));
-  for (const service of free) claimed.add(nameOf(service));
-  return free.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
+  const ownServices = new Set([...clusterServices, ...balancedServices, ...findUnbalanced(homeServices, clusters)]);
+  const unclaimed = [...ownServices].filter(
+    (service) => !claimed.has(nameOf(service)) && !belongsToOtherApplication(service),
+  );
+  for (const service of unclaimed) claimed.add(nameOf(service));
+  return unclaimed.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
 }
 
 const isRunningInCluster = (cluster: string, front: Front, { services }: RegionInventory): boolean =>

@@ -19,12 +19,12 @@ export function splitByApplication<T extends { readonly record: string }>(
   balancerArn: string | undefined,
   inventory: Inventory,
 ): readonly NameGroup<T>[] {
-  const all = balancerArn === undefined ? [] : listGroupsBehind(balancerArn, inventory.home);
-  const behind = findTargetGroups(inventory.home.targetGroups.items, all);
-  const parts = names.reduce<readonly NameGroup<T>[]>((before, name) => {
-    const part = { names: [name], targetGroupArns: listTargetGroupsForHost(name.record, behind) };
-    const same = before.filter((group) => hasOverlap(group.targetGroupArns, part.targetGroupArns));
-    return [...before.filter((group) => !same.includes(group)), mergeGroups([...same, part])];
+  const groupArns = balancerArn === undefined ? [] : listGroupsBehind(balancerArn, inventory.home);
+  const targetGroups = findTargetGroups(inventory.home.targetGroups.items, groupArns);
+  const parts = names.reduce<readonly NameGroup<T>[]>((groupsSoFar, name) => {
+    const part = { names: [name], targetGroupArns: listTargetGroupsForHost(name.record, targetGroups) };
+    const overlapping = groupsSoFar.filter((group) => hasOverlap(group.targetGroupArns, part.targetGroupArns));
+    return [...groupsSoFar.filter((group) => !overlapping.includes(group)), mergeGroups([...overlapping, part])];
   }, []);
   // Those with a database come first, so that the others can join them.
   const sorted = parts.toSorted(
@@ -37,14 +37,14 @@ export function splitByApplication<T extends { readonly record: string }>(
     if (group === undefined || others.length > 0) separateGroups.push(part);
     else separateGroups.splice(separateGroups.indexOf(group), 1, mergeGroups([group, part]));
   }
-  return separateGroups.length > 1 ? separateGroups : [{ names, targetGroupArns: all }];
+  return separateGroups.length > 1 ? separateGroups : [{ names, targetGroupArns: groupArns }];
 }
 
 /** Returns the target groups that a host name leads to: those of its rules, or else those without a host name. */
-function listTargetGroupsForHost(host: string, behind: readonly TargetGroup[]): readonly string[] {
-  const own = behind.filter((group) => group.hosts?.some((pattern) => matchesHost(pattern, host)));
-  const others = behind.filter((group) => (group.hosts ?? []).length === 0);
-  return (own.length > 0 ? own : others).map((group) => group.arn);
+function listTargetGroupsForHost(host: string, targetGroups: readonly TargetGroup[]): readonly string[] {
+  const matchingGroups = targetGroups.filter((group) => group.hosts?.some((pattern) => matchesHost(pattern, host)));
+  const others = targetGroups.filter((group) => (group.hosts ?? []).length === 0);
+  return (matchingGroups.length > 0 ? matchingGroups : others).map((group) => group.arn);
 }
 
 /** "* matches 0 or more characters, ? matches exactly 1", in any case (Application Load Balancers, "Host conditions"). */
@@ -58,8 +58,8 @@ function areSeparateApplications<T extends { readonly record: string }>(
   other: NameGroup<T>,
   inventory: Inventory,
 ): boolean {
-  const [database, another] = [group, other].map((group) => findNamedDatabase(group, inventory));
-  if (database !== undefined && another !== undefined) return database !== another;
+  const [database, otherDatabase] = [group, other].map((group) => findNamedDatabase(group, inventory));
+  if (database !== undefined && otherDatabase !== undefined) return database !== otherDatabase;
   const [clusters = [], others = []] = [group, other].map((group) => listEcsClusters(group, inventory));
   return clusters.length > 0 && others.length > 0 && !hasOverlap(clusters, others);
 }
@@ -70,12 +70,12 @@ const hasDatabase = (part: NameGroup<{ readonly record: string }>, inventory: In
 /** Returns the only global cluster that has the name of these host names. */
 const findNamedDatabase = memoize(
   ({ names }: NameGroup<{ readonly record: string }>, inventory: Inventory): string | undefined => {
-    const named = names.flatMap(({ record }) =>
+    const globalClusters = names.flatMap(({ record }) =>
       findDatabasesNamedAfter([toConfigKey(record.split('.')[0] ?? record)], inventory).map(
         (draft) => draft.globalCluster,
       ),
     );
-    return new Set(named).size === 1 ? named[0] : undefined;
+    return new Set(globalClusters).size === 1 ? globalClusters[0] : undefined;
   },
 );
 

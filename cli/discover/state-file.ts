@@ -48,7 +48,7 @@ export async function readState(file: string): Promise<State> {
   const { resources } = parseState(file === '-' ? await readInput() : readBytes(file), file);
   const regions = mapProviderRegions(resources);
   const notes: string[] = [];
-  const found = resources.flatMap(({ mode, type, name, provider, instances }): TerraformResource[] => {
+  const terraformResources = resources.flatMap(({ mode, type, name, provider, instances }): TerraformResource[] => {
     if (mode !== 'managed' && !DATA_SOURCE_TYPES.has(type)) return [];
     return instances.flatMap(({ attributes, deposed, status }): TerraformResource[] => {
       const address = `${type}.${name} in ${file}`;
@@ -63,14 +63,14 @@ export async function readState(file: string): Promise<State> {
       return [{ type: TYPE_ALIASES.get(type) ?? type, of: attributes, region, isDataSource: mode !== 'managed' }];
     });
   });
-  return { resources: found, notes };
+  return { resources: terraformResources, notes };
 }
 
 /** Types that the provider has under two names ("aws_alb is known as aws_lb. The functionality is identical."). */
 const TYPE_ALIASES: ReadonlyMap<string, string> = new Map(
-  ['', '_listener', '_listener_rule', '_target_group', '_target_group_attachment'].map((rest) => [
-    `aws_alb${rest}`,
-    `aws_lb${rest}`,
+  ['', '_listener', '_listener_rule', '_target_group', '_target_group_attachment'].map((suffix) => [
+    `aws_alb${suffix}`,
+    `aws_lb${suffix}`,
   ]),
 );
 
@@ -85,9 +85,11 @@ const DATA_SOURCE_TYPES = new Set([
 ]);
 
 /** The attribute that provider version 6 gives every resource, else its ARN's, else that of what it belongs to. */
-const findOwnRegion = (of: Attributes): string | undefined =>
-  asString(of['region']) ||
-  [getResourceArn(of), ...OWNER_ARN_KEYS.map((key) => asString(of[key]))].map((arn) => arn.split(':')[3]).find(Boolean);
+const findOwnRegion = (attributes: Attributes): string | undefined =>
+  asString(attributes['region']) ||
+  [getResourceArn(attributes), ...OWNER_ARN_KEYS.map((key) => asString(attributes[key]))]
+    .map((arn) => arn.split(':')[3])
+    .find(Boolean);
 const OWNER_ARN_KEYS = [
   'listener_arn',
   'target_group_arn',

@@ -35,17 +35,19 @@ export function listTargetGroups(byType: ResourcesByType): readonly TargetGroup[
     const arn = getResourceArn(attributes);
     const rules = findRules(arn);
     const ruleListenerArns = rules.map((rule) => asString(rule['listener_arn']));
-    const own = distinctNonEmpty([
+    const directBalancerArns = distinctNonEmpty([
       ...asStrings(attributes['load_balancer_arns']),
       ...listBalancers([arn]),
       ...ruleListenerArns.map(getBalancerArn),
     ]);
-    const outerBalancerArns = listBalancers(findAttachments(own).map((each) => asString(each['target_group_arn'])));
+    const outerBalancerArns = listBalancers(
+      findAttachments(directBalancerArns).map((each) => asString(each['target_group_arn'])),
+    );
     return {
       arn,
       name: asString(attributes['name']),
       healthPath: asString(asBlocks(attributes['health_check'])[0]?.['path']) || undefined,
-      loadBalancerArns: distinctNonEmpty([...own, ...outerBalancerArns]),
+      loadBalancerArns: distinctNonEmpty([...directBalancerArns, ...outerBalancerArns]),
       hosts: listHosts(rules),
       ports: [...findListeners(arn), ...findListenersByArn(ruleListenerArns)].map((each) => asNumber(each['port'])),
     };

@@ -62,14 +62,16 @@ export function listTerraformGateways(
   };
   return [...regionalByType('aws_api_gateway_domain_name'), ...regionalByType('aws_apigatewayv2_domain_name')].flatMap(
     (attributes) => {
-      const [http] = asBlocks(attributes['domain_name_configuration']);
+      const [httpApiConfig] = asBlocks(attributes['domain_name_configuration']);
       const domain = plainHost(asString(attributes['domain_name']));
-      const host = plainHost(asString(attributes['regional_domain_name']) || asString(http?.['target_domain_name']));
+      const host = plainHost(
+        asString(attributes['regional_domain_name']) || asString(httpApiConfig?.['target_domain_name']),
+      );
       const arns = findIntegrations(findMappings(domain).map((each) => asString(each['api_id']))).flatMap(
         listBalancers,
       );
       const loadBalancerArns = distinctNonEmpty(arns).filter((arn) => arn.split(':')[3] === region);
-      const zoneId = asString(attributes['regional_zone_id']) || asString(http?.['hosted_zone_id']);
+      const zoneId = asString(attributes['regional_zone_id']) || asString(httpApiConfig?.['hosted_zone_id']);
       return host === '' ? [] : [{ domain, host, zoneId, loadBalancerArns }];
     },
   );

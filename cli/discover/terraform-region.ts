@@ -34,10 +34,10 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
     normalizeRdsId(asString(each['cluster_identifier'])),
   );
   const listInstances = (cluster: Attributes): readonly string[] => {
-    const own = findInstances(normalizeRdsId(asString(cluster['cluster_identifier']))).map((each) =>
+    const declared = findInstances(normalizeRdsId(asString(cluster['cluster_identifier']))).map((each) =>
       asString(each['identifier']),
     );
-    return own.length > 0 ? own : asStrings(cluster['cluster_members']);
+    return declared.length > 0 ? declared : asStrings(cluster['cluster_members']);
   };
   const findAttachments = indexBy(byType('aws_autoscaling_attachment'), (each) =>
     asString(each['autoscaling_group_name']),
@@ -55,10 +55,11 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
         )
         .map((resource) => asString(resource.of['name'])),
     );
-  const of = <T>(type: string, read: (of: Attributes) => T): Listing<T> => partialListing(byType(type).map(read));
+  const attributes = <T>(type: string, read: (attributes: Attributes) => T): Listing<T> =>
+    partialListing(byType(type).map(read));
   return {
     region,
-    clusters: of('aws_rds_cluster', (resourceAttributes) => ({
+    clusters: attributes('aws_rds_cluster', (resourceAttributes) => ({
       id: normalizeRdsId(asString(resourceAttributes['cluster_identifier'])),
       arn: getResourceArn(resourceAttributes),
       engine: asString(resourceAttributes['engine']),
@@ -66,7 +67,7 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
       globalCluster: normalizeRdsId(asString(resourceAttributes['global_cluster_identifier'])) || undefined,
       instances: listInstances(resourceAttributes),
     })),
-    services: of('aws_ecs_service', (resourceAttributes) => ({
+    services: attributes('aws_ecs_service', (resourceAttributes) => ({
       cluster: lastArnSegment(asString(resourceAttributes['cluster'])) || 'default',
       name: asString(resourceAttributes['name']),
       desired: asNumber(resourceAttributes['desired_count']),
@@ -84,7 +85,7 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
         of: asString(resourceAttributes['autoscaling_group_name']),
       })),
     ]),
-    groups: of('aws_autoscaling_group', (resourceAttributes) =>
+    groups: attributes('aws_autoscaling_group', (resourceAttributes) =>
       toScalingGroup(resourceAttributes, findAttachments(asString(resourceAttributes['name']))),
     ),
     targetGroups: partialListing(listTargetGroups(byType)),
@@ -92,7 +93,7 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
     gateways: partialListing(listTerraformGateways(region, byType, allByType)),
     triggers: partialListing(listTriggers(byType)),
     unmoved: partialListing(listUnmoved(regionResources)),
-    schedules: of('aws_scheduler_schedule', (resourceAttributes) => ({
+    schedules: attributes('aws_scheduler_schedule', (resourceAttributes) => ({
       name: asString(resourceAttributes['name']),
       group: asString(resourceAttributes['group_name']) || 'default',
       enabled: asString(resourceAttributes['state']) !== 'DISABLED',
@@ -112,29 +113,40 @@ const listForwards = (byType: ResourcesByType): readonly Forward[] =>
     .flatMap((each) => asBlocks(each['forward']))
     .map((each) => asBlocks(each['target_group']));
 
-function toScalingTargets(of: Attributes): RegionInventory['scaling']['items'] {
-  if (asString(of['scalable_dimension']) !== 'ecs:service:DesiredCount') return [];
-  const [, cluster = '', service = ''] = asString(of['resource_id']).split('/');
-  const states = Object.entries(asBlocks(of['suspended_state'])[0] ?? {});
-  const suspended = states.flatMap(([what, is]) => (is === true ? [what] : []));
-  return [{ cluster, service, min: asNumber(of['min_capacity']), max: asNumber(of['max_capacity']), suspended }];
+function toScalingTargets(attributes: Attributes): RegionInventory['scaling']['items'] {
+  if (asString(attributes['scalable_dimension']) !== 'ecs:service:DesiredCount') return [];
+  const [, cluster = '', service = ''] = asString(attributes['resource_id']).split('/');
+  const states = Object.entries(asBlocks(attributes['suspended_state'])[0] ?? {});
+  const suspended = states.flatMap(([processName, isSuspended]) => (isSuspended === true ? [processName] : []));
+  return [
+    {
+      cluster,
+      service,
+      min: asNumber(attributes['min_capacity']),
+      max: asNumber(attributes['max_capacity']),
+      suspended,
+    },
+  ];
 }
 
 /** A deployment swaps blue and green behind Terraform's back: the listener's weights tell which one serves. */
 function findServiceTargetGroups(
-  of: Attributes,
+  attributes: Attributes,
   findForwards: (arns: string | readonly string[]) => readonly Forward[],
 ): Pick<EcsService, 'targetGroupArns' | 'isSwapped'> {
-  const balancers = asBlocks(of['load_balancer']);
+  const balancers = asBlocks(attributes['load_balancer']);
   const alternates = balancers
     .flatMap((balancer) => asBlocks(balancer['advanced_configuration']))
     .map((each) => asString(each['alternate_target_group_arn']));
-  const isSwapped =
-    alternates.length > 0 || asString(asBlocks(of['deployment_controller'])[0]?.['type']) === 'CODE_DEPLOY';
-  const own = distinctNonEmpty([...balancers.map((balancer) => asString(balancer['target_group_arn'])), ...alternates]);
+  const isBlueGreen =
+    alternates.length > 0 || asString(asBlocks(attributes['deployment_controller'])[0]?.['type']) === 'CODE_DEPLOY';
+  const declared = distinctNonEmpty([
+    ...balancers.map((balancer) => asString(balancer['target_group_arn'])),
+    ...alternates,
+  ]);
   // A service of CodeDeploy names only the group that it was made with. The other one stands beside it in the listener.
-  const siblingGroups = isSwapped ? findForwards(own).flat() : [];
-  const arns = distinctNonEmpty([...own, ...siblingGroups.map((group) => asString(group['arn']))]);
+  const siblingGroups = isBlueGreen ? findForwards(declared).flat() : [];
+  const arns = distinctNonEmpty([...declared, ...siblingGroups.map((group) => asString(group['arn']))]);
   const isIdle = (arn: string): boolean => {
     const weights = findForwards(arn)
       .flat()
@@ -143,47 +155,48 @@ function findServiceTargetGroups(
   };
   return {
     targetGroupArns: arns.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b))),
-    isSwapped: isSwapped && arns.length > 0,
+    isSwapped: isBlueGreen && arns.length > 0,
   };
 }
 
 /** Target groups are named by the group itself, or by attachments that were made after it. */
 function toScalingGroup(
-  of: Attributes,
+  attributes: Attributes,
   attachments: readonly Attributes[],
 ): RegionInventory['groups']['items'][number] {
-  const name = asString(of['name']);
+  const name = asString(attributes['name']);
   const attached = attachments.map(
     (attachment) => asString(attachment['lb_target_group_arn']) || asString(attachment['alb_target_group_arn']),
   );
-  const sources = asBlocks(of['traffic_source']).map((each) => asString(each['identifier']));
+  const sources = asBlocks(attributes['traffic_source']).map((each) => asString(each['identifier']));
   return {
     name,
-    min: asNumber(of['min_size']),
-    desired: asNumber(of['desired_capacity']),
-    max: asNumber(of['max_size']),
-    targetGroupArns: distinctNonEmpty([...asStrings(of['target_group_arns']), ...attached, ...sources]).filter((arn) =>
-      arn.includes(':targetgroup/'),
+    min: asNumber(attributes['min_size']),
+    desired: asNumber(attributes['desired_capacity']),
+    max: asNumber(attributes['max_size']),
+    targetGroupArns: distinctNonEmpty([...asStrings(attributes['target_group_arns']), ...attached, ...sources]).filter(
+      (arn) => arn.includes(':targetgroup/'),
     ),
-    suspended: asStrings(of['suspended_processes']),
+    suspended: asStrings(attributes['suspended_processes']),
   };
 }
 
 function listTriggers(byType: ResourcesByType): readonly Trigger[] {
   return [
-    ...byType('aws_cloudwatch_event_rule').map((of) => ({
+    ...byType('aws_cloudwatch_event_rule').map((attributes) => ({
       kind: 'eventbridge-rule' as const,
-      name: asString(of['name']),
-      bus: asString(of['event_bus_name']).replace(/^arn:.*:event-bus\//, '') || 'default',
+      name: asString(attributes['name']),
+      bus: asString(attributes['event_bus_name']).replace(/^arn:.*:event-bus\//, '') || 'default',
       // Before version 5.27 the provider had only `is_enabled`.
-      enabled: asString(of['state']) === '' ? of['is_enabled'] !== false : of['state'] !== 'DISABLED',
+      enabled:
+        asString(attributes['state']) === '' ? attributes['is_enabled'] !== false : attributes['state'] !== 'DISABLED',
     })),
-    ...byType('aws_lambda_event_source_mapping').map((of) => ({
+    ...byType('aws_lambda_event_source_mapping').map((attributes) => ({
       kind: 'event-source-mapping' as const,
-      name: getFunctionName(asString(of['function_arn']) || asString(of['function_name'])),
-      source: getSourceName(asString(of['event_source_arn'])),
-      uuid: asString(of['uuid']) || asString(of['id']),
-      enabled: of['enabled'] !== false,
+      name: getFunctionName(asString(attributes['function_arn']) || asString(attributes['function_name'])),
+      source: getSourceName(asString(attributes['event_source_arn'])),
+      uuid: asString(attributes['uuid']) || asString(attributes['id']),
+      enabled: attributes['enabled'] !== false,
     })),
   ];
 }
@@ -208,6 +221,6 @@ export const listUnmoved = (resources: readonly TerraformResource[]): readonly U
 /** Returns the attributes of these resources by type. */
 export function indexTypes(resources: readonly TerraformResource[]): ResourcesByType {
   const byType = groupBy(resources, (resource) => resource.type);
-  const attributes = new Map([...byType].map(([type, each]) => [type, each.map(({ of }) => of)]));
-  return (type) => attributes.get(type) ?? [];
+  const attributesByType = new Map([...byType].map(([type, each]) => [type, each.map(({ of }) => of)]));
+  return (type) => attributesByType.get(type) ?? [];
 }

@@ -30,8 +30,8 @@ export function convertShowOutput(json: unknown): unknown {
   if (!parsed.success) return json;
   const modules: unknown[] = [parsed.output.values.root_module];
   const resources: object[] = [];
-  for (const each of modules) {
-    const module = v.safeParse(ShowModuleSchema, each);
+  for (const rawModule of modules) {
+    const module = v.safeParse(ShowModuleSchema, rawModule);
     if (!module.success) return json;
     for (const child of module.output.child_modules) modules.push(child);
     for (const { mode, type, name, values, tainted, deposed_key } of module.output.resources) {

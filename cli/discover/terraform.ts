@@ -27,10 +27,10 @@ export async function readTerraform(files: readonly string[], { home, standby }:
   const states = await readStates(files);
   const resources = distinctResources(states.flatMap((state) => state.resources));
   const all = indexTypes(resources);
-  const zones = all('aws_route53_zone').map((of) => ({
-    id: asString(of['zone_id']),
-    name: plainHost(asString(of['name'])),
-    isPrivate: asBlocks(of['vpc']).length > 0 || of['private_zone'] === true,
+  const zones = all('aws_route53_zone').map((attributes) => ({
+    id: asString(attributes['zone_id']),
+    name: plainHost(asString(attributes['name'])),
+    isPrivate: asBlocks(attributes['vpc']).length > 0 || attributes['private_zone'] === true,
   }));
   const accounts = [
     ...new Set(
@@ -45,23 +45,29 @@ export async function readTerraform(files: readonly string[], { home, standby }:
     zones: partialListing(zones),
     records: partialListing(toAliasRecords(all('aws_route53_record'), zones)),
     checks: partialListing(
-      all('aws_route53_health_check').map((of) => ({
-        id: asString(of['id']),
-        host: asString(of['fqdn']) || undefined,
-        path: asString(of['resource_path']) || undefined,
-        interval_s: asNumber(of['request_interval']) || 30,
-        threshold: asNumber(of['failure_threshold']) || 3,
-        inverted: of['invert_healthcheck'] === true,
-        control: asString(of['routing_control_arn']) || undefined,
+      all('aws_route53_health_check').map((attributes) => ({
+        id: asString(attributes['id']),
+        host: asString(attributes['fqdn']) || undefined,
+        path: asString(attributes['resource_path']) || undefined,
+        interval_s: asNumber(attributes['request_interval']) || 30,
+        threshold: asNumber(attributes['failure_threshold']) || 3,
+        inverted: attributes['invert_healthcheck'] === true,
+        control: asString(attributes['routing_control_arn']) || undefined,
         calculated:
-          asString(of['type']) === 'CALCULATED'
-            ? { children: asStrings(of['child_healthchecks']), needed: asNumber(of['child_health_threshold']) }
+          asString(attributes['type']) === 'CALCULATED'
+            ? {
+                children: asStrings(attributes['child_healthchecks']),
+                needed: asNumber(attributes['child_health_threshold']),
+              }
             : undefined,
       })),
     ),
     controlClusters: partialListing(listControlClusters(all)),
     buckets: partialListing(
-      all('aws_s3_bucket').map((of) => ({ name: asString(of['bucket']), region: asString(of['region']) || undefined })),
+      all('aws_s3_bucket').map((attributes) => ({
+        name: asString(attributes['bucket']),
+        region: asString(attributes['region']) || undefined,
+      })),
     ),
     stores: partialListing(listTerraformStores(resources, { home, standby })),
     caches: partialListing(listTerraformCaches(resources, { home, standby })),
@@ -76,15 +82,15 @@ export async function readTerraform(files: readonly string[], { home, standby }:
 }
 
 async function readStates(files: readonly string[]): Promise<readonly State[]> {
-  const read = await Promise.allSettled([...new Set(files)].map(readState));
-  const failed = read.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []));
-  const [first, ...others] = failed;
-  if (others.length > 0 && failed.every((each) => each instanceof UsageError)) {
-    const lines = failed.map(({ message, todo }) => `${message}\n  ${todo}`);
+  const results = await Promise.allSettled([...new Set(files)].map(readState));
+  const errors = results.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []));
+  const [first, ...others] = errors;
+  if (others.length > 0 && errors.every((each) => each instanceof UsageError)) {
+    const lines = errors.map(({ message, todo }) => `${message}\n  ${todo}`);
     throw new UsageError(lines.join('\n'), 'Correct them all, then run it again.');
   }
   if (first !== undefined) throw first;
-  return read.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
+  return results.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
 }
 
 /** Removes duplicates. One state may look up a resource that another manages, and a person may name a file twice. */
@@ -114,15 +120,16 @@ function listRegionNotes(pair: readonly string[], resources: readonly TerraformR
   return [`the Terraform state has nothing in ${pair.join(' or ')}: its resources are in ${[...regions].join(', ')}`];
 }
 
-function toGlobalCluster(of: Attributes): Inventory['globals']['items'][number] {
-  const members = asBlocks(of['global_cluster_members']);
-  const listClusterArns = (found: readonly Attributes[]) => found.map((each) => asString(each['db_cluster_arn']));
-  const source = asString(of['source_db_cluster_identifier']);
+function toGlobalCluster(attributes: Attributes): Inventory['globals']['items'][number] {
+  const members = asBlocks(attributes['global_cluster_members']);
+  const listClusterArns = (memberBlocks: readonly Attributes[]) =>
+    memberBlocks.map((each) => asString(each['db_cluster_arn']));
+  const source = asString(attributes['source_db_cluster_identifier']);
   const [writer] = listClusterArns(members.filter((member) => member['is_writer'] === true));
   return {
-    id: normalizeRdsId(asString(of['global_cluster_identifier'])),
-    engine: asString(of['engine']),
-    version: asString(of['engine_version_actual']) || asString(of['engine_version']),
+    id: normalizeRdsId(asString(attributes['global_cluster_identifier'])),
+    engine: asString(attributes['engine']),
+    version: asString(attributes['engine_version_actual']) || asString(attributes['engine_version']),
     members: partialListing(distinctNonEmpty([...listClusterArns(members), source.startsWith('arn:') ? source : ''])),
     writer,
   };
@@ -134,12 +141,12 @@ function listControlClusters(all: ResourcesByType): readonly ControlCluster[] {
     ...all('aws_route53recoverycontrolconfig_control_panel'),
     ...all('aws_route53recoverycontrolconfig_routing_control'),
   ];
-  return all('aws_route53recoverycontrolconfig_cluster').map((of) => ({
-    arn: getResourceArn(of),
-    endpoints: asBlocks(of['cluster_endpoints']).map((each) => asString(each['endpoint'])),
+  return all('aws_route53recoverycontrolconfig_cluster').map((attributes) => ({
+    arn: getResourceArn(attributes),
+    endpoints: asBlocks(attributes['cluster_endpoints']).map((each) => asString(each['endpoint'])),
     panels: distinctNonEmpty(
       parts
-        .filter((part) => asString(part['cluster_arn']) === getResourceArn(of))
+        .filter((part) => asString(part['cluster_arn']) === getResourceArn(attributes))
         .map((part) => getControlPanelArn(getResourceArn(part))),
     ),
   }));
@@ -157,33 +164,33 @@ const ROUTING_POLICIES = {
 
 function toAliasRecords(all: readonly Attributes[], zones: Inventory['zones']['items']): Inventory['records']['items'] {
   const zoneNames = new Map(zones.map(({ id, name }) => [id, name]));
-  const nameOf = (of: Attributes): string => {
-    const declaredName = plainHost(asString(of['fqdn']) || asString(of['name']));
-    const zone = zoneNames.get(asString(of['zone_id']));
+  const nameOf = (attributes: Attributes): string => {
+    const declaredName = plainHost(asString(attributes['fqdn']) || asString(attributes['name']));
+    const zone = zoneNames.get(asString(attributes['zone_id']));
     if (zone === undefined || declaredName === zone || declaredName.endsWith(`.${zone}`)) return declaredName;
     return declaredName === '' ? zone : `${declaredName}.${zone}`;
   };
-  const keyOf = (of: Attributes): string => `${asString(of['zone_id'])} ${nameOf(of)}`;
-  const withIpv6 = new Set(all.filter((of) => asString(of['type']) === 'AAAA').map(keyOf));
-  return all.flatMap((of) => {
-    const [alias] = asBlocks(of['alias']);
-    const [host] = asString(of['type']) === 'CNAME' ? asStrings(of['records']) : [];
-    if (host === undefined && (alias === undefined || asString(of['type']) !== 'A')) return [];
-    const [policy] = asBlocks(of['failover_routing_policy']);
-    const [weighted] = asBlocks(of['weighted_routing_policy']);
+  const keyOf = (attributes: Attributes): string => `${asString(attributes['zone_id'])} ${nameOf(attributes)}`;
+  const withIpv6 = new Set(all.filter((attributes) => asString(attributes['type']) === 'AAAA').map(keyOf));
+  return all.flatMap((attributes) => {
+    const [alias] = asBlocks(attributes['alias']);
+    const [host] = asString(attributes['type']) === 'CNAME' ? asStrings(attributes['records']) : [];
+    if (host === undefined && (alias === undefined || asString(attributes['type']) !== 'A')) return [];
+    const [policy] = asBlocks(attributes['failover_routing_policy']);
+    const [weighted] = asBlocks(attributes['weighted_routing_policy']);
     return [
       {
-        zoneId: asString(of['zone_id']),
-        name: nameOf(of),
+        zoneId: asString(attributes['zone_id']),
+        name: nameOf(attributes),
         target: plainHost(host ?? asString(alias?.['name'])),
         targetZoneId: asString(alias?.['zone_id']),
-        ttl_s: host === undefined ? undefined : asNumber(of['ttl']),
-        ipv6: withIpv6.has(keyOf(of)),
-        set: asString(of['set_identifier']) || undefined,
+        ttl_s: host === undefined ? undefined : asNumber(attributes['ttl']),
+        ipv6: withIpv6.has(keyOf(attributes)),
+        set: asString(attributes['set_identifier']) || undefined,
         failover: policy === undefined ? undefined : asString(policy['type']),
-        routing: Object.entries(ROUTING_POLICIES).find(([key]) => asBlocks(of[key]).length > 0)?.[1],
+        routing: Object.entries(ROUTING_POLICIES).find(([key]) => asBlocks(attributes[key]).length > 0)?.[1],
         weight: weighted && asNumber(weighted['weight']),
-        healthCheckId: asString(of['health_check_id']) || undefined,
+        healthCheckId: asString(attributes['health_check_id']) || undefined,
       },
     ];
   });

@@ -14,13 +14,13 @@ const STRANDED_MESSAGES_REASON = 'messages that wait in a lost region stay there
 const NOT_SCALED_REASON = 'Muster neither starts it in the standby nor stops it in home';
 const REGIONAL_ADDRESS_REASON = 'users who call its own address stay in its region';
 
-const defineDatabaseType = (what: string, nameKey: string, why = MANUAL_FAILOVER_REASON): UnmovedType => ({
-  what,
+const defineDatabaseType = (label: string, nameKey: string, why = MANUAL_FAILOVER_REASON): UnmovedType => ({
+  what: label,
   nameKey,
   why,
   isDatabase: true,
 });
-const defineType = (what: string, nameKey: string, why: string): UnmovedType => ({ what, nameKey, why });
+const defineType = (label: string, nameKey: string, why: string): UnmovedType => ({ what: label, nameKey, why });
 
 /** By Terraform's name of the type. */
 export const UNMOVED_TYPES = {

@@ -15,25 +15,25 @@ const listUnmoved = memoize((inventory: Inventory): readonly UnmovedResource[] =
   const listIn = (side: 'home' | 'standby'): readonly UnmovedResource[] => {
     const { region, clusters, unmoved }: RegionInventory = inventory[side];
     const members = new Set(usable.map((draft) => draft[side]).flatMap((id) => (id.is === 'known' ? [id.value] : [])));
-    const cached = new Set(inventory.caches.items.map((item) => item[side]));
+    const cacheIds = new Set(inventory.caches.items.map((item) => item[side]));
     return [
       ...clusters.items
         .filter(({ id }) => !members.has(id))
         .map(({ id, engine }) => ({ kind: getClusterKind(engine), name: id })),
       ...unmoved.items
-        .filter(({ kind, name }) => kind !== 'aws_elasticache_replication_group' || !cached.has(name))
+        .filter(({ kind, name }) => kind !== 'aws_elasticache_replication_group' || !cacheIds.has(name))
         .filter(({ kind, name }) => kind !== 'aws_db_instance' || !members.has(name.toLowerCase())),
     ].map(({ kind, name }) => ({ kind, name: `${name} in ${region}` }));
   };
-  const all = [...listIn('home'), ...listIn('standby'), ...(inventory.unmoved ?? [])];
-  return [...new Map(all.map((each) => [`${each.kind} ${each.name}`, each])).values()];
+  const resources = [...listIn('home'), ...listIn('standby'), ...(inventory.unmoved ?? [])];
+  return [...new Map(resources.map((each) => [`${each.kind} ${each.name}`, each])).values()];
 });
 
 /** Returns one note for each type. */
 export const listUnmovedNotes = (inventory: Inventory): readonly string[] =>
-  [...groupBy(listUnmoved(inventory), (each) => each.kind)].map(([kind, all]) => {
+  [...groupBy(listUnmoved(inventory), (each) => each.kind)].map(([kind, resources]) => {
     const { what, why } = UNMOVED_TYPES[kind];
-    return `Muster does not move the ${what}${all.length > 1 ? 's' : ''} ${formatNameList(all.map((each) => each.name))}: ${why}`;
+    return `Muster does not move the ${what}${resources.length > 1 ? 's' : ''} ${formatNameList(resources.map((each) => each.name))}: ${why}`;
   });
 
 /** Returns the databases that Muster cannot move, for people. Empty if none was seen. */

@@ -27,14 +27,14 @@ interface Workload {
  * Applications without a record that was seen. Beside others that have one, only those with a load balancer in both regions
  * count: the rest may be anything.
  */
-export function findUnrecordedFronts(inventory: Inventory, recorded: readonly Front[]): readonly Front[] {
-  const taken = new Set(recorded.flatMap((front) => front.loadBalancerArn ?? []));
+export function findUnrecordedFronts(inventory: Inventory, recordedFronts: readonly Front[]): readonly Front[] {
+  const claimedBalancers = new Set(recordedFronts.flatMap((front) => front.loadBalancerArn ?? []));
   const fronts = listWorkloads(inventory)
-    .filter(({ balancers }) => !balancers.some((balancer) => taken.has(balancer.arn)))
+    .filter(({ balancers }) => !balancers.some((balancer) => claimedBalancers.has(balancer.arn)))
     .map((workload) => createFront(workload, inventory));
-  if (recorded.length > 0) {
+  if (recordedFronts.length > 0) {
     const inBoth = fronts.filter(({ traffic: { home, standby } }) => home.is === 'known' && standby.is === 'known');
-    return withUniqueRecordNames(inBoth, recorded);
+    return withUniqueRecordNames(inBoth, recordedFronts);
   }
   if (fronts.length > 0) return withUniqueRecordNames(fronts, []);
   const title = inventory.globals.items[0]?.id ?? 'app';
@@ -50,22 +50,22 @@ export function attachWorkloads(fronts: readonly Front[], inventory: Inventory):
     loadBalancerArn === undefined &&
     home.is === 'known' &&
     getGatewayRegion(findOnlyEnd(inventory, home.value.target)?.host ?? '') !== undefined;
-  const taken = new Set(fronts.map((front) => front.loadBalancerArn));
+  const claimedBalancers = new Set(fronts.map((front) => front.loadBalancerArn));
   const internalWorkloads = listWorkloads(inventory).filter(
     ({ balancers }) =>
-      balancers.length > 0 && balancers.every((balancer) => balancer.isInternal && !taken.has(balancer.arn)),
+      balancers.length > 0 && balancers.every((balancer) => balancer.isInternal && !claimedBalancers.has(balancer.arn)),
   );
   const findByTitle = indexBy(internalWorkloads, (workload) => workload.title);
-  const isOnly = fronts.filter(isUnattachedGateway).length === 1;
+  const isOnlyGateway = fronts.filter(isUnattachedGateway).length === 1;
   return fronts.map((front) => {
     const { record } = front.traffic;
     if (!isUnattachedGateway(front) || record.is !== 'known') return front;
-    const named = findByTitle(listWordRuns(record.value));
-    const [workload, ...others] = named.length === 0 && isOnly ? internalWorkloads : named;
+    const namedWorkloads = findByTitle(listWordRuns(record.value));
+    const [workload, ...others] = namedWorkloads.length === 0 && isOnlyGateway ? internalWorkloads : namedWorkloads;
     if (workload === undefined || others.length > 0) return front;
     return {
       ...front,
-      title: isOnly ? workload.title : front.title,
+      title: isOnlyGateway ? workload.title : front.title,
       clusters: workload.clusters,
       loadBalancerArn: workload.balancers[0]?.arn,
       targetGroupArns: workload.balancers.flatMap(({ arn }) => listGroupsBehind(arn, inventory.home)),
@@ -80,19 +80,20 @@ export function attachWorkloads(fronts: readonly Front[], inventory: Inventory):
 const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[] => {
   const titleOf = (name: string): string => toNameStem(name, [home.region, standby.region]) || name;
   const clusters = [...new Set(home.services.items.map((service) => service.cluster))].map((cluster): Workload => {
-    const own = findByCluster(home.services.items, cluster);
+    const clusterServices = findByCluster(home.services.items, cluster);
     const balancers = findBalancersForGroups(
-      own.flatMap((service) => service.targetGroupArns),
+      clusterServices.flatMap((service) => service.targetGroupArns),
       home,
     );
     return { title: titleOf(cluster), clusters: [cluster], balancers };
   });
-  const taken = new Set(clusters.flatMap((cluster) => cluster.balancers));
+  const claimedBalancers = new Set(clusters.flatMap((cluster) => cluster.balancers));
   const groups = new Map<string, Workload>();
   for (const group of home.groups.items) {
     const balancers = findBalancersForGroups(group.targetGroupArns, home);
     const [first] = balancers;
-    if (first === undefined || balancers.some((balancer) => taken.has(balancer)) || groups.has(first.arn)) continue;
+    if (first === undefined || balancers.some((balancer) => claimedBalancers.has(balancer)) || groups.has(first.arn))
+      continue;
     groups.set(first.arn, { title: titleOf(group.name), clusters: [], balancers });
   }
   return [...clusters, ...groups.values()];
@@ -103,10 +104,10 @@ function createFront({ title, clusters, balancers }: Workload, inventory: Invent
   const balancer = findOnlyPublicBalancer(balancers);
   const targetGroupArns = balancer === undefined ? [] : listGroupsBehind(balancer.arn, home);
   const hosts = findTargetGroups(home.targetGroups.items, targetGroupArns).flatMap((group) => group.hosts ?? []);
-  const certified = findCertifiedName(balancer, hosts);
+  const certificateName = findCertifiedName(balancer, hosts);
   // Its record leads elsewhere, or is a region's own: a move must not replace it.
   const isTaken = (host: string): boolean => findSets(inventory, host).length > 0 || listEdgeNames(inventory).has(host);
-  const name = certified.is === 'known' && isTaken(certified.value) ? undetermined() : certified;
+  const name = certificateName.is === 'known' && isTaken(certificateName.value) ? undetermined() : certificateName;
   return {
     title: name.is === 'known' ? (name.value.split('.')[0] ?? title) : title,
     clusters,
@@ -167,13 +168,13 @@ function findHostedZone(balancer: LoadBalancer | undefined, zones: Listing<Zone>
 function withUniqueRecordNames(fronts: readonly Front[], others: readonly Front[]): readonly Front[] {
   const namesOf = ({ record, names }: TrafficDraft): readonly string[] =>
     record.is === 'known' ? [record.value, ...names] : names;
-  const uses = groupBy(
+  const usesByName = groupBy(
     [...fronts, ...others].flatMap((front) => namesOf(front.traffic)),
     (name) => name,
   );
   return fronts.map((front) => {
     const { record } = front.traffic;
-    if (record.is !== 'known' || uses.get(record.value)?.length === 1) return front;
+    if (record.is !== 'known' || usesByName.get(record.value)?.length === 1) return front;
     return { ...front, traffic: { ...front.traffic, record: undetermined([record.value]), isCertified: false } };
   });
 }

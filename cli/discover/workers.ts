@@ -25,10 +25,15 @@ export const formatWorker = (worker: Worker): string => {
 /** Sorts what is on in home by its counterpart in the standby: one that is off makes a pair. */
 export const pairWorkers = memoize(({ home, standby }: Inventory) => {
   const standbyWorkers = listWorkers(standby);
-  const lists = new Map<string, Worker[]>(standbyWorkers.map(({ kind, enabled }) => [`${kind} ${enabled}`, []]));
-  for (const worker of standbyWorkers) lists.get(`${worker.kind} ${worker.enabled}`)?.push(worker);
+  const workersByKindAndState = new Map<string, Worker[]>(
+    standbyWorkers.map(({ kind, enabled }) => [`${kind} ${enabled}`, []]),
+  );
+  for (const worker of standbyWorkers) workersByKindAndState.get(`${worker.kind} ${worker.enabled}`)?.push(worker);
   const findStandbyWorker = (worker: Worker, enabled: boolean): Worker | undefined =>
-    findCounterpart(worker, lists.get(`${worker.kind} ${enabled}`) ?? [], formatWorker, [home.region, standby.region]);
+    findCounterpart(worker, workersByKindAndState.get(`${worker.kind} ${enabled}`) ?? [], formatWorker, [
+      home.region,
+      standby.region,
+    ]);
   const sorted = { pairs: [] as WorkerPair[], inBoth: [] as Worker[], alone: [] as Worker[] };
   for (const worker of listWorkers(home).filter((each) => each.enabled)) {
     const disabledCounterpart = findStandbyWorker(worker, false);

@@ -32,28 +32,28 @@ export function renderAccount({ services }: ApplicationDraft, musterAccount: str
 /** Returns the lines for an application's services and its database. */
 export function renderServices({ services, free }: ApplicationDraft, pair: RegionPair): string[] {
   if (services.items.length > 0) {
-    const partial = services.isComplete ? '' : ' # CHECK: those that were seen; there may be more';
-    return [`    services:${partial}`, ...services.items.flatMap((item) => renderService(item, pair))];
+    const partialNote = services.isComplete ? '' : ' # CHECK: those that were seen; there may be more';
+    return [`    services:${partialNote}`, ...services.items.flatMap((item) => renderService(item, pair))];
   }
   if (services.isComplete && free.length === 0) return ['    services: [] # there is none in both regions'];
   return [renderFillIn('services', `which are its own was not seen; [] if there are none${formatCandidates(free)}`, 4)];
 }
 
 function renderService(service: ServiceDraft, pair: RegionPair): string[] {
-  const formatLocation = (at: ServiceDraft['at']['home']): string => {
-    const { targetGroupArns } = at;
+  const formatLocation = (location: ServiceDraft['at']['home']): string => {
+    const { targetGroupArns } = location;
     const group = targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
-    const isSwapped = 'isSwapped' in at && at.isSwapped;
-    const more = isSwapped
+    const isSwapped = 'isSwapped' in location && location.isSwapped;
+    const groupNote = isSwapped
       ? ' # blue/green: this one served when it was read'
       : targetGroupArns.length > 1
         ? ` # and ${targetGroupArns.length - 1} more target groups, not watched`
         : '';
-    const where =
-      'cluster' in at
-        ? `cluster: ${toYamlScalar(at.cluster)}, service: ${toYamlScalar(at.name)}`
-        : `group: ${toYamlScalar(at.name)}`;
-    return `{ ${where}${group} }${more}`;
+    const identifiers =
+      'cluster' in location
+        ? `cluster: ${toYamlScalar(location.cluster)}, service: ${toYamlScalar(location.name)}`
+        : `group: ${toYamlScalar(location.name)}`;
+    return `{ ${identifiers}${group} }${groupNote}`;
   };
   const placeholderForm = service.kind === 'ecs' ? '{ cluster: ..., service: ... }' : '{ group: ... }';
   const standby: SearchResult<ServiceDraft['at']['home']> = service.at.standby;
@@ -71,30 +71,30 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
 }
 
 function renderCapacities({ active, idle, runsIn }: ServiceDraft, pair: RegionPair): string[] {
-  const [here, other] = runsIn === 'standby' ? [pair.standby, pair.home] : [pair.home, pair.standby];
+  const [activeRegion, idleRegion] = runsIn === 'standby' ? [pair.standby, pair.home] : [pair.home, pair.standby];
   const fillInHint =
     '{ min: ..., desired: ..., max: ... }, what it needs while it serves: it runs in neither region now';
   return [
     runsIn === undefined
       ? renderFillIn('active', fillInHint, 8)
-      : renderCapacity('active', active, `as ${here} runs now`),
-    renderCapacity('idle', idle, `as ${other} runs now`),
+      : renderCapacity('active', active, `as ${activeRegion} runs now`),
+    renderCapacity('idle', idle, `as ${idleRegion} runs now`),
   ];
 }
 
 /** A service whose scaling target discover did not see may have none. Then the desired count is the candidate. */
-function renderCapacity(key: string, capacity: SearchResult<Capacity>, from: string): string {
-  const [fixed] = capacity.is === 'not seen' ? capacity.candidates : [];
-  const why = fixed === undefined ? '' : `: its scaling target was not seen; ${fixed} if it has none`;
-  if (capacity.is !== 'known') return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${from}${why}`, 8);
+function renderCapacity(key: string, capacity: SearchResult<Capacity>, sourceNote: string): string {
+  const [fixedCandidate] = capacity.is === 'not seen' ? capacity.candidates : [];
+  const why = fixedCandidate === undefined ? '' : `: its scaling target was not seen; ${fixedCandidate} if it has none`;
+  if (capacity.is !== 'known') return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${why}`, 8);
   const { min, desired, max, isFixed } = capacity.value;
   const check = isFixed === true ? '; CHECK: there is no scaling target' : '';
-  return `        ${key}: { min: ${min}, desired: ${desired}, max: ${max} } # ${from}${check}`;
+  return `        ${key}: { min: ${min}, desired: ${desired}, max: ${max} } # ${sourceNote}${check}`;
 }
 
-export function renderWorker({ name, ...at }: WorkerDraft, index: number): string[] {
+export function renderWorker({ name, ...location }: WorkerDraft, index: number): string[] {
   const formatLocation = (side: 'home' | 'standby'): string[] => {
-    const worker = at[side];
+    const worker = location[side];
     if (worker.kind === 'eventbridge-rule')
       return [`        ${side}: { name: ${toYamlScalar(worker.name)}, bus: ${toYamlScalar(worker.bus)} }`];
     if (worker.kind === 'event-source-mapping')
@@ -110,7 +110,7 @@ export function renderWorker({ name, ...at }: WorkerDraft, index: number): strin
   };
   return [
     ...(index > 0 ? [] : ['    workers: # CHECK: on in home and off in the standby, and paired by name']),
-    `      - kind: ${at.home.kind}`,
+    `      - kind: ${location.home.kind}`,
     `        name: ${toYamlScalar(name)}`,
     ...formatLocation('home'),
     ...formatLocation('standby'),
@@ -118,10 +118,10 @@ export function renderWorker({ name, ...at }: WorkerDraft, index: number): strin
 }
 
 /** `none` is written only where nothing can have been missed, and offered only if no database was seen. */
-export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmoved = ''): string[] {
-  const unsupported = `Muster cannot move ${unmoved}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
+export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmovedDatabases = ''): string[] {
+  const unsupported = `Muster cannot move ${unmovedDatabases}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
   if (database.is === 'absent') {
-    if (unmoved !== '')
+    if (unmovedDatabases !== '')
       return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupported}`, 4)];
     return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
   }
@@ -129,28 +129,31 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
     database.is === 'known'
       ? database.value.isReplica
       : database.candidates.length > 0 && database.candidates.every((name) => name.endsWith(REPLICA_LABEL));
-  const renderDatabaseBlock = (lines: readonly string[], loss: string): string[] => [
+  const renderDatabaseBlock = (lines: readonly string[], lossHint: string): string[] => [
     '    database:',
     `      kind: ${isReplica ? 'rds-replica' : 'aurora-global'}`,
     ...lines,
-    `      maxLoss_s: 60 # CHECK: ${loss}`,
+    `      maxLoss_s: 60 # CHECK: ${lossHint}`,
   ];
-  const loss = 'the data loss in seconds that your business accepts';
+  const lossHint = 'the data loss in seconds that your business accepts';
   if (database.is === 'not seen' && isReplica) {
     const home = renderFillIn(
       'home',
       `the identifier of its instance in ${pair.home}${formatCandidates(database.candidates)}`,
       6,
     );
-    return renderDatabaseBlock([home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)], loss);
+    return renderDatabaseBlock(
+      [home, renderFillIn('standby', `that of its read replica in ${pair.standby}`, 6)],
+      lossHint,
+    );
   }
   if (database.is === 'not seen') {
-    const none = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
-    const what = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmoved === '' ? none : `. ${unsupported}`}`;
+    const noneHint = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
+    const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedDatabases === '' ? noneHint : `. ${unsupported}`}`;
     const members = (['home', 'standby'] as const).map((key) =>
       renderFillIn(key, `the identifier of its cluster in ${pair[key]}`, 6),
     );
-    return renderDatabaseBlock([renderFillIn('globalCluster', what, 6), ...members], loss);
+    return renderDatabaseBlock([renderFillIn('globalCluster', hint, 6), ...members], lossHint);
   }
   const { globalCluster, home, standby } = database.value;
   const renderMember = (key: 'home' | 'standby', id: SearchResult<string>): string =>
@@ -160,17 +163,17 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
       written: toYamlScalar,
     });
   const names = { home: home.is === 'known' ? home.value : '' };
-  const others = listUnpermittedInstances(names, database.value.instances ?? []);
+  const unpermitted = listUnpermittedInstances(names, database.value.instances ?? []);
   return renderDatabaseBlock(
     [
       ...(isReplica ? [] : [`      globalCluster: ${toYamlScalar(globalCluster)}`]),
       renderMember('home', home),
       renderMember('standby', standby),
-      ...(others.length === 0
+      ...(unpermitted.length === 0
         ? []
-        : [`      ${formatHomeInstancesSetting(names, others)} # home's instances that are not called after it`]),
+        : [`      ${formatHomeInstancesSetting(names, unpermitted)} # home's instances that are not called after it`]),
     ],
-    loss,
+    lossHint,
   );
 }
 

@@ -31,11 +31,11 @@ export function renderDrill(
 ): string[] {
   if (record.is !== 'known' || healthUrl === undefined) return [];
   const name = `${TEST_LABEL}${record.value.replace(/^\*\./, '')}`;
-  const taken = zones.items.find(({ id }) => zoneId.is === 'known' && id === zoneId.value)?.testNames;
+  const usedTestNames = zones.items.find(({ id }) => zoneId.is === 'known' && id === zoneId.value)?.testNames;
   return [
     '    drill:',
-    taken === undefined || taken.includes(name)
-      ? `      # record: ... # CHECK: name a spare name of the zone; ${name} ${taken === undefined ? 'may be' : 'is'} in use`
+    usedTestNames === undefined || usedTestNames.includes(name)
+      ? `      # record: ... # CHECK: name a spare name of the zone; ${name} ${usedTestNames === undefined ? 'may be' : 'is'} in use`
       : `      record: ${toYamlScalar(name)} # CHECK: a spare name, which leads to the standby during a drill`,
     '      smokeTests:',
     `        - { kind: http, name: health, url: ${toYamlScalar(healthUrl)} } # CHECK: a drill sends it to the standby`,

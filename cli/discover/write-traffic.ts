@@ -27,9 +27,9 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
     ? "the custom domain's execute-api name and its hosted zone id"
     : "the load balancer's DNS name and its canonical hosted zone id";
   const isZoneKnown = traffic.zoneId.is === 'known' && listZoneIds(inventory).has(traffic.zoneId.value);
-  const target = (side: 'home' | 'standby', what: string): string =>
+  const target = (side: 'home' | 'standby', hintSuffix: string): string =>
     foundLine(side, traffic[side], {
-      what: `{ target: ..., zoneId: ... }: ${targetDescription} in ${pair[side]}${what}`,
+      what: `{ target: ..., zoneId: ... }: ${targetDescription} in ${pair[side]}${hintSuffix}`,
       indent: 6,
       written: ({ target, zoneId }) =>
         `{ target: ${toYamlScalar(target)}, zoneId: ${toYamlScalar(zoneId)} }${listRegionalNames(inventory).has(target) ? " # the region's own name: it never moves" : ''}`,
@@ -84,15 +84,15 @@ const STRATEGY_LINES: ByKind<StrategyDraft, 'strategy', StrategyLines, [TrafficD
         : [`      routing: ${routing} # the shape of your record sets, which \`muster rehearse --config\` simulates`],
     last: [],
   }),
-  stop: (mover, _traffic, _pair, inventory) => ({
+  stop: (strategyDraft, _traffic, _pair, inventory) => ({
     first: ['      strategy: stop # the failover pair and the inverted health check are there'],
     afterNames: [],
-    last: renderFlag(mover, inventory),
+    last: renderFlag(strategyDraft, inventory),
   }),
-  arc: (mover, _traffic, _pair, inventory) => ({
+  arc: (strategyDraft, _traffic, _pair, inventory) => ({
     first: ['      strategy: arc # a routing control decides about the record set of home'],
     afterNames: [],
-    last: renderControls(mover, inventory),
+    last: renderControls(strategyDraft, inventory),
   }),
 };
 
@@ -121,10 +121,10 @@ const listStandbyBuckets = memoize(({ buckets, standby }: Inventory) =>
 
 /** The one bucket in the standby region whose name suggests a flag. */
 const findFlagBucket = memoize(({ buckets, standby }: Inventory): string | undefined => {
-  const named = buckets.items.filter(
+  const flagBuckets = buckets.items.filter(
     ({ name, region }) => name.includes('flag') && (region ?? standby.region) === standby.region,
   );
-  return named.length === 1 ? named[0]?.name : undefined;
+  return flagBuckets.length === 1 ? flagBuckets[0]?.name : undefined;
 });
 
 function renderFlag(
@@ -132,12 +132,12 @@ function renderFlag(
   inventory: Inventory,
 ): string[] {
   const bucket = findFlagBucket(inventory);
-  const inStandby = listStandbyBuckets(inventory);
+  const standbyBuckets = listStandbyBuckets(inventory);
   const key = check.path === undefined ? undefined : parseFlagPath(check.path);
   return [
     '      flag:',
     bucket === undefined
-      ? renderFillIn('bucket', `the bucket that the health endpoint looks into${formatCandidates(inStandby)}`, 8)
+      ? renderFillIn('bucket', `the bucket that the health endpoint looks into${formatCandidates(standbyBuckets)}`, 8)
       : `        bucket: ${toYamlScalar(bucket)} # CHECK: by its name`,
     key === undefined
       ? renderFillIn('key', 'the object that is there while the standby is active', 8)

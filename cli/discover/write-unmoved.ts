@@ -12,7 +12,7 @@ import { formatNameList } from './yaml.ts';
 
 /** Returns the notes on what holds data, receives users or starts work, and is in no application. */
 export function listNotes(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
-  const moved = drafts.flatMap(({ traffic: { record, names, followers = [] } }) =>
+  const movedNames = drafts.flatMap(({ traffic: { record, names, followers = [] } }) =>
     record.is === 'known' ? [record.value, ...names, ...followers] : [],
   );
   const targets = new Set(
@@ -25,7 +25,7 @@ export function listNotes(drafts: readonly ApplicationDraft[], inventory: Invent
     ...(regional.length === 0
       ? []
       : [`a region's own name is not moved, and these count as such: ${formatNameList(regional)}`]),
-    ...listEdgeNotes(inventory, new Set(moved)),
+    ...listEdgeNotes(inventory, new Set(movedNames)),
     ...listUnmovedNotes(inventory),
     ...listWorkerNotes(inventory, new Set(drafts.flatMap((draft) => draft.workers.map((worker) => worker.home)))),
   ];
@@ -60,32 +60,36 @@ function listUnclaimedFronts(
 /** Returns notes on further resources. `muster.yaml` has no key for them, but a standby without them may not work. */
 export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inventory): string[] {
   const { home, standby, buckets } = inventory;
-  const copied = new Set(inventory.stores.items.map(storeName));
-  const isCopied = (name: string): boolean => copied.has(name);
-  const owned = new Set(drafts.flatMap((draft) => draft.stores));
-  const stores = inventory.stores.items.filter((item) => !owned.has(item)).map(storeName);
-  const cached = new Set(drafts.flatMap((draft) => draft.caches));
-  const caches = inventory.caches.items.filter((item) => !cached.has(item)).map((item) => item.globalDatastore);
-  const renderMissing = (what: string, names: readonly string[], others: Listing<string>): string[] => {
-    const standbyNames = new Set(others.items);
+  const replicatedNames = new Set(inventory.stores.items.map(storeName));
+  const isReplicated = (name: string): boolean => replicatedNames.has(name);
+  const claimedStores = new Set(drafts.flatMap((draft) => draft.stores));
+  const stores = inventory.stores.items.filter((item) => !claimedStores.has(item)).map(storeName);
+  const claimedCaches = new Set(drafts.flatMap((draft) => draft.caches));
+  const caches = inventory.caches.items.filter((item) => !claimedCaches.has(item)).map((item) => item.globalDatastore);
+  const renderMissing = (label: string, names: readonly string[], standbyListing: Listing<string>): string[] => {
+    const standbyNames = new Set(standbyListing.items);
     const lacking = names.filter((name) => !standbyNames.has(name));
-    const where = others.isComplete ? `in ${home.region} only` : `in ${home.region}, not seen in ${standby.region}`;
-    return lacking.length === 0 ? [] : [`#   ${what} ${where}: ${formatNameList(lacking)}`];
+    const locationText = standbyListing.isComplete
+      ? `in ${home.region} only`
+      : `in ${home.region}, not seen in ${standby.region}`;
+    return lacking.length === 0 ? [] : [`#   ${label} ${locationText}: ${formatNameList(lacking)}`];
   };
-  const inHome = buckets.items
-    .filter((item) => item.region === home.region && !isCopied(item.name))
+  const homeBuckets = buckets.items
+    .filter((item) => item.region === home.region && !isReplicated(item.name))
     .map((item) => item.name);
   const tables = new Set(standby.tables.items);
-  const separate = home.tables.items.filter((name) => tables.has(name) && !isCopied(name));
-  const free = drafts[0]?.free ?? [];
+  const unreplicatedTables = home.tables.items.filter((name) => tables.has(name) && !isReplicated(name));
+  const unclaimedServices = drafts[0]?.free ?? [];
   const databases = listUnclaimedDatabases(drafts, inventory);
   const lines = [
     ...(databases.length === 0
       ? []
       : [`#   Aurora global clusters that are in no application above: ${formatNameList(databases)}`]),
-    ...(free.length === 0 ? [] : [`#   ECS services that are in no application above: ${formatNameList(free)}`]),
-    ...listUnclaimedFronts(drafts, inventory).flatMap(([what, names]) =>
-      names.length === 0 ? [] : [`#   ${what} that are in no application above: ${formatNameList(names)}`],
+    ...(unclaimedServices.length === 0
+      ? []
+      : [`#   ECS services that are in no application above: ${formatNameList(unclaimedServices)}`]),
+    ...listUnclaimedFronts(drafts, inventory).flatMap(([label, names]) =>
+      names.length === 0 ? [] : [`#   ${label} that are in no application above: ${formatNameList(names)}`],
     ),
     ...renderMissing('secrets', home.secrets.items, standby.secrets),
     ...(stores.length === 0
@@ -96,13 +100,15 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
       : [`#   ElastiCache Global Datastores that are in no application above: ${formatNameList(caches)}`]),
     ...renderMissing(
       'DynamoDB tables',
-      home.tables.items.filter((name) => !isCopied(name)),
+      home.tables.items.filter((name) => !isReplicated(name)),
       standby.tables,
     ),
-    ...(separate.length === 0
+    ...(unreplicatedTables.length === 0
       ? []
-      : [`#   DynamoDB tables that have the same name in both regions, and no replica: ${formatNameList(separate)}`]),
-    ...(inHome.length === 0 ? [] : [`#   buckets in ${home.region}: ${formatNameList(inHome)}`]),
+      : [
+          `#   DynamoDB tables that have the same name in both regions, and no replica: ${formatNameList(unreplicatedTables)}`,
+        ]),
+    ...(homeBuckets.length === 0 ? [] : [`#   buckets in ${home.region}: ${formatNameList(homeBuckets)}`]),
   ];
   return lines.length === 0
     ? []
@@ -116,10 +122,10 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
 function listUnclaimedDatabases(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
   // The candidates of any application are all of them.
   if (drafts.some(({ database }) => database.is === 'not seen')) return [];
-  const taken = new Set(
+  const claimedIds = new Set(
     drafts.flatMap(({ database }) => (database.is === 'known' ? [formatDatabaseName(database.value)] : [])),
   );
   return listUsableDatabases(inventory)
     .map(formatDatabaseName)
-    .filter((id) => !taken.has(id));
+    .filter((id) => !claimedIds.has(id));
 }

@@ -76,28 +76,28 @@ export function renderConfig(
   ];
   const result = parseConfig(body.join('\n'));
   const problems = result.ok ? [] : result.problems;
-  const unmoved = listNotes(drafts, sources.found).map((note) => `# NOTE: ${collapseWhitespace(note)}`);
+  const noteLines = listNotes(drafts, sources.found).map((note) => `# NOTE: ${collapseWhitespace(note)}`);
   const text = [
     ...renderHeader(sources, problems),
-    ...unmoved,
+    ...noteLines,
     '',
     ...body,
     '',
     ...renderFooter(drafts, sources.found),
     '',
   ].join('\n');
-  const notes = text.match(/^ *# NOTE: /gm)?.length ?? 0;
-  return { text, problems, warnings: result.ok ? result.warnings : [], notes };
+  const noteCount = text.match(/^ *# NOTE: /gm)?.length ?? 0;
+  return { text, problems, warnings: result.ok ? result.warnings : [], notes: noteCount };
 }
 
 function renderHeader(
   { account, found, unread, files, pair }: DiscoverySources,
   problems: readonly ConfigProblem[],
 ): string[] {
-  const from = [...(account === undefined ? [] : [`account ${account}`]), ...files].join(', ');
+  const sourcesText = [...(account === undefined ? [] : [`account ${account}`]), ...files].join(', ');
   return [
     '# yaml-language-server: $schema=./muster.schema.json',
-    `# Written by \`muster discover\` from ${from}: ${pair.home} is home, ${pair.standby} is the standby.`,
+    `# Written by \`muster discover\` from ${sourcesText}: ${pair.home} is home, ${pair.standby} is the standby.`,
     '# Check it before you use it: names were paired by similarity, capacities are the current ones.',
     ...(problems.length === 0
       ? ['# Nothing is left to fill in; `npx muster doctor` checks it against the account.']
@@ -115,10 +115,10 @@ function renderHeader(
 
 /** Taken with `--any-region`. */
 function renderNewRegions({ home, standby }: RegionPair): string[] {
-  const unknown = [home, standby].filter((region) => !REGIONS.includes(region));
-  return unknown.length === 0
+  const unknownRegions = [home, standby].filter((region) => !REGIONS.includes(region));
+  return unknownRegions.length === 0
     ? []
-    : [`newRegions: [${unknown.join(', ')}] # this version of Muster does not know them`, ''];
+    : [`newRegions: [${unknownRegions.join(', ')}] # this version of Muster does not know them`, ''];
 }
 
 function renderTopLevel(
@@ -198,7 +198,7 @@ function renderVerify(draft: ApplicationDraft): string[] {
   const { traffic, healthPath } = draft;
   const healthUrl = findHealthUrl(draft);
   const { record } = traffic;
-  const wildcard =
+  const wildcardHint =
     record.is === 'known' && isWildcard(record.value)
       ? 'any host that the wildcard covers and the application serves; '
       : '';
@@ -212,7 +212,7 @@ function renderVerify(draft: ApplicationDraft): string[] {
           `an address that answers 200 when users are served, such as https://.../${path.slice(1)}`,
           6,
         )
-      : `      healthUrl: ${toYamlScalar(healthUrl)} # CHECK: ${wildcard}${healthPath.is !== 'known' ? 'no health check path was seen' : "the target group's health check path"}`,
+      : `      healthUrl: ${toYamlScalar(healthUrl)} # CHECK: ${wildcardHint}${healthPath.is !== 'known' ? 'no health check path was seen' : "the target group's health check path"}`,
     '      # writeUrl: https://... # a POST that writes harmlessly; without it RTO is "not measured"',
     ...(isGateway
       ? ["      # regionHeader: x-region # API Gateway's addresses do not tell the region: let the application name it"]

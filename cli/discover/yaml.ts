@@ -12,10 +12,10 @@ export const formatCandidates = (names: readonly string[]): string =>
   names.length === 0 ? '' : `; there are: ${formatNameList(names)}`;
 export const collapseWhitespace = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 
-export const renderFillIn = (key: string, what: string, indent: number): string =>
-  `${' '.repeat(indent)}${key}: # FILL IN: ${collapseWhitespace(what)}`;
-export const renderKey = (key: string, text: string | undefined, what: string, indent: number): string =>
-  text === undefined ? renderFillIn(key, what, indent) : `${' '.repeat(indent)}${key}: ${toYamlScalar(text)}`;
+export const renderFillIn = (key: string, hint: string, indent: number): string =>
+  `${' '.repeat(indent)}${key}: # FILL IN: ${collapseWhitespace(hint)}`;
+export const renderKey = (key: string, text: string | undefined, hint: string, indent: number): string =>
+  text === undefined ? renderFillIn(key, hint, indent) : `${' '.repeat(indent)}${key}: ${toYamlScalar(text)}`;
 
 /** Returns the line of a key whose value discover searched for. It writes only a `known` one as a value. */
 export function renderSearchResult<T>(

@@ -37,7 +37,7 @@ function alarmChecks(
 ): PendingChecks {
   if (names.length === 0) return [];
   const todo = `fix ${key} in muster.yaml, or create them in ${standby}`;
-  const found = runCheck({
+  const pendingFindings = runCheck({
     area,
     thing: `alarms of ${key}`,
     region: standby,
@@ -58,7 +58,7 @@ function alarmChecks(
   });
   // Credentials of a pipeline may not read alarms, and no promote depends on them: that is no reason to fail it.
   return [
-    found.then((all) =>
+    pendingFindings.then((all) =>
       all.map((finding) => (finding.status === 'unknown' ? { ...finding, status: 'warn' as const } : finding)),
     ),
   ];
@@ -72,6 +72,6 @@ async function listMissingAlarms(region: string, names: readonly string[]): Prom
       MaxRecords: 100,
     }),
   );
-  const found = [...MetricAlarms, ...CompositeAlarms].map((each) => each.AlarmName);
-  return names.filter((name) => !found.includes(name));
+  const pendingFindings = [...MetricAlarms, ...CompositeAlarms].map((each) => each.AlarmName);
+  return names.filter((name) => !pendingFindings.includes(name));
 }

@@ -18,17 +18,17 @@ export async function checkApplications(
   account: string,
   isBeforeDeploy = false,
 ): Promise<readonly DoctorFinding[]> {
-  const found: DoctorFinding[] = [];
+  const findings: DoctorFinding[] = [];
   const { applications: fleet, deployment } = config;
-  const shared = { fleet, deployment, read: createDoctorReader(), now: new Date().toISOString() };
+  const baseContext = { fleet, deployment, read: createDoctorReader(), now: new Date().toISOString() };
   // One application after the other: together they could be throttled.
   for (const [name, app] of Object.entries(config.applications)) {
     const area = `application ${name}`;
     const appAccount = app.account?.id ?? config.account ?? account;
-    found.push(
+    findings.push(
       ...(appAccount === account
         ? [
-            ...(await runChecks(area, { ...shared, name, app })),
+            ...(await runChecks(area, { ...baseContext, name, app })),
             ...(await checkApplication(area, app, getOtherGroupOwners(config, name))),
           ]
         : [
@@ -41,10 +41,10 @@ export async function checkApplications(
   }
   return isMusterAccount(config, account)
     ? [
-        ...found,
+        ...findings,
         ...(await collectFindings([...triggerAlarmChecks(config), ...(isBeforeDeploy ? [] : pagingChecks(config))])),
       ]
-    : found;
+    : findings;
 }
 
 /** Whether Muster itself is in the account of these credentials; taken to be when `muster.yaml` names no account. */

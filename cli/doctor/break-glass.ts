@@ -22,14 +22,14 @@ export async function checkBreakGlass(
   const profiles = Object.fromEntries(
     [...names].map((name) => [name, { ...configFile[name], ...credentialsFile[name] }]),
   );
-  const found = [
+  const findings = [
     ...(await checkIdentity(config, region)),
     await checkMusterAnswers(region, connect),
     ...checkSignInRegions(profiles, process.env, homes),
     ...(await checkSessionRoles(config, region)),
   ];
   return createDoctorReport(
-    found,
+    findings,
     'without Slack, type npx muster status; docs/operate.md, section "Slack is down", has the rest',
   );
 }
@@ -44,10 +44,10 @@ async function checkIdentity(config: Config, region: string): Promise<readonly D
       const { sentence, next } = refuseUnknownPrincipal(config, arn);
       return [bad(area, { what: sentence, means, todo: next })];
     }
-    const who = `AWS says that you are ${arn}: ${person.name}`;
-    if (person.approver) return [ok(area, `${who}, who may approve`)];
+    const identityText = `AWS says that you are ${arn}: ${person.name}`;
+    if (person.approver) return [ok(area, `${identityText}, who may approve`)];
     const todo = 'nothing, if that is meant; else set approver in muster.yaml, and deploy';
-    return [warn(area, { what: who, means: 'you may ask for an operation, and not approve one', todo })];
+    return [warn(area, { what: identityText, means: 'you may ask for an operation, and not approve one', todo })];
   } catch (error) {
     const problem =
       error instanceof NoCredentials

@@ -41,22 +41,22 @@ export async function runChecks(
       .filter(({ id }) => leaveOut.every(({ check }) => check !== id))
       .map(async (check) => ({ check, outcomes: await runSafely(() => check.run(context)) })),
   );
-  const found = results.flatMap(({ check, outcomes }) =>
+  const findings = results.flatMap(({ check, outcomes }) =>
     outcomes.flatMap((outcome) => toFinding(area, check, outcome)),
   );
-  const countedFindings = found.filter(({ status }) => status !== 'skipped');
-  const ordered = [...countedFindings, ...found.filter((finding) => !countedFindings.includes(finding))];
+  const countedFindings = findings.filter(({ status }) => status !== 'skipped');
+  const ordered = [...countedFindings, ...findings.filter((finding) => !countedFindings.includes(finding))];
   const failingCheckIds = results
     .filter(({ outcomes }) => outcomes.some(({ verdict }) => verdict !== 'pass'))
     .map(({ check }) => check.id);
-  const passed = new Set(
+  const passedCheckIds = new Set(
     results.flatMap(({ check: { id }, outcomes }) =>
       id === null || outcomes.length === 0 || failingCheckIds.includes(id) ? [] : id,
     ),
   );
   return [
     ...ordered.filter((finding, index) => ordered.findIndex(({ what }) => what === finding.what) === index),
-    ...(passed.size === 0 ? [] : [ok(area, `readiness checks that pass: ${[...passed].join(', ')}`)]),
+    ...(passedCheckIds.size === 0 ? [] : [ok(area, `readiness checks that pass: ${[...passedCheckIds].join(', ')}`)]),
     ...leaveOut.map(({ check, why }) =>
       skipped(area, {
         what: `skipped: the check ${check} (readiness.leaveOut)`,

@@ -71,20 +71,20 @@ export function evaluateFunctions(
   found: readonly FunctionConfiguration[],
 ): readonly DoctorFinding[] {
   const names = new Set(found.map((configuration) => configuration.FunctionName));
-  const wanted = FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name));
-  const missing = wanted.filter((name) => !names.has(name));
-  if (missing.length === wanted.length)
+  const expectedNames = FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name));
+  const missing = expectedNames.filter((name) => !names.has(name));
+  if (missing.length === expectedNames.length)
     return [
       bad(AREA, { what: `Muster is not deployed in ${region}`, means: 'nothing answers Slack', todo: DEPLOY_COMMAND }),
     ];
   if (missing.length > 0) {
-    const what = `${missing.length} of ${wanted.length} functions are missing in ${region}: ${missing.join(', ')}`;
+    const what = `${missing.length} of ${expectedNames.length} functions are missing in ${region}: ${missing.join(', ')}`;
     return [bad(AREA, { what, means: 'operations would stop at them', todo: DEPLOY_COMMAND })];
   }
   const failed = found.filter(
     (configuration) => configuration.State === 'Failed' || configuration.LastUpdateStatus === 'Failed',
   );
-  const broken = failed.map((configuration) =>
+  const failureFindings = failed.map((configuration) =>
     bad(AREA, {
       what: `the function ${configuration.FunctionName} is in state Failed`,
       means: 'operations would stop at it',
@@ -92,8 +92,8 @@ export function evaluateFunctions(
     }),
   );
   return [
-    ok(AREA, `all ${wanted.length} functions are in ${region}`),
-    ...broken,
+    ok(AREA, `all ${expectedNames.length} functions are in ${region}`),
+    ...failureFindings,
     ...checkDeployedConfig(config, prefix, found),
   ];
 }
@@ -139,8 +139,8 @@ function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Pro
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(home, prefix),
     evaluate: (found) => {
-      const known = new Set(FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name)));
-      if (!found.some((configuration) => known.has(configuration.FunctionName ?? ''))) return [];
+      const musterNames = new Set(FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name)));
+      if (!found.some((configuration) => musterNames.has(configuration.FunctionName ?? ''))) return [];
       const what = `Muster's functions are in ${home}, which is home`;
       return [
         bad(AREA, {

@@ -59,12 +59,12 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
       const config = await readConfig(file);
       return printReport(await runBreakGlassChecks(config, prefix), config);
     }
-    const checked = checkConfig(file);
+    const configResult = checkConfig(file);
     const status = printReport(
-      await runDoctor(checked, file, prefix, values['before-deploy']),
-      checked.ok ? checked.config : undefined,
+      await runDoctor(configResult, file, prefix, values['before-deploy']),
+      configResult.ok ? configResult.config : undefined,
     );
-    return checked.ok ? status : 2;
+    return configResult.ok ? status : 2;
   });
 }
 
@@ -94,7 +94,7 @@ export async function runDoctor(
   const { config } = result;
   const deployment = toDeploymentTarget(config, prefix);
   const { account, findings } = await checkCredentials(deployment.region);
-  const first = [
+  const initialFindings = [
     ok('configuration', `${file}: ${Object.keys(config.applications).join(', ')}`),
     ...checkSingleApprover(config),
     ...checkSoloApproval(config),
@@ -104,23 +104,23 @@ export async function runDoctor(
   // They come last, because the deployment and the secrets are the earlier steps.
   const placeholders = checkPlaceholders(config);
   if (account === undefined || findings.some((finding) => finding.status === 'bad'))
-    return createDoctorReport([...first, ...placeholders], '');
-  const applicationFindings = [...first, ...(await checkApplications(config, account, isBeforeDeploy))];
+    return createDoctorReport([...initialFindings, ...placeholders], '');
+  const applicationFindings = [...initialFindings, ...(await checkApplications(config, account, isBeforeDeploy))];
   if (isBeforeDeploy) {
-    const expected = placeholders.map((placeholder) => ({ ...placeholder, status: 'warn' as const }));
+    const placeholderWarnings = placeholders.map((placeholder) => ({ ...placeholder, status: 'warn' as const }));
     return createDoctorReport(
-      [...applicationFindings, ...expected, DEPLOYMENT_SKIPPED],
+      [...applicationFindings, ...placeholderWarnings, DEPLOYMENT_SKIPPED],
       'deploy, then run npx muster doctor',
     );
   }
-  const found = [
+  const allFindings = [
     ...applicationFindings,
     ...(isMusterAccount(config, account)
       ? await checkMusterAccount(config, account, deployment)
       : [reportOtherAccount(config, account)]),
   ];
   return createDoctorReport(
-    [...found, ...placeholders.filter(({ what }) => !found.some((finding) => finding.what === what))],
+    [...allFindings, ...placeholders.filter(({ what }) => !allFindings.some((finding) => finding.what === what))],
     'type /dr status in Slack, then rehearse a promote with your team: npx muster rehearse. If another app answers, give Muster its own command: set slack.command in muster.yaml, deploy, and paste the new manifest (npx muster manifest) into the Slack app',
   );
 }
@@ -162,11 +162,11 @@ const checkSoloApproval = ({ approvals: { promote } }: Config): readonly DoctorF
 export function checkApproversWithoutSlack({ people, approvals }: Config): readonly DoctorFinding[] {
   const approvers = Object.values(people).filter(({ approver }) => approver);
   const approversWithAws = approvers.filter(({ aws = [] }) => aws.length > 0);
-  const needed = approvals.promote.people;
-  if (approversWithAws.length >= needed) return [];
+  const quorum = approvals.promote.people;
+  if (approversWithAws.length >= quorum) return [];
   return [
     warn('configuration', {
-      what: `${approversWithAws.length} of ${approvers.length} approvers can approve without Slack, and a promote needs ${needed}`,
+      what: `${approversWithAws.length} of ${approvers.length} approvers can approve without Slack, and a promote needs ${quorum}`,
       means: 'while Slack is down, no application can be moved with Muster',
       todo: 'add `aws` to each approver in muster.yaml, with the Arn that `aws sts get-caller-identity` prints for that person, and deploy',
     }),
@@ -235,10 +235,10 @@ function checkClock({ skew_ms }: AwsIdentity): DoctorFinding {
       means: "this machine's clock may be off",
       todo: 'compare it with a time server',
     });
-  const off_s = Math.round(Math.abs(skew_ms) / 1000);
+  const skew_s = Math.round(Math.abs(skew_ms) / 1000);
   if (Math.abs(skew_ms) < WARN_SKEW_MS)
-    return ok(area, `this machine's clock agrees with AWS within ${Math.max(1, off_s)} s`);
-  const what = `this machine's clock is ${off_s} s ${skew_ms > 0 ? 'behind' : 'ahead of'} AWS's`;
+    return ok(area, `this machine's clock agrees with AWS within ${Math.max(1, skew_s)} s`);
+  const what = `this machine's clock is ${skew_s} s ${skew_ms > 0 ? 'behind' : 'ahead of'} AWS's`;
   const todo = 'set it by NTP';
   if (Math.abs(skew_ms) < MAX_SKEW_MS)
     return warn(area, { what, means: 'times shown here and in Slack disagree', todo });

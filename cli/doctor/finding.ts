@@ -48,7 +48,7 @@ export interface AwsCheck<T> {
   /** As IAM writes it. */
   readonly action: string;
   readonly read: () => Promise<T>;
-  readonly evaluate: (found: T) => readonly DoctorFinding[];
+  readonly evaluate: (response: T) => readonly DoctorFinding[];
   /** When there is no such thing. */
   readonly absent: { readonly means: string; readonly todo: string };
   /** For a right that `ReadOnlyAccess` lacks on purpose. A denial then skips the check, and doctor does not ask for it. */

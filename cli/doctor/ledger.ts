@@ -26,21 +26,21 @@ function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly Doct
     region,
     action: 'dynamodb:DescribeTable',
     read: () => dynamodb.send(new DescribeTableCommand({ TableName: table })),
-    evaluate: ({ Table: found }) => [
-      isTableServing(found?.TableStatus)
+    evaluate: ({ Table: description }) => [
+      isTableServing(description?.TableStatus)
         ? ok(AREA, `the ledger ${table} is active`)
         : bad(AREA, {
-            what: `the ledger ${table} is ${found?.TableStatus}`,
+            what: `the ledger ${table} is ${description?.TableStatus}`,
             means: 'nothing can be recorded, so nothing runs',
             todo: 'wait, or check the DynamoDB console',
           }),
       ...evaluateProtection(
-        found?.DeletionProtectionEnabled === true,
+        description?.DeletionProtectionEnabled === true,
         'deletion protection',
         'one call could delete every record',
         'write `deployment: { protected: true }` into muster.yaml, then npx cdk deploy Muster',
       ),
-      ...(found?.StreamSpecification?.StreamViewType === 'NEW_AND_OLD_IMAGES'
+      ...(description?.StreamSpecification?.StreamViewType === 'NEW_AND_OLD_IMAGES'
         ? []
         : [
             bad(AREA, {
@@ -73,9 +73,9 @@ function checkBackups({ prefix, region }: DeploymentTarget): Promise<readonly Do
     region,
     action: 'dynamodb:DescribeContinuousBackups',
     read: () => dynamodb.send(new DescribeContinuousBackupsCommand({ TableName: table })),
-    evaluate: ({ ContinuousBackupsDescription: found }) =>
+    evaluate: ({ ContinuousBackupsDescription: description }) =>
       evaluateProtection(
-        found?.PointInTimeRecoveryDescription?.PointInTimeRecoveryStatus === 'ENABLED',
+        description?.PointInTimeRecoveryDescription?.PointInTimeRecoveryStatus === 'ENABLED',
         'point-in-time recovery',
         'a damaged ledger could not be brought back',
       ),
@@ -93,11 +93,11 @@ function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly Doc
     region,
     action: 'kms:DescribeKey',
     read: () => kms.send(new DescribeKeyCommand({ KeyId: macKey })),
-    evaluate: ({ KeyMetadata: found }) => {
-      const isUsable = isKeyUsable(found?.KeyState) && found?.KeyUsage === 'GENERATE_VERIFY_MAC';
+    evaluate: ({ KeyMetadata: description }) => {
+      const isUsable = isKeyUsable(description?.KeyState) && description?.KeyUsage === 'GENERATE_VERIFY_MAC';
       if (isUsable) return [ok(AREA, `the ledger's key ${macKey} is enabled`)];
       const problem: DoctorProblem = {
-        what: `the key ${macKey} is ${found?.KeyState}, for ${found?.KeyUsage}`,
+        what: `the key ${macKey} is ${description?.KeyState}, for ${description?.KeyUsage}`,
         means,
         todo: 'enable it, or cancel its deletion, in the KMS console',
       };
@@ -116,8 +116,8 @@ function checkStream({ prefix, region }: DeploymentTarget): Promise<readonly Doc
     region,
     action: 'lambda:ListEventSourceMappings',
     read: () => lambda.send(new ListEventSourceMappingsCommand({ FunctionName })),
-    evaluate: ({ EventSourceMappings: list }) => {
-      const state = list?.[0]?.State;
+    evaluate: ({ EventSourceMappings: mappings }) => {
+      const state = mappings?.[0]?.State;
       if (state === 'Enabled') return [ok(AREA, "the ledger's stream reaches notify")];
       const problem = {
         what: `the ledger's stream does not reach notify (${state ?? 'no mapping'})`,

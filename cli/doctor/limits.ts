@@ -28,18 +28,18 @@ export const checkLimits = (
   config: Config,
   { prefix, region }: DeploymentTarget,
 ): Promise<readonly DoctorFinding[]> => {
-  const flags = listStopApplications(config)
+  const flagEndpoints = listStopApplications(config)
     .filter(([name]) => config.applications[name]?.account === undefined)
     .map(([name]) => ({ ...FLAG_ENDPOINT, name: `${FLAG_ENDPOINT.name}-${name}` }));
   const missing = listDeployedFunctions(region, prefix).then((found) => {
     const names = new Set(found.map((configuration) => configuration.FunctionName));
-    const wanted = [
+    const planned = [
       ...FUNCTIONS,
-      ...flags,
-      ...(flags.length === 0 ? [] : [AWAIT_CHECK]),
+      ...flagEndpoints,
+      ...(flagEndpoints.length === 0 ? [] : [AWAIT_CHECK]),
       ...(config.deployment.webhooks ? [WEBHOOK] : []),
     ];
-    return wanted.filter(({ name }) => !names.has(getDeployedNames(prefix).function(name)));
+    return planned.filter(({ name }) => !names.has(getDeployedNames(prefix).function(name)));
   });
   return collectFindings([checkConcurrency(config, region, missing), checkRoleQuota(region, missing)]);
 };
@@ -62,12 +62,12 @@ function checkConcurrency(
       more: await missing,
     }),
     evaluate: ({ limits, more }) => {
-      const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: free = 0 } = limits ?? {};
-      const wanted = more.reduce((sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency, 0);
+      const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreserved = 0 } = limits ?? {};
+      const planned = more.reduce((sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency, 0);
       // Provisioned concurrency counts like reserved concurrency, unless its function has some.
-      const warm = deployment.warmReceiver && more.some(({ name }) => name === 'slack') ? 1 : 0;
-      const required = deployment.reserveConcurrency ? wanted : warm;
-      const shortfall = required === 0 ? 0 : required + MIN_UNRESERVED - free;
+      const warmConcurrency = deployment.warmReceiver && more.some(({ name }) => name === 'slack') ? 1 : 0;
+      const required = deployment.reserveConcurrency ? planned : warmConcurrency;
+      const shortfall = required === 0 ? 0 : required + MIN_UNRESERVED - unreserved;
       const has = `Lambda in ${region} may run ${limit} functions at once`;
       const quotaCommand = `aws service-quotas request-service-quota-increase --region ${region} --service-code lambda --quota-code L-B99A9384 --desired-value ${Math.max(1_000, limit + shortfall)}`;
       if (shortfall > 0) {
@@ -77,7 +77,7 @@ function checkConcurrency(
         ];
         return [
           bad(AREA, {
-            what: `${has}; ${free} are not reserved, and Muster reserves ${required} of those`,
+            what: `${has}; ${unreserved} are not reserved, and Muster reserves ${required} of those`,
             means: `the deployment fails: AWS keeps ${MIN_UNRESERVED} for functions that reserve none`,
             todo: `set ${keys.join(' and ')} in muster.yaml until AWS has raised the limit: ${quotaCommand}`,
           }),
@@ -90,7 +90,7 @@ function checkConcurrency(
           what: `${has}, and Muster reserves none of them`,
           means: 'in an outage, other functions can crowd out Muster, and Slack’s clicks are lost',
           todo:
-            free >= TOTAL_RESERVED_CONCURRENCY + MIN_UNRESERVED
+            unreserved >= TOTAL_RESERVED_CONCURRENCY + MIN_UNRESERVED
               ? enableHint
               : `raise the limit, then ${enableHint}: ${quotaCommand}`,
         }),

@@ -33,8 +33,8 @@ const formatRunHint = ({ prefix, region }: DeploymentTarget): string =>
 export async function loadRecentSelfTests(region: string, table: string): Promise<readonly Operation[]> {
   const secrets = { signing: '', botToken: '', selfTest: '' };
   const ledger = createLedger({ prefix: '', region, table, macKeyId: '', secrets, machines: '' });
-  const started = await ledger.newest(ledger.app(SELF_TEST), MAX_RECENT);
-  const ids = started.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
+  const startRecords = await ledger.newest(ledger.app(SELF_TEST), MAX_RECENT);
+  const ids = startRecords.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
   const tests = await Promise.all(ids.toReversed().map((id) => loadOperation(ledger, id)));
   return tests.filter((test) => test !== undefined);
 }
@@ -42,15 +42,15 @@ export async function loadRecentSelfTests(region: string, table: string): Promis
 /** `recent`: newest first. Pure. */
 export function evaluateSelfTests(recent: readonly Operation[], now_ms: number, todo: string): DoctorFinding {
   const means = 'it is not known whether Muster works';
-  const last = recent.find((operation) => operation.ended !== undefined)?.ended;
-  if (last === undefined) return warn(AREA, { what: 'no self-test has run to its end yet', means, todo });
-  if (last.outcome !== 'succeeded') {
-    const what = `the self-test of ${last.at.slice(0, 16)} UTC failed: ${last.why}`;
+  const lastEnd = recent.find((operation) => operation.ended !== undefined)?.ended;
+  if (lastEnd === undefined) return warn(AREA, { what: 'no self-test has run to its end yet', means, todo });
+  if (lastEnd.outcome !== 'succeeded') {
+    const what = `the self-test of ${lastEnd.at.slice(0, 16)} UTC failed: ${lastEnd.why}`;
     return bad(AREA, { what, means: 'Muster may not work', todo: `fix that, then ${todo}` });
   }
-  const age_h = (now_ms - Date.parse(last.at)) / 3_600_000;
+  const age_h = (now_ms - Date.parse(lastEnd.at)) / 3_600_000;
   if (age_h > SELF_TEST_OVERDUE_HOURS) {
     return bad(AREA, { what: `no self-test has passed for ${Math.round(age_h)} hours`, means, todo });
   }
-  return ok(AREA, `the self-test of ${last.at.slice(0, 16)} UTC passed`);
+  return ok(AREA, `the self-test of ${lastEnd.at.slice(0, 16)} UTC passed`);
 }

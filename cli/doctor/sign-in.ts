@@ -41,7 +41,7 @@ function checkProfile(
   const { role_arn: role, source_profile: source } = profile;
   if (role !== undefined) {
     const region = environment['AWS_REGION'] ?? profile['region'] ?? 'us-east-1';
-    const sts = evaluateRegionDependency(
+    const stsFinding = evaluateRegionDependency(
       `the profile ${name} assumes ${role} through STS in ${region}`,
       region,
       homes,
@@ -51,17 +51,22 @@ function checkProfile(
       },
     );
     return source === undefined || source === name
-      ? [sts]
-      : [sts, ...checkProfile(profiles, source, environment, homes, [...visited, name])];
+      ? [stsFinding]
+      : [stsFinding, ...checkProfile(profiles, source, environment, homes, [...visited, name])];
   }
   const session = profile['sso_session'];
-  const sso = session === undefined ? profile['sso_region'] : profiles[`sso-session.${session}`]?.['sso_region'];
-  if (sso !== undefined) {
+  const ssoRegion = session === undefined ? profile['sso_region'] : profiles[`sso-session.${session}`]?.['sso_region'];
+  if (ssoRegion !== undefined) {
     return [
-      evaluateRegionDependency(`the profile ${name} signs in through IAM Identity Center in ${sso}`, sso, homes, {
-        means: 'while that region is gone, no one can sign in, and only open sessions can approve',
-        todo: 'give two approvers an IAM user for emergencies, with its own line in people.<name>.aws, and keep its keys safe',
-      }),
+      evaluateRegionDependency(
+        `the profile ${name} signs in through IAM Identity Center in ${ssoRegion}`,
+        ssoRegion,
+        homes,
+        {
+          means: 'while that region is gone, no one can sign in, and only open sessions can approve',
+          todo: 'give two approvers an IAM user for emergencies, with its own line in people.<name>.aws, and keep its keys safe',
+        },
+      ),
     ];
   }
   if (profile['aws_access_key_id'] !== undefined)
@@ -97,10 +102,10 @@ const CALLER_VARIABLE_PATTERN = /^\$\{aws:(username|userid|PrincipalTag\/[^}]+)\
 
 /** Does each way into the role force the session's name to be the caller's own? Pure; what it cannot read does not. */
 export function enforcesSessionName(trustPolicy: string): boolean {
-  const { Statement: given = [] } = JSON.parse(trustPolicy) as {
+  const { Statement: statements = [] } = JSON.parse(trustPolicy) as {
     readonly Statement?: Statement | readonly Statement[];
   };
-  const namingStatements = [given]
+  const namingStatements = [statements]
     .flat()
     .filter((statement) => statement.Effect !== 'Deny' && allowsNamingSession(statement));
   return namingStatements.every(({ Condition = {} }) =>

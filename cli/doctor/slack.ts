@@ -158,13 +158,13 @@ async function checkPeopleAccounts(
   call: SlackCall,
   organisation: string | undefined,
 ): Promise<readonly DoctorFinding[]> {
-  const found: DoctorFinding[] = [];
+  const findings: DoctorFinding[] = [];
   const approvers = Object.entries(config.people).filter(([, person]) => person.approver);
   for (const [id, person] of approvers) {
     for (const account of person.slack.filter((each) => !isPlaceholder(each))) {
       const problem = findAccountProblem(config, account, await call('users.info', { user: account }), organisation);
       if (problem !== undefined)
-        found.push(
+        findings.push(
           bad(AREA, {
             ...problem,
             what: `${person.name}'s account ${account} ${problem.what}`,
@@ -174,8 +174,8 @@ async function checkPeopleAccounts(
     }
   }
   const hasPlaceholder = approvers.some(([, person]) => person.slack.some(isPlaceholder));
-  return found.length > 0 || hasPlaceholder
-    ? found
+  return findings.length > 0 || hasPlaceholder
+    ? findings
     : [ok(AREA, `all accounts of the ${approvers.length} approvers can vote`)];
 }
 
@@ -190,11 +190,11 @@ async function checkApproverGroup({ slack, people }: Config, call: SlackCall): P
     return [bad(AREA, { what, means: 'no one can approve in Slack', todo })];
   }
   const members: readonly unknown[] = Array.isArray(answer.body['users']) ? answer.body['users'] : [];
-  const outside = Object.values(people).filter(
+  const nonMembers = Object.values(people).filter(
     (approver) => approver.approver && !approver.slack.some((id) => members.includes(id)),
   );
-  if (outside.length === 0) return [ok(AREA, `all approvers are in the group ${usergroup}`)];
-  const what = `not in the group ${usergroup}: ${outside.map(({ name }) => name).join(', ')}`;
+  if (nonMembers.length === 0) return [ok(AREA, `all approvers are in the group ${usergroup}`)];
+  const what = `not in the group ${usergroup}: ${nonMembers.map(({ name }) => name).join(', ')}`;
   return [warn(AREA, { what, means: 'these approvers cannot approve in Slack now', todo })];
 }
 

@@ -14,19 +14,19 @@ export function workerChecks(area: string, app: ApplicationConfig): PendingCheck
   return app.workers.flatMap((worker) =>
     (['home', 'standby'] as const).map((side) => {
       const { action, state } = createWorkerRead(worker, side, app[side]);
-      const thing = `${worker.kind} ${worker.name}`;
+      const resource = `${worker.kind} ${worker.name}`;
       return runCheck({
         area,
-        thing,
+        thing: resource,
         region: app[side],
         action,
         read: state,
         evaluate: ({ now, barred }) =>
           barred === undefined
-            ? [ok(area, `${thing} in ${app[side]}: ${now ?? '?'}`)]
+            ? [ok(area, `${resource} in ${app[side]}: ${now ?? '?'}`)]
             : [
                 bad(area, {
-                  what: `${thing} in ${app[side]}: ${barred.what}`,
+                  what: `${resource} in ${app[side]}: ${barred.what}`,
                   means: 'Muster may not pass that role (iam:PassRole), so it cannot switch the schedule',
                   todo: barred.todo,
                 }),
@@ -66,12 +66,12 @@ function createWorkerRead(worker: WorkerConfig, side: 'home' | 'standby', region
       return {
         action: 'scheduler:GetSchedule',
         state: async () => {
-          const { State: now, Target } = await new SchedulerClient(settings).send(command);
+          const { State: status, Target } = await new SchedulerClient(settings).send(command);
           const actualRole = parseRoleName(Target?.RoleArn);
-          if (actualRole === roleName) return { now };
+          if (actualRole === roleName) return { now: status };
           const what = `it has the role ${actualRole ?? 'of no name'}, not ${roleName}`;
           const todo = `fix ${side}.roleName of the worker ${worker.name} in muster.yaml, and deploy Muster again`;
-          return { now, barred: { what, todo } };
+          return { now: status, barred: { what, todo } };
         },
       };
     }
@@ -96,11 +96,11 @@ export function listenerChecks(area: string, { listener, standby }: ApplicationC
       action: 'elasticloadbalancing:DescribeListeners',
       read: () => elb.send(new DescribeListenersCommand({ ListenerArns: [listener.arn] })),
       evaluate: ({ Listeners }) => {
-        const last = Listeners?.[0]?.DefaultActions?.at(-1)?.Type;
-        if (listener.page !== true || last === 'fixed-response') return [ok(area, 'the listener is there')];
+        const lastActionType = Listeners?.[0]?.DefaultActions?.at(-1)?.Type;
+        if (listener.page !== true || lastActionType === 'fixed-response') return [ok(area, 'the listener is there')];
         return [
           warn(area, {
-            what: `listener.page is true, and the default action of the listener is ${last ?? 'none'}`,
+            what: `listener.page is true, and the default action of the listener is ${lastActionType ?? 'none'}`,
             means: 'there is no page, so a promote leads users to the standby only when its database is on its way',
             todo: 'give the listener a fixed response (503) as its default action, or remove listener.page',
           }),

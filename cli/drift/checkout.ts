@@ -17,13 +17,13 @@ const SKIPPED_FOLDERS = ['node_modules', 'cdk.out'];
 
 /** Every file of a checkout that may give a variable its value. Throws UsageError where there is no such folder. */
 export async function readCodeFiles(folder: string): Promise<readonly CodeFile[]> {
-  const found = await stat(folder).catch(() => undefined);
-  if (found?.isDirectory() !== true)
+  const stats = await stat(folder).catch(() => undefined);
+  if (stats?.isDirectory() !== true)
     throw new UsageError(`${folder} is no folder: name a checkout of the infrastructure code`);
-  const top = await findRepositoryRoot(resolve(folder));
+  const repositoryRoot = await findRepositoryRoot(resolve(folder));
   const files = await listCodeFiles(resolve(folder));
   return files.flatMap((file) => {
-    const path = relative(top, file).split(sep).join('/');
+    const path = relative(repositoryRoot, file).split(sep).join('/');
     const text = readLimited(file, FILE_LIMITS.code_bytes)?.toString('utf8');
     if (text !== undefined && !(file.endsWith('.json') && isJsonTooDeep(text))) return [{ path, text }];
     // One generated file must not keep people from the patch for the others.
@@ -48,8 +48,8 @@ async function listCodeFiles(folder: string): Promise<readonly string[]> {
 
 /** `git apply` reads paths from the top of the repository; outside of one, from the folder itself. */
 async function findRepositoryRoot(folder: string): Promise<string> {
-  for (let at = folder; ; at = dirname(at)) {
-    if (await exists(join(at, '.git'))) return at;
-    if (dirname(at) === at) return folder;
+  for (let current = folder; ; current = dirname(current)) {
+    if (await exists(join(current, '.git'))) return current;
+    if (dirname(current) === current) return folder;
   }
 }

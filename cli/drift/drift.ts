@@ -65,27 +65,27 @@ async function listExpectedVariables(
       `${file} has no application '${onlyApplication}': there is ${Object.keys(applications).join(', ')}`,
     );
   }
-  const chosen = Object.entries(applications).filter(
+  const selectedApps = Object.entries(applications).filter(
     ([name, app]) => (onlyApplication ?? name) === name && listCodeVariables(app, app.home).length > 0,
   );
-  if (chosen.length === 0)
+  if (selectedApps.length === 0)
     throw new UsageError(
       `${file} names no variables of the infrastructure code`,
       'Add applications.<name>.infrastructureCode.variables (docs/configuration.md), then run it again.',
     );
-  const found = new Map<string, CodeVariable>();
-  for (const [name, app] of chosen) {
+  const variablesByName = new Map<string, CodeVariable>();
+  for (const [name, app] of selectedApps) {
     for (const variable of listCodeVariables(app, await findActiveRegion(name, app, active))) {
-      const other = found.get(variable.name);
-      if (other !== undefined && other.is !== variable.is) {
+      const existing = variablesByName.get(variable.name);
+      if (existing !== undefined && existing.is !== variable.is) {
         throw new UsageError(
           `${variable.name} is a variable of two applications, which need other values: choose one with --app`,
         );
       }
-      found.set(variable.name, variable);
+      variablesByName.set(variable.name, variable);
     }
   }
-  return [...found.values()];
+  return [...variablesByName.values()];
 }
 
 async function findActiveRegion(name: string, app: ApplicationConfig, requested: string | undefined): Promise<string> {

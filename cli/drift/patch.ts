@@ -22,39 +22,43 @@ interface FileAssignments {
 /** Returns the differences between a checkout and the values that it must have now. Pure. */
 export function findCodeDrift(files: readonly CodeFile[], variables: readonly CodeVariable[]): CodeDrift {
   const names = variables.map(({ name }) => name);
-  const all = files.flatMap((file): FileAssignments[] => {
+  const allFiles = files.flatMap((file): FileAssignments[] => {
     const kind = getCodeFileKind(posix.basename(file.path));
     return kind === undefined ? [] : [{ file, kind, given: findAssignments(file.text, kind, names) }];
   });
-  const places = all.map((place) => ({
-    ...place,
-    given: place.given.filter((assignment) => !isOverridden(assignment, place, all)),
+  const effectiveFiles = allFiles.map((fileAssignments) => ({
+    ...fileAssignments,
+    given: fileAssignments.given.filter((assignment) => !isOverridden(assignment, fileAssignments, allFiles)),
   }));
   const unexpectedValues: string[] = [];
-  const patches = places.map(({ file, kind, given }) => {
+  const patches = effectiveFiles.map(({ file, kind, given }) => {
     let { text } = file;
     // From the end, so that offsets stay true.
     for (const assignment of given.toSorted((a, b) => b.from - a.from)) {
-      const wanted = variables.find(({ name }) => name === assignment.name);
-      if (wanted === undefined || assignment.value === wanted.is) continue;
-      if (assignment.value === wanted.was)
-        text = text.slice(0, assignment.from) + toLiteral(wanted.is, assignment, kind) + text.slice(assignment.to);
-      else unexpectedValues.push(`${file.path}: ${assignment.name} is ${assignment.value}, and must be ${wanted.is}`);
+      const variable = variables.find(({ name }) => name === assignment.name);
+      if (variable === undefined || assignment.value === variable.is) continue;
+      if (assignment.value === variable.was)
+        text = text.slice(0, assignment.from) + toLiteral(variable.is, assignment, kind) + text.slice(assignment.to);
+      else unexpectedValues.push(`${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.is}`);
     }
     return unifiedDiff(file.path, file.text, text);
   });
-  const given = new Set(places.flatMap((place) => place.given.map(({ name }) => name)));
-  return { patch: patches.join(''), unexpected: unexpectedValues, missing: names.filter((name) => !given.has(name)) };
+  const assigned = new Set(effectiveFiles.flatMap((fileAssignments) => fileAssignments.given.map(({ name }) => name)));
+  return {
+    patch: patches.join(''),
+    unexpected: unexpectedValues,
+    missing: names.filter((name) => !assigned.has(name)),
+  };
 }
 
 /** A default says nothing where a file of values beside it gives the variable (Terraform language, "Input variables"). */
 const isOverridden = (
   { name }: Assignment,
   { file, kind }: FileAssignments,
-  all: readonly FileAssignments[],
+  allFiles: readonly FileAssignments[],
 ): boolean =>
   kind === 'tf' &&
-  all.some(
+  allFiles.some(
     (other) =>
       other.kind !== 'tf' &&
       other.kind !== 'cdk' &&

@@ -2,13 +2,13 @@ const CONTEXT_LINES = 3;
 
 /** Returns a unified diff of two texts with equally many lines, as `git apply` takes it. Empty if the texts are equal. */
 export function unifiedDiff(path: string, before: string, after: string): string {
-  const [old, changed] = [splitLines(before), splitLines(after)];
-  if (old.length !== changed.length) throw new Error(`${path}: lines were added or removed`);
-  const differing = old.flatMap((line, index) => (line === changed[index] ? [] : [index]));
-  if (differing.length === 0) return '';
-  const hunks = groupIntoHunks(differing, old.length).map(([from, to]) => {
+  const [oldLines, newLines] = [splitLines(before), splitLines(after)];
+  if (oldLines.length !== newLines.length) throw new Error(`${path}: lines were added or removed`);
+  const changedIndexes = oldLines.flatMap((line, index) => (line === newLines[index] ? [] : [index]));
+  if (changedIndexes.length === 0) return '';
+  const hunks = groupIntoHunks(changedIndexes, oldLines.length).map(([from, to]) => {
     const count = to - from;
-    const body = formatHunk(old, changed, from, to);
+    const body = formatHunk(oldLines, newLines, from, to);
     return `@@ -${from + 1},${count} +${from + 1},${count} @@\n${body}`;
   });
   return `diff --git a/${path} b/${path}\n--- a/${path}\n+++ b/${path}\n${hunks.join('')}`;
@@ -18,29 +18,29 @@ export function unifiedDiff(path: string, before: string, after: string): string
 const splitLines = (text: string): readonly string[] => text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
 
 /** From and to, without overlap: changes whose contexts touch are in one hunk. */
-function groupIntoHunks(differing: readonly number[], length: number): readonly (readonly [number, number])[] {
+function groupIntoHunks(changedIndexes: readonly number[], length: number): readonly (readonly [number, number])[] {
   const hunks: [number, number][] = [];
-  for (const index of differing) {
+  for (const index of changedIndexes) {
     const [from, to] = [Math.max(0, index - CONTEXT_LINES), Math.min(length, index + CONTEXT_LINES + 1)];
-    const last = hunks.at(-1);
-    if (last !== undefined && from <= last[1]) last[1] = to;
+    const lastHunk = hunks.at(-1);
+    if (lastHunk !== undefined && from <= lastHunk[1]) lastHunk[1] = to;
     else hunks.push([from, to]);
   }
   return hunks;
 }
 
 /** Lines that changed one after another stand together: first as they were, then as they are. */
-function formatHunk(old: readonly string[], changed: readonly string[], from: number, to: number): string {
+function formatHunk(oldLines: readonly string[], newLines: readonly string[], from: number, to: number): string {
   let text = '';
   let [removed, added] = ['', ''];
   for (let index = from; index <= to; index += 1) {
-    const [was, is] = [old[index] ?? '', changed[index] ?? ''];
-    if (index < to && was !== is) {
-      removed += withLineEnd(`-${was}`);
-      added += withLineEnd(`+${is}`);
+    const [oldLine, newLine] = [oldLines[index] ?? '', newLines[index] ?? ''];
+    if (index < to && oldLine !== newLine) {
+      removed += withLineEnd(`-${oldLine}`);
+      added += withLineEnd(`+${newLine}`);
       continue;
     }
-    text += removed + added + (index < to ? withLineEnd(` ${was}`) : '');
+    text += removed + added + (index < to ? withLineEnd(` ${oldLine}`) : '');
     [removed, added] = ['', ''];
   }
   return text;

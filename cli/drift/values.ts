@@ -53,7 +53,7 @@ const HEREDOC_PATTERN = /<<[-~]?\s*([A-Za-z_]\w*)\s*\r?$/;
 
 /** Line by line, with the depth of braces: an attribute of the same name inside a map is another one. */
 function findInHcl(text: string, names: readonly string[], kind: 'tf' | 'tfvars'): readonly Assignment[] {
-  const found: Assignment[] = [];
+  const assignments: Assignment[] = [];
   let [depth, offset] = [0, 0];
   let variable: string | undefined;
   let heredoc: string | undefined;
@@ -73,11 +73,11 @@ function findInHcl(text: string, names: readonly string[], kind: 'tf' | 'tfvars'
       const from = start + line.indexOf(literal, line.indexOf('=') + 1);
       const isQuoted = literal.startsWith('"');
       const value = isQuoted ? unquote(literal) : literal;
-      found.push({ name, value, isQuoted, from, to: from + literal.length });
+      assignments.push({ name, value, isQuoted, from, to: from + literal.length });
     }
     depth += countDepthChange(line);
   }
-  return found;
+  return assignments;
 }
 
 const findDefaultedVariable = (

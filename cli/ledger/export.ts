@@ -16,26 +16,26 @@ export interface ExportResult {
 export async function exportSince(
   reader: LedgerReader,
   region: string,
-  at: string,
+  since: string,
   print: (lines: string) => void,
 ): Promise<ExportResult> {
-  let events = 0;
-  const others = new Map<string, number>();
+  let eventCount = 0;
+  const countsByOtherRegion = new Map<string, number>();
   const faults: string[] = [];
-  for await (const items of reader.since(at)) {
+  for await (const items of reader.since(since)) {
     const lines: string[] = [];
     for (const item of items) {
-      const from = parseStream(item.stream)?.region;
-      if (from !== undefined && from !== region) {
-        others.set(from, (others.get(from) ?? 0) + 1);
+      const streamRegion = parseStream(item.stream)?.region;
+      if (streamRegion !== undefined && streamRegion !== region) {
+        countsByOtherRegion.set(streamRegion, (countsByOtherRegion.get(streamRegion) ?? 0) + 1);
         continue;
       }
       const parsed = parseLedgerItem(item);
       if (!parsed.ok) faults.push(`${item.stream}: event ${item.seq} ${parsed.failure}`);
       else lines.push(toExportLine(parsed.value));
     }
-    events += lines.length;
+    eventCount += lines.length;
     if (lines.length > 0) print(lines.join('\n'));
   }
-  return { events, others, faults };
+  return { events: eventCount, others: countsByOtherRegion, faults };
 }

@@ -43,19 +43,19 @@ export function ledgerCommand(args: readonly string[]): Promise<number> {
       return 0;
     }
     const [command, operation, ...extraArgs] = positionals;
-    const where = async (): Promise<LedgerLocation> => ({
+    const location = async (): Promise<LedgerLocation> => ({
       prefix: values.prefix ?? DEFAULT_PREFIX,
       region: await readConfiguredRegion(values.config ?? 'muster.yaml'),
     });
     if (command === 'export') {
       if (operation !== undefined) throw new UsageError(`it exports all operations, and not '${operation}' alone`);
-      return exportAll(parseSince(values.since), where);
+      return exportAll(parseSince(values.since), location);
     }
     if (command !== 'verify')
       throw new UsageError(command === undefined ? 'say what to do' : `there is no '${command}'`);
     if (values.since !== undefined) throw new UsageError('a ledger is verified from its beginning, without --since');
     if (extraArgs.length > 0) throw new UsageError(`one operation at a time, and not '${extraArgs.join(' ')}' too`);
-    return verifyCommand(await where(), operation);
+    return verifyCommand(await location(), operation);
   });
 }
 
@@ -81,19 +81,19 @@ const formatReadFailure = (error: unknown): string =>
   `The table could not be read: ${error instanceof NoCredentials ? `${error.message}; ${error.todo}` : describeAwsError(error).text}.`;
 
 /** Events go to the standard output and nothing else does, so that a program can read them. */
-async function exportAll(since: string, find: () => Promise<LedgerLocation>): Promise<number> {
-  const where = await find();
-  const reader = createLedgerReader(where);
+async function exportAll(since: string, getLocation: () => Promise<LedgerLocation>): Promise<number> {
+  const location = await getLocation();
+  const reader = createLedgerReader(location);
   try {
-    const { events, others, faults } = await exportSince(reader, where.region, since, (lines) => console.log(lines));
+    const { events, others, faults } = await exportSince(reader, location.region, since, (lines) => console.log(lines));
     for (const fault of faults) console.error(`✗ ${fault}`);
     for (const [region, count] of others) {
       console.error(
         `${formatCount(count, 'event')} of the Muster in ${region} ${count === 1 ? 'was' : 'were'} left out: export them there.`,
       );
     }
-    const from = since === EPOCH ? '' : ` since ${since}`;
-    console.error(`${events === 0 ? 'No events' : formatCount(events, 'event')} of ${where.region}${from}.`);
+    const sinceText = since === EPOCH ? '' : ` since ${since}`;
+    console.error(`${events === 0 ? 'No events' : formatCount(events, 'event')} of ${location.region}${sinceText}.`);
     if (faults.length > 0) console.error('NOT ALL OF IT IS AN EVENT. Run `npx muster ledger verify`.');
     return faults.length === 0 ? 0 : 1;
   } catch (error) {
@@ -104,14 +104,14 @@ async function exportAll(since: string, find: () => Promise<LedgerLocation>): Pr
   }
 }
 
-async function verifyCommand(where: LedgerLocation, id?: string): Promise<number> {
-  const { table, macKey } = getDeployedNames(where.prefix);
-  console.log(`The ledger ${table} in ${where.region}, key ${macKey}${id === undefined ? '' : `: ${id}`}`);
-  const reader = createLedgerReader(where);
+async function verifyCommand(location: LedgerLocation, id?: string): Promise<number> {
+  const { table, macKey } = getDeployedNames(location.prefix);
+  console.log(`The ledger ${table} in ${location.region}, key ${macKey}${id === undefined ? '' : `: ${id}`}`);
+  const reader = createLedgerReader(location);
   let verified: VerificationResult | undefined;
   try {
     verified =
-      id === undefined ? await verifyAll(reader, where.region) : await verifyOperation(reader, where.region, id);
+      id === undefined ? await verifyAll(reader, location.region) : await verifyOperation(reader, location.region, id);
   } catch (error) {
     console.log(`\nNOT CHECKED. ${formatReadFailure(error)}`);
     return 1;
@@ -134,31 +134,32 @@ function formatVerification(
   { streams, faults, others, unverified }: VerificationResult,
   isSingleOperation: boolean,
 ): readonly string[] {
-  const events = streams.reduce((sum, { records }) => sum + records.length, 0);
-  const newest = streams.map(({ name, records }) => {
-    const last = records.at(-1);
-    return `  ${name}: ${formatCount(records.length, 'event')}, the newest ${last?.event.type ?? 'none'} at ${last?.event.at ?? '-'}, MAC ${last?.mac ?? '-'}`;
+  const eventCount = streams.reduce((sum, { records }) => sum + records.length, 0);
+  const newestLines = streams.map(({ name, records }) => {
+    const lastRecord = records.at(-1);
+    return `  ${name}: ${formatCount(records.length, 'event')}, the newest ${lastRecord?.event.type ?? 'none'} at ${lastRecord?.event.at ?? '-'}, MAC ${lastRecord?.mac ?? '-'}`;
   });
-  const counted = `${formatCount(events, 'event')} in ${formatCount(streams.length, 'stream')}`;
+  const countsText = `${formatCount(eventCount, 'event')} in ${formatCount(streams.length, 'stream')}`;
   const otherRegionLines =
     others === 0 ? [] : [`${others} streams of another region were not checked: verify them there.`];
   // All of it: one old event among others is a forger's.
   const isPreRelease =
-    events > 0 && streams.every(({ records }) => records.every(({ event }) => !(event.v >= FIRST_RELEASED_VERSION)));
-  const end = isPreRelease
+    eventCount > 0 &&
+    streams.every(({ records }) => records.every(({ event }) => !(event.v >= FIRST_RELEASED_VERSION)));
+  const verdictText = isPreRelease
     ? `NOT CHECKED. This table has events from before the first release of Muster, which signed them otherwise, so nothing is known of changes. Muster reads them, and what it adds can be verified: name an operation of today.`
     : faults.length > 0
-      ? `NOT WHOLE. ${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} in ${counted}. Touch nothing, and call your security team: docs/operate.md, section "Ledger verification".`
+      ? `NOT WHOLE. ${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} in ${countsText}. Touch nothing, and call your security team: docs/operate.md, section "Ledger verification".`
       : unverified !== undefined
-        ? `NOT CHECKED. ${counted} follow each other, but KMS verified no MAC: ${unverified}.`
-        : `WHOLE. ${counted}: each follows the one before it and is signed with Muster's key.`;
+        ? `NOT CHECKED. ${countsText} follow each other, but KMS verified no MAC: ${unverified}.`
+        : `WHOLE. ${countsText}: each follows the one before it and is signed with Muster's key.`;
   return [
     '',
-    ...(isSingleOperation ? newest : []),
+    ...(isSingleOperation ? newestLines : []),
     ...faults.map((fault) => `  ✗ ${fault}`),
     ...otherRegionLines,
     ...(isSingleOperation || faults.length > 0 ? [''] : []),
-    end,
+    verdictText,
     ...(faults.length > 0 && unverified !== undefined ? [`KMS did not verify all MACs: ${unverified}.`] : []),
   ];
 }

@@ -29,14 +29,16 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
   const settings = { TableName: table, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
   return {
     streams: async () => {
-      const found = await readAllPages((from) =>
-        dynamodb.send(new ScanCommand({ ...settings, ProjectionExpression: '#stream', ...from })),
+      const found = await readAllPages((cursor) =>
+        dynamodb.send(new ScanCommand({ ...settings, ProjectionExpression: '#stream', ...cursor })),
       );
       return [...new Set(found.map((item) => item['stream']?.S ?? ''))].toSorted();
     },
     items: async (stream) => {
       const query = { KeyConditionExpression: '#stream = :s', ExpressionAttributeValues: { ':s': { S: stream } } };
-      const found = await readAllPages((from) => dynamodb.send(new QueryCommand({ ...settings, ...query, ...from })));
+      const found = await readAllPages((cursor) =>
+        dynamodb.send(new QueryCommand({ ...settings, ...query, ...cursor })),
+      );
       return found.map(toLedgerItem);
     },
     since: async function* (at) {
@@ -45,14 +47,18 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
         ExpressionAttributeNames: { '#at': 'at' },
         ExpressionAttributeValues: { ':at': { S: at } },
       };
-      let from: Key | undefined;
+      let cursor: Key | undefined;
       do {
         const page = await dynamodb.send(
-          new ScanCommand({ ...settings, ...sinceFilter, ...(from === undefined ? {} : { ExclusiveStartKey: from }) }),
+          new ScanCommand({
+            ...settings,
+            ...sinceFilter,
+            ...(cursor === undefined ? {} : { ExclusiveStartKey: cursor }),
+          }),
         );
         yield (page.Items ?? []).map(toLedgerItem);
-        from = page.LastEvaluatedKey;
-      } while (from !== undefined);
+        cursor = page.LastEvaluatedKey;
+      } while (cursor !== undefined);
     },
     isGenuine: (record) => verifyMac(kms, macKey, record),
     close: () => {
@@ -73,7 +79,7 @@ const toLedgerItem = ({ stream, seq, id, type, at, body, mac }: Key): LedgerItem
 });
 
 async function readAllPages(
-  read: (from: { ExclusiveStartKey?: Key }) => Promise<{
+  read: (cursor: { ExclusiveStartKey?: Key }) => Promise<{
     readonly Items?: Key[] | undefined;
     readonly LastEvaluatedKey?: Key | undefined;
   }>,

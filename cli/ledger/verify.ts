@@ -32,36 +32,36 @@ export async function verifyOperation(
   region: string,
   id: string,
 ): Promise<VerificationResult | undefined> {
-  const found = await auditOperation(reader, region, id);
-  if (found.streams.length === 0) return undefined;
-  const first = found.streams.find(({ name }) => name === createStreamNames(region).op(id))?.records[0]?.event;
-  const application = first?.type === 'operation-drafted' ? first.data.application : undefined;
+  const results = await auditOperation(reader, region, id);
+  if (results.streams.length === 0) return undefined;
+  const firstEvent = results.streams.find(({ name }) => name === createStreamNames(region).op(id))?.records[0]?.event;
+  const application = firstEvent?.type === 'operation-drafted' ? firstEvent.data.application : undefined;
   const lock =
     application === undefined ? EMPTY_AUDIT : await auditStream(reader, createStreamNames(region).app(application));
-  return verifyMacs(reader, [lock, found], 0);
+  return verifyMacs(reader, [lock, results], 0);
 }
 
 /** All streams that this region writes. */
 export async function verifyAll(reader: LedgerReader, region: string): Promise<VerificationResult> {
   const names = await reader.streams();
   const parsed = names.map((name) => ({ name, stream: parseStream(name) }));
-  const own = parsed.filter(({ stream }) => stream?.region === region);
+  const ownStreams = parsed.filter(({ stream }) => stream?.region === region);
   const unrecognized = parsed.filter(({ stream }) => stream === undefined);
   const applicationAudits: AuditResult[] = [];
-  for (const { name, stream } of own)
+  for (const { name, stream } of ownStreams)
     if (stream !== undefined && !isOperationStream(stream.kind))
       applicationAudits.push(await auditStream(reader, name));
-  const started = applicationAudits.flatMap(({ streams }) =>
+  const startedIds = applicationAudits.flatMap(({ streams }) =>
     streams.flatMap(({ records }) => records.flatMap(listStartedOperation)),
   );
-  const others = own.flatMap(({ stream }) =>
+  const others = ownStreams.flatMap(({ stream }) =>
     stream !== undefined && isOperationStream(stream.kind) ? [stream.name] : [],
   );
   const operations: AuditResult[] = [];
-  for (const id of new Set([...started, ...others])) operations.push(await auditOperation(reader, region, id));
-  const unknown = unrecognized.map(({ name }) => `${name}: no stream of Muster's is called that`);
-  const all = [...applicationAudits, ...operations, { streams: [], faults: unknown }];
-  return verifyMacs(reader, all, parsed.length - own.length - unrecognized.length);
+  for (const id of new Set([...startedIds, ...others])) operations.push(await auditOperation(reader, region, id));
+  const unknownStreamFaults = unrecognized.map(({ name }) => `${name}: no stream of Muster's is called that`);
+  const audits = [...applicationAudits, ...operations, { streams: [], faults: unknownStreamFaults }];
+  return verifyMacs(reader, audits, parsed.length - ownStreams.length - unrecognized.length);
 }
 
 interface AuditResult {
@@ -101,16 +101,16 @@ async function auditOperation(reader: LedgerReader, region: string, id: string):
 
 async function verifyMacs(
   reader: LedgerReader,
-  found: readonly AuditResult[],
+  results: readonly AuditResult[],
   others: number,
 ): Promise<VerificationResult> {
-  const streams = found.flatMap((result) => result.streams);
-  const faults = found.flatMap((result) => result.faults);
+  const streams = results.flatMap((result) => result.streams);
+  const faults = results.flatMap((result) => result.faults);
   const records = streams.flatMap((stream) => stream.records);
   const forged: string[] = [];
   try {
-    for (let at = 0; at < records.length; at += PARALLEL_MAC_CHECKS) {
-      const batch = records.slice(at, at + PARALLEL_MAC_CHECKS);
+    for (let offset = 0; offset < records.length; offset += PARALLEL_MAC_CHECKS) {
+      const batch = records.slice(offset, offset + PARALLEL_MAC_CHECKS);
       const answers = await Promise.all(batch.map((record) => reader.isGenuine(record)));
       for (const [index, { event }] of batch.entries()) {
         if (answers[index] !== true)

@@ -15,20 +15,20 @@ const PROTECTED_KEY_PATH = ['deployment', 'protected'];
  */
 export function editConfig(bytes: Uint8Array, ids: readonly ConfigId[]): Uint8Array {
   const encoding = detectEncoding(bytes);
-  const [, byteOrderMark = '', before = ''] =
+  const [, byteOrderMark = '', originalText = ''] =
     /^(\ufeff?)(.*)$/s.exec(new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes)) ?? [];
-  const text = byteOrderMark + enableProtection(ids.reduce(replaceId, before));
+  const text = byteOrderMark + enableProtection(ids.reduce(replaceId, originalText));
   const edited = Buffer.from(text, encoding === 'utf-8' ? 'utf8' : 'utf16le');
   if (encoding === 'utf-16be') edited.swap16();
-  const [old, now] = [parseConfig(bytes), parseConfig(edited)];
-  if (old.ok && now.ok) {
+  const [oldResult, newResult] = [parseConfig(bytes), parseConfig(edited)];
+  if (oldResult.ok && newResult.ok) {
     for (const { path, id } of [...ids, { path: PROTECTED_KEY_PATH, id: true }]) {
-      const holder = getValueAt(old.config, path.slice(0, -1));
-      if (isMapping(holder) || Array.isArray(holder)) Object.assign(holder, { [String(path.at(-1))]: id });
+      const parent = getValueAt(oldResult.config, path.slice(0, -1));
+      if (isMapping(parent) || Array.isArray(parent)) Object.assign(parent, { [String(path.at(-1))]: id });
     }
-    if (isDeepStrictEqual(old.config, now.config)) return edited;
+    if (isDeepStrictEqual(oldResult.config, newResult.config)) return edited;
   }
-  const [problem] = now.ok ? [] : now.problems;
+  const [problem] = newResult.ok ? [] : newResult.problems;
   const why = problem === undefined ? 'other keys would change too' : `${problem.key}: ${problem.fix}`;
   const values = [...ids.map((at) => `${formatKey(at)}: ${at.id}`), 'deployment.protected: true'].join(', ');
   throw new SetupError(`the file stays as it is (${why}): check and write ${values} yourself, ${RUN_AGAIN_HINT}`);
@@ -60,9 +60,9 @@ function enableProtection(text: string): string {
   // A file that is JSON stays JSON.
   const key = (name: string): string => (/^\s*\{\s*"/.test(text) ? `"${name}"` : name);
   const pair = deployment ? `${key('protected')}: true` : `${key('deployment')}: { ${key('protected')}: true }`;
-  const first = map.items[0]?.key;
-  if (!isNode(first) || !first.range) return splice(text, map.range[0] + 1, map.range[0] + 1, pair);
-  const [at] = first.range;
+  const firstKey = map.items[0]?.key;
+  if (!isNode(firstKey) || !firstKey.range) return splice(text, map.range[0] + 1, map.range[0] + 1, pair);
+  const [at] = firstKey.range;
   const [lineEnd = '\n'] = /\r\n?|\n/.exec(text) ?? [];
   const indent = /[^\r\n]*$/.exec(text.slice(Math.max(0, at - 200), at))?.[0] ?? '';
   return splice(text, at, at, `${pair}${map.flow ? ',' : ''}${indent.trim() === '' ? lineEnd + indent : ' '}`);

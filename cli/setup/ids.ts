@@ -11,7 +11,7 @@ export async function findIds(context: SetupContext, slack: SlackApp): Promise<r
   const { config, file, flags } = context;
   if (flags.channel !== undefined && !isPlaceholder(config.slack.channel))
     console.log(`--channel is not used: ${file} names the channel ${config.slack.channel}, and only you change that.`);
-  const found: ConfigId[] = [];
+  const resolvedIds: ConfigId[] = [];
   let members: readonly NamedId[] | undefined;
   for (const placeholder of findPlaceholders(config)) {
     const { path } = placeholder;
@@ -23,15 +23,18 @@ export async function findIds(context: SetupContext, slack: SlackApp): Promise<r
           findIneligibility(parseSlackAccount(id, data, slack.organisation), slack.team ?? config.slack.team_id) ===
           undefined,
       );
-      const own = [...person.slack, ...found.filter((at) => formatKey(at) === key).map(({ id }) => id)];
-      const others = members.filter(({ id }) => !own.includes(id) || id === placeholder.id);
-      found.push({ path, id: await findPerson(context, person.name, key, others) });
-    } else if (key === 'slack.team_id' && slack.team !== undefined) found.push({ path, id: slack.team });
-    else if (key === 'slack.app_id') found.push({ path, id: slack.app });
-    else if (key === 'slack.channel') found.push({ path, id: await findChannel(context, slack) });
+      const ownIds = [
+        ...person.slack,
+        ...resolvedIds.filter((configId) => formatKey(configId) === key).map(({ id }) => id),
+      ];
+      const candidates = members.filter(({ id }) => !ownIds.includes(id) || id === placeholder.id);
+      resolvedIds.push({ path, id: await findPerson(context, person.name, key, candidates) });
+    } else if (key === 'slack.team_id' && slack.team !== undefined) resolvedIds.push({ path, id: slack.team });
+    else if (key === 'slack.app_id') resolvedIds.push({ path, id: slack.app });
+    else if (key === 'slack.channel') resolvedIds.push({ path, id: await findChannel(context, slack) });
     else throw new UsageError(`${key} is a placeholder that setup cannot look up: write the id into ${file}`);
   }
-  return found;
+  return resolvedIds;
 }
 
 async function findChannel(context: SetupContext, { call }: SlackApp): Promise<string> {
@@ -54,8 +57,8 @@ async function findPerson(context: SetupContext, name: string, key: string, memb
   const fix = shouldPrompt ? 'name the right account' : `write the right id as ${key} into ${file}`;
   const find = (text: string): Promise<string> => {
     const matches = findByName(members, text);
-    const unknown = `no full member of the workspace is called '${text}' (guests and deactivated accounts cannot approve)`;
-    if (matches.length === 0) throw new UsageError(`${unknown}: ${fix}`);
+    const notFoundText = `no full member of the workspace is called '${text}' (guests and deactivated accounts cannot approve)`;
+    if (matches.length === 0) throw new UsageError(`${notFoundText}: ${fix}`);
     return confirmMatch(context, name, matches, fix);
   };
   if (!shouldPrompt) return find(name);
@@ -66,17 +69,18 @@ async function findPerson(context: SetupContext, name: string, key: string, memb
 /** A name is no proof, and these people may move production. So a person confirms each match. */
 async function confirmMatch(
   context: SetupContext,
-  who: string,
+  subject: string,
   matches: readonly NamedId[],
   fix: string,
 ): Promise<string> {
   const [first, second] = matches;
   const labels = matches.map(({ id, label }) => `${label} (${id})`).join(', ');
-  if (first === undefined || second !== undefined) throw new UsageError(`${who} could be ${labels}: ${fix}`);
-  if (context.flags.yes === true) console.log(`Found ${who}: ${labels}.`);
+  if (first === undefined || second !== undefined) throw new UsageError(`${subject} could be ${labels}: ${fix}`);
+  if (context.flags.yes === true) console.log(`Found ${subject}: ${labels}.`);
   else {
-    const prompt = requirePrompt(context, `add --yes to accept ${labels} as ${who}`);
-    if (!isYes(await prompt(`Is ${who} ${labels}? [y/N] `))) throw new UsageError(`${labels} is not ${who}: ${fix}`);
+    const prompt = requirePrompt(context, `add --yes to accept ${labels} as ${subject}`);
+    if (!isYes(await prompt(`Is ${subject} ${labels}? [y/N] `)))
+      throw new UsageError(`${labels} is not ${subject}: ${fix}`);
   }
   return first.id;
 }

@@ -43,15 +43,15 @@ export async function storeSecrets(context: SetupContext): Promise<SlackApp> {
   if (Object.values(stored).some(isGeneratedPlaceholder)) await printAppLink(context);
   const values = { ...stored };
   for (const secret of SLACK_SECRETS) {
-    const given = process.env[SECRET_ENV_VARIABLES[secret]]?.trim() || undefined;
+    const envValue = process.env[SECRET_ENV_VARIABLES[secret]]?.trim() || undefined;
     const name = secretName(target.prefix, secret);
     if (flags.secrets === true || isGeneratedPlaceholder(stored[secret]))
-      values[secret] = await obtainSecret(context, secret, given);
+      values[secret] = await obtainSecret(context, secret, envValue);
     else if (findSecretProblem(secret, stored[secret], '') !== undefined)
       throw new SetupError(
         `${name} does not hold ${SECRET_LABELS[secret]}: replace it with npx muster setup --secrets`,
       );
-    else if (given !== undefined && given !== stored[secret])
+    else if (envValue !== undefined && envValue !== stored[secret])
       console.log(`${SECRET_ENV_VARIABLES[secret]} differs from ${name}, which stays as it is: --secrets replaces it.`);
   }
   const slack = await verifyToken(context, values.botToken);
@@ -75,8 +75,8 @@ async function printAppLink({ config, target }: SetupContext): Promise<void> {
   console.log(`Then copy ${SECRET_LOCATIONS.signing}, and ${SECRET_LOCATIONS.botToken}.`);
 }
 
-async function obtainSecret(context: SetupContext, secret: SlackSecret, given: string | undefined): Promise<string> {
-  if (given !== undefined) return requireSecretFormat(secret, given, SECRET_ENV_VARIABLES[secret]);
+async function obtainSecret(context: SetupContext, secret: SlackSecret, envValue: string | undefined): Promise<string> {
+  if (envValue !== undefined) return requireSecretFormat(secret, envValue, SECRET_ENV_VARIABLES[secret]);
   const prompt = requirePrompt(context, `set ${SECRET_ENV_VARIABLES[secret]} to ${SECRET_LOCATIONS[secret]}`);
   const promptForSecret = () => prompt(`Paste ${SECRET_LOCATIONS[secret]}. It is not shown: `, { isHidden: true });
   return promptUntilValid(promptForSecret, (text) => requireSecretFormat(secret, text, 'this'));
@@ -86,12 +86,14 @@ async function obtainSecret(context: SetupContext, secret: SlackSecret, given: s
 function requireSecretFormat(secret: SlackSecret, text: string, source: string): string {
   const matchingSecret = SLACK_SECRETS.find((slackSecret) => findSecretProblem(slackSecret, text, '') === undefined);
   if (matchingSecret === secret) return text;
-  const other = /^(xoxe\.)?xoxp-/.test(text)
+  const fallbackLabel = /^(xoxe\.)?xoxp-/.test(text)
     ? 'a user token, which acts as that person'
     : `not ${SECRET_LABELS[secret]}`;
-  const what =
-    matchingSecret === undefined ? other : `${SECRET_LABELS[matchingSecret]}, so the two secrets may be swapped`;
-  throw new UsageError(`${source} is ${what}: give ${SECRET_LOCATIONS[secret]}`);
+  const label =
+    matchingSecret === undefined
+      ? fallbackLabel
+      : `${SECRET_LABELS[matchingSecret]}, so the two secrets may be swapped`;
+  throw new UsageError(`${source} is ${label}: give ${SECRET_LOCATIONS[secret]}`);
 }
 
 /** Throws SetupError unless Slack accepts the token, for the workspace and the app that the file names. */
@@ -108,14 +110,14 @@ async function verifyToken({ config, file }: SetupContext, token: string): Promi
   const team = authTest.body['is_enterprise_install'] === true ? undefined : String(authTest.body['team_id']);
   const { app, error } = await findAppId(call, authTest);
   if (app === undefined) throw new SetupError(`Slack does not name the token's app (${error}): ${replaceHint}`);
-  for (const [key, thing, id] of [
+  for (const [key, noun, id] of [
     ['team_id', 'workspace', team],
     ['app_id', 'app', app],
   ] as const) {
-    const named = config.slack[key];
-    if (id !== undefined && !isPlaceholder(named) && named !== id)
+    const configuredId = config.slack[key];
+    if (id !== undefined && !isPlaceholder(configuredId) && configuredId !== id)
       throw new SetupError(
-        `the bot token is of the ${thing} ${id}, and ${file} names ${named}: correct slack.${key}, or give the right token to npx muster setup --secrets`,
+        `the bot token is of the ${noun} ${id}, and ${file} names ${configuredId}: correct slack.${key}, or give the right token to npx muster setup --secrets`,
       );
   }
   return { call, team, app, organisation: getOrganisationId(authTest.body) };

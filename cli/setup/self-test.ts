@@ -32,25 +32,26 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
   const { target, timer } = context;
   const { prefix, region } = target;
   const FunctionName = getDeployedNames(prefix).function(SELF_TEST);
-  const logs = `read aws logs tail --region ${region} /aws/lambda/${FunctionName}`;
+  const logsHint = `read aws logs tail --region ${region} /aws/lambda/${FunctionName}`;
   const waitForLast = async (isNew: (id: string | undefined) => boolean) => {
     for (const began_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {
-      const [last] = await loadRecentSelfTests(region, getDeployedNames(prefix).table);
-      if (isNew(last?.id) && (last === undefined || last.ended !== undefined)) return last;
-      const [verb, minutes] = isNew(last?.id) ? ['end', RESULT_MINUTES] : ['begin', REQUEST_MINUTES];
+      const [lastTest] = await loadRecentSelfTests(region, getDeployedNames(prefix).table);
+      if (isNew(lastTest?.id) && (lastTest === undefined || lastTest.ended !== undefined)) return lastTest;
+      const [verb, minutes] = isNew(lastTest?.id) ? ['end', RESULT_MINUTES] : ['begin', REQUEST_MINUTES];
       if (timer.now_ms() - began_ms > minutes * 60_000)
-        throw new SetupError(`the self-test did not ${verb} within ${minutes} minutes: ${logs}, ${RUN_AGAIN_HINT}`);
+        throw new SetupError(`the self-test did not ${verb} within ${minutes} minutes: ${logsHint}, ${RUN_AGAIN_HINT}`);
     }
   };
   // A self-test that is under way refuses a second one.
   console.log('\nWaiting for the self-test.');
-  const before = await waitForLast(() => true);
-  const isCurrent = before?.ended !== undefined && Date.parse(before.ended.at) > (await readLastChange_ms(context));
-  if (isCurrent && evaluateSelfTests([before], timer.now_ms(), '').status === 'ok') return;
+  const previousTest = await waitForLast(() => true);
+  const isCurrent =
+    previousTest?.ended !== undefined && Date.parse(previousTest.ended.at) > (await readLastChange_ms(context));
+  if (isCurrent && evaluateSelfTests([previousTest], timer.now_ms(), '').status === 'ok') return;
   await new LambdaClient(createCliClientConfig(region)).send(
     new InvokeCommand({ FunctionName, InvocationType: 'Event' }),
   );
-  const ended = (await waitForLast((id) => id !== before?.id))?.ended;
+  const ended = (await waitForLast((id) => id !== previousTest?.id))?.ended;
   if (ended?.outcome === 'succeeded') return;
   const fix = 'fix what npx muster doctor finds, or wait 5 minutes if a secret is new';
   throw new SetupError(`the self-test failed (${ended?.why}): ${fix}, ${RUN_AGAIN_HINT}`);

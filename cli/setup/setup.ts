@@ -94,11 +94,11 @@ async function runStages(initialContext: SetupContext): Promise<void> {
   await waitForInvitation(context, slack.call);
   await ensureSelfTestPassed(context);
   const report = await runDoctor(checkConfigFile(file), file, target.prefix);
-  const ending = `${formatDoctorReport(report)}
+  const closingText = `${formatDoctorReport(report)}
 
 The self-test passed. Type \`/dr status\` in the channel: only that proves the signing secret.
 If Slack reports a failure, run npx muster setup --secrets.`;
-  console.log(withSlashCommand(ending, context.config.slack.command));
+  console.log(withSlashCommand(closingText, context.config.slack.command));
 }
 
 /** Returns Muster's account. Without the key, a first deployment belongs beside the applications' target groups. */
@@ -114,8 +114,8 @@ async function writeIds(context: SetupContext, slack: SlackApp): Promise<Config>
   const ids = await findIds(context, slack);
   if (ids.length === 0 && config.deployment.protected) return config;
   await writeNew(file, editConfig(await readFile(file), ids), true);
-  const written = ids.map((at) => `${formatKey(at)}: ${at.id}`);
-  console.log(`\nWritten into ${file}:\n  ${[...written, 'deployment.protected: true'].join('\n  ')}`);
+  const writtenLines = ids.map((configId) => `${formatKey(configId)}: ${configId.id}`);
+  console.log(`\nWritten into ${file}:\n  ${[...writtenLines, 'deployment.protected: true'].join('\n  ')}`);
   return readConfig(file);
 }
 

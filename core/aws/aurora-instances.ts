@@ -25,8 +25,8 @@ export const isAutoscaledReplica = (instance: string): boolean => instance.start
 /** Returns the line of muster.yaml that brings these instances into reach. */
 export const formatHomeInstancesSetting = (
   { homeInstances = [] }: InstanceNaming,
-  others: readonly string[],
+  unpermitted: readonly string[],
 ): string => {
-  const added = others.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));
+  const added = unpermitted.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));
   return `homeInstances: [${[...new Set([...homeInstances, ...added])].map((name) => `'${name}'`).join(', ')}]`;
 };

@@ -53,25 +53,27 @@ export function planBlockRules(
   ownGroups: readonly string[],
   neighbours: GroupOwners = new Map(),
 ): BlockRulePlan {
-  const forwards = rules.filter(({ groups }) => groups.length > 0);
-  const all = new Set(forwards.flatMap(({ groups }) => groups));
-  const sharedGroup = ownGroups.find((group) => all.has(group) && neighbours.has(group));
+  const forwardingRules = rules.filter(({ groups }) => groups.length > 0);
+  const allGroups = new Set(forwardingRules.flatMap(({ groups }) => groups));
+  const sharedGroup = ownGroups.find((group) => allGroups.has(group) && neighbours.has(group));
   if (sharedGroup !== undefined) {
     const why = `target group ${sharedGroup} of listener ${listener} also serves ${neighbours.get(sharedGroup)}`;
     return toBlockedPlan(`${why}: give each application its own`);
   }
-  const others = [...all].filter((group) => !ownGroups.includes(group));
-  const hasSingleGroup = ownGroups.length === 0 && all.size === 1;
-  if (others.length === 0 || hasSingleGroup) return planCatchAllRule(listener, rules);
-  const ownRules = forwards.filter(({ groups }) => groups.some((group) => ownGroups.includes(group)));
+  const otherGroups = [...allGroups].filter((group) => !ownGroups.includes(group));
+  const hasSingleGroup = ownGroups.length === 0 && allGroups.size === 1;
+  if (otherGroups.length === 0 || hasSingleGroup) return planCatchAllRule(listener, rules);
+  const ownRules = forwardingRules.filter(({ groups }) => groups.some((group) => ownGroups.includes(group)));
   if (ownRules.length === 0) {
-    const why = `listener ${listener} leads to ${formatOwners(others, neighbours)}, and none of its target groups is this one's`;
+    const why = `listener ${listener} leads to ${formatOwners(otherGroups, neighbours)}, and none of its target groups is this one's`;
     return toBlockedPlan(`${why}: name them in services[].home.targetGroupArn`);
   }
-  const mixed = ownRules.find(({ groups }) => groups.some((group) => !ownGroups.includes(group)));
-  if (mixed !== undefined) {
-    const names = formatOwners(mixed.groups, neighbours);
-    return toBlockedPlan(`rule ${mixed.priority ?? 'default'} of listener ${listener} leads to ${names} too: split it`);
+  const mixedRule = ownRules.find(({ groups }) => groups.some((group) => !ownGroups.includes(group)));
+  if (mixedRule !== undefined) {
+    const names = formatOwners(mixedRule.groups, neighbours);
+    return toBlockedPlan(
+      `rule ${mixedRule.priority ?? 'default'} of listener ${listener} leads to ${names} too: split it`,
+    );
   }
   const missing: BlockRule[] = [];
   for (const rule of ownRules) {
@@ -116,20 +118,22 @@ function planRuleBefore(
   { rules, own, taken }: ListenerContext,
 ): Result<BlockRule | undefined, string> {
   const conditions = rule.priority === undefined ? MATCH_ALL_CONDITIONS : rule.conditions;
-  const before = rules.flatMap((other) =>
+  const earlierRules = rules.flatMap((other) =>
     other.priority !== undefined && other.priority < (rule.priority ?? MAX_PRIORITY + 1)
       ? [{ ...other, at: other.priority }]
       : [],
   );
-  const isSame = (other: ListenerRule): boolean => JSON.stringify(other.conditions) === JSON.stringify(conditions);
-  if (before.some((other) => other.isOurs && isSame(other))) return { ok: true, value: undefined };
+  const hasSameConditions = (other: ListenerRule): boolean =>
+    JSON.stringify(other.conditions) === JSON.stringify(conditions);
+  if (earlierRules.some((other) => other.isOurs && hasSameConditions(other))) return { ok: true, value: undefined };
   const isOwn = ({ groups }: ListenerRule): boolean => groups.some((group) => own.includes(group));
-  const from = Math.max(0, ...before.filter((other) => !other.isOurs && !isOwn(other)).map(({ at }) => at)) + 1;
-  const used = new Set([...before.map(({ at }) => at), ...taken]);
-  const last = Math.max(0, ...used) + 1;
-  const to = rule.priority === undefined ? Math.min(last, MAX_PRIORITY) : rule.priority - 1;
-  for (let priority = to; priority >= from; priority -= 1) {
-    if (!used.has(priority)) return { ok: true, value: { priority, conditions } };
+  const minPriority =
+    Math.max(0, ...earlierRules.filter((other) => !other.isOurs && !isOwn(other)).map(({ at }) => at)) + 1;
+  const usedPriorities = new Set([...earlierRules.map(({ at }) => at), ...taken]);
+  const nextPriority = Math.max(0, ...usedPriorities) + 1;
+  const maxPriority = rule.priority === undefined ? Math.min(nextPriority, MAX_PRIORITY) : rule.priority - 1;
+  for (let priority = maxPriority; priority >= minPriority; priority -= 1) {
+    if (!usedPriorities.has(priority)) return { ok: true, value: { priority, conditions } };
   }
   const failure = `listener ${listener} has no free priority before its rule ${rule.priority ?? 'for all other requests'}: leave a gap there`;
   return { ok: false, failure };

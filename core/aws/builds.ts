@@ -34,8 +34,8 @@ export const PURPOSE_VARIABLE = 'MUSTER_PURPOSE';
  * 2".
  */
 export function parseExitStatus(failure: string | undefined): number | undefined {
-  const found = /exit status (\d+)/.exec(failure ?? '')?.[1];
-  return found === undefined ? undefined : Number(found);
+  const digits = /exit status (\d+)/.exec(failure ?? '')?.[1];
+  return digits === undefined ? undefined : Number(digits);
 }
 
 /** The result of a build that plans infrastructure code. `says` contains the changes, or why there is no plan. */
@@ -60,11 +60,11 @@ export function evaluatePlanBuild(build: BuildObserved, log: Observed<readonly s
   const lines = (log?.known === true ? log.value : []).filter(
     (line) => line.trim() !== '' && !CODEBUILD_LINE_PATTERN.test(line),
   );
-  const end = lines
+  const lastLines = lines
     .slice(-SHOWN_LINES)
     .map((line) => line.trim())
     .join(' | ');
-  const tail = end === '' ? '' : `: ${end}`;
+  const tail = lastLines === '' ? '' : `: ${lastLines}`;
   const hasChanges = lines.some((line) => CHANGES_PATTERN.test(line));
   if (build.status === 'SUCCEEDED') {
     if (!hasChanges) return { verdict: 'no-changes', says: 'no changes' };

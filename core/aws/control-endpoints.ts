@@ -28,13 +28,13 @@ export function listEndpointProblems(
   controls: readonly (readonly ControlResponse[])[],
 ): readonly EndpointProblem[] {
   return endpoints.flatMap((endpoint, index) => {
-    const [fault] = controls.flatMap((answers) => {
+    const [problem] = controls.flatMap((answers) => {
       const answer = answers[index];
       if (answer === undefined || answer.ok) return [];
       const { why, isRefusal } = answer;
       return !isRefusal || answers.some(({ ok }) => ok) ? [{ endpoint, why, isRefusal }] : [];
     });
-    return fault ?? [];
+    return problem ?? [];
   });
 }
 

@@ -19,11 +19,11 @@ export interface RecordSetChange {
  */
 export const planRecordMoves = (sets: readonly RecordSet[], traffic: TrafficNames): readonly RecordSetChange[] =>
   listRecordNames(traffic).flatMap((name) => {
-    const own = filterByName(name, sets);
-    const existingMoves = own
-      .filter((set) => shouldMoveSet(summarizeRecordSet(set), traffic) || isHalfMoved(set, own, traffic))
+    const setsOfName = filterByName(name, sets);
+    const existingMoves = setsOfName
+      .filter((set) => shouldMoveSet(summarizeRecordSet(set), traffic) || isHalfMoved(set, setsOfName, traffic))
       .map((before) => ({ before, after: withTarget(withoutHealthCheck(before), traffic.standby, traffic) }));
-    return [...existingMoves, ...planMissingTypes(name, own, traffic)];
+    return [...existingMoves, ...planMissingTypes(name, setsOfName, traffic)];
   });
 
 const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSet => set;
@@ -32,10 +32,10 @@ const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSe
  * Returns whether a person has pointed the set at the standby and left its health check. It is then the only set of the
  * application, and the others stand in for it when that check fails.
  */
-function isHalfMoved(set: RecordSet, own: readonly RecordSet[], traffic: TrafficNames): boolean {
+function isHalfMoved(set: RecordSet, setsOfName: readonly RecordSet[], traffic: TrafficNames): boolean {
   const isPreferred = set.Failover === 'PRIMARY' || (set.Weight ?? 0) > 0;
   if (!isPreferred || set.HealthCheckId === undefined || !isAtStandby(set, traffic)) return false;
-  const others = own.filter((other) => other !== set && other.Type === set.Type);
+  const others = setsOfName.filter((other) => other !== set && other.Type === set.Type);
   const isFallback = (other: RecordSet): boolean =>
     (other.Weight ?? 0) === 0 && !isAtStandby(other, traffic) && !isAtHome(summarizeRecordSet(other).target, traffic);
   return others.length > 0 && others.every(isFallback);
@@ -45,19 +45,23 @@ const filterByName = (name: string, sets: readonly RecordSet[]): readonly Record
   sets.filter((set) => normalizeHostName(set.Name ?? '') === normalizeHostName(name));
 
 /** Makes the simple sets that muster.yaml speaks of and that are not there: IPv6 users would stay behind. */
-function planMissingTypes(name: string, own: readonly RecordSet[], traffic: TrafficNames): readonly RecordSetChange[] {
-  if (own.some((set) => set.Type === 'CNAME' || summarizeRecordSet(set).routing !== undefined)) return [];
+function planMissingTypes(
+  name: string,
+  setsOfName: readonly RecordSet[],
+  traffic: TrafficNames,
+): readonly RecordSetChange[] {
+  if (setsOfName.some((set) => set.Type === 'CNAME' || summarizeRecordSet(set).routing !== undefined)) return [];
   return listAddressTypes(traffic)
-    .filter((type) => (own.length === 0 || traffic.ipv6) && !own.some((set) => set.Type === type))
+    .filter((type) => (setsOfName.length === 0 || traffic.ipv6) && !setsOfName.some((set) => set.Type === type))
     .map((Type) => ({ after: withTarget({ Name: name, Type }, traffic.standby, traffic) }));
 }
 
 /** Returns the set as it leads to `to`. The load balancer's own health then moves no user. */
 export function withTarget(set: RecordSet, to: Target, { ttl_s }: Pick<TrafficConfig, 'ttl_s'>): RecordSet {
-  const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...kept } = set;
-  if (set.Type === 'CNAME') return { ...kept, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: to.target }] };
+  const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...preserved } = set;
+  if (set.Type === 'CNAME') return { ...preserved, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: to.target }] };
   const DNSName = aliasTargetName(to.target, set.Type as AddressType);
-  return { ...kept, AliasTarget: { HostedZoneId: to.zoneId, DNSName, EvaluateTargetHealth: false } };
+  return { ...preserved, AliasTarget: { HostedZoneId: to.zoneId, DNSName, EvaluateTargetHealth: false } };
 }
 
 /** Returns the move as if its old set had led to today's home, if it led to `old`. The rest of the set stays. */
@@ -84,15 +88,17 @@ export interface RecordRestorePlan {
  */
 export function planRecordRestore(
   sets: readonly RecordSet[],
-  kept: readonly RecordSetChange[],
+  preserved: readonly RecordSetChange[],
   traffic: TrafficNames,
 ): RecordRestorePlan {
   const plans = listRecordNames(traffic).flatMap((name) => {
-    const own = filterByName(name, sets);
-    const recordedMoves = kept.filter(({ after }) => normalizeHostName(after.Name ?? '') === normalizeHostName(name));
+    const setsOfName = filterByName(name, sets);
+    const recordedMoves = preserved.filter(
+      ({ after }) => normalizeHostName(after.Name ?? '') === normalizeHostName(name),
+    );
     return recordedMoves.length === 0
-      ? [planRestoreWithoutLedger(name, own, traffic)]
-      : planRestoreFromLedger(own, recordedMoves, traffic);
+      ? [planRestoreWithoutLedger(name, setsOfName, traffic)]
+      : planRestoreFromLedger(setsOfName, recordedMoves, traffic);
   });
   const faults = plans.flatMap(({ fault }) => fault ?? []);
   return { moves: plans.flatMap(({ moves }) => moves), ...(faults.length === 0 ? {} : { fault: faults.join('; ') }) };
@@ -107,33 +113,41 @@ function getSetToRestore({ before, after }: RecordSetChange, traffic: TrafficNam
 }
 
 function planRestoreFromLedger(
-  own: readonly RecordSet[],
+  setsOfName: readonly RecordSet[],
   recordedMoves: readonly RecordSetChange[],
   traffic: TrafficNames,
 ): readonly RecordRestorePlan[] {
   return recordedMoves.map((move) => {
     const { after } = move;
-    const now = own.find((set) => getSetKey(set) === getSetKey(after));
+    const currentSet = setsOfName.find((set) => getSetKey(set) === getSetKey(after));
     const old = getSetToRestore(move, traffic);
     // `force-home.sh` has no ledger. It points a set home, and cannot give it its health check back.
     const isBare =
-      now !== undefined && isSameSet(now, withTarget(after, traffic.standby, traffic)) && !isSameSet(now, old);
-    if (now !== undefined && (isBare || isSameSet(now, after))) return { moves: [{ before: now, after: old }] };
+      currentSet !== undefined &&
+      isSameSet(currentSet, withTarget(after, traffic.standby, traffic)) &&
+      !isSameSet(currentSet, old);
+    if (currentSet !== undefined && (isBare || isSameSet(currentSet, after)))
+      return { moves: [{ before: currentSet, after: old }] };
     // A person has led it home, with this or another weight.
-    if (now !== undefined && (isSameSet(now, old) || isAtStandby(now, traffic))) return NO_MOVES;
+    if (currentSet !== undefined && (isSameSet(currentSet, old) || isAtStandby(currentSet, traffic))) return NO_MOVES;
     // Another set stands in its place, such as one alias for a pair.
-    if (now === undefined && own.some((set) => set.Type === after.Type && isAtStandby(set, traffic))) return NO_MOVES;
-    return { moves: [], fault: formatManualChange(after, now) };
+    if (currentSet === undefined && setsOfName.some((set) => set.Type === after.Type && isAtStandby(set, traffic)))
+      return NO_MOVES;
+    return { moves: [], fault: formatManualChange(after, currentSet) };
   });
 }
 
 /** The sets were moved by hand, or never: only what is certain is led home. */
-function planRestoreWithoutLedger(name: string, own: readonly RecordSet[], traffic: TrafficNames): RecordRestorePlan {
-  if (own.every((set) => summarizeRecordSet(set).routing === undefined))
-    return { moves: planRecordMoves(own, withSingleName(name, traffic)) };
-  const types = [...new Set(own.map(({ Type }) => Type))];
+function planRestoreWithoutLedger(
+  name: string,
+  setsOfName: readonly RecordSet[],
+  traffic: TrafficNames,
+): RecordRestorePlan {
+  if (setsOfName.every((set) => summarizeRecordSet(set).routing === undefined))
+    return { moves: planRecordMoves(setsOfName, withSingleName(name, traffic)) };
+  const types = [...new Set(setsOfName.map(({ Type }) => Type))];
   const plans = types.map((type): RecordRestorePlan => {
-    const ofType = own.filter(({ Type }) => Type === type);
+    const ofType = setsOfName.filter(({ Type }) => Type === type);
     if (ofType.some((set) => isAtStandby(set, traffic))) return NO_MOVES;
     const primary = ofType.find(({ Failover }) => Failover === 'PRIMARY');
     if (primary !== undefined) {
@@ -142,8 +156,8 @@ function planRestoreWithoutLedger(name: string, own: readonly RecordSet[], traff
       const after = withTarget(isSourceRegionCheck ? withoutHealthCheck(primary) : primary, traffic.standby, traffic);
       return { moves: [{ before: primary, after }] };
     }
-    const listed = ofType.map((set) => formatRecordSet(summarizeRecordSet(set))).join(', ');
-    return { moves: [], fault: `the ledger does not know which set of ${name} led home (${listed})` };
+    const setsText = ofType.map((set) => formatRecordSet(summarizeRecordSet(set))).join(', ');
+    return { moves: [], fault: `the ledger does not know which set of ${name} led home (${setsText})` };
   });
   return {
     moves: plans.flatMap(({ moves }) => moves),
@@ -159,16 +173,18 @@ const isAtStandby = (set: RecordSet, traffic: TrafficNames): boolean =>
   isAtHome(summarizeRecordSet(set).target, { home: traffic.standby });
 
 /** Both versions, by what differs: `weight 100, now weight 42`. */
-function formatManualChange(after: RecordSet, now: RecordSet | undefined): string {
+function formatManualChange(after: RecordSet, currentSet: RecordSet | undefined): string {
   const { name, type, setIdentifier } = summarizeRecordSet(after);
   const set = `${name} ${type}${setIdentifier === undefined ? '' : ` '${setIdentifier}'`}`;
-  if (now === undefined) return `${set} was deleted by hand, it was ${describeSet(after).join(', ')}`;
-  const [written, found] = [describeSet(after), describeSet(now)];
-  const gone = written.filter((part) => !found.includes(part));
-  const added = found.filter((part) => !written.includes(part));
-  const differs = gone.length + added.length > 0;
-  const [was, is] = differs ? [gone, added] : [[JSON.stringify(after)], [JSON.stringify(now)]];
-  return `${set} was changed by hand: ${was.join(', ') || 'no such part'}, now ${is.join(', ') || 'without it'}`;
+  if (currentSet === undefined) return `${set} was deleted by hand, it was ${describeSet(after).join(', ')}`;
+  const [written, found] = [describeSet(after), describeSet(currentSet)];
+  const removedParts = written.filter((part) => !found.includes(part));
+  const addedParts = found.filter((part) => !written.includes(part));
+  const hasDifference = removedParts.length + addedParts.length > 0;
+  const [oldParts, newParts] = hasDifference
+    ? [removedParts, addedParts]
+    : [[JSON.stringify(after)], [JSON.stringify(currentSet)]];
+  return `${set} was changed by hand: ${oldParts.join(', ') || 'no such part'}, now ${newParts.join(', ') || 'without it'}`;
 }
 
 /** Everything that a person may have changed: policy, target, TTL, health check. */

@@ -14,11 +14,13 @@ export function findConflictingSchedules(
   schedules: readonly ScheduledObserved[],
 ): readonly ConflictingSchedule[] {
   return schedules.flatMap(({ service, name, when, min, max }) => {
-    const wanted = plan.capacity.find((capacity) => capacity.service === service);
-    if (wanted === undefined) return [];
-    const lowers = (max ?? wanted.desired) < wanted.desired || (min ?? wanted.min) < wanted.min;
-    const sets = [min === undefined ? [] : [`min ${min}`], max === undefined ? [] : [`max ${max}`]].flat().join(', ');
-    const says = `A scheduled action will set ${service} in ${plan.to} to ${sets}. This plan needs more (${name}, ${when}).`;
-    return lowers ? [{ service, name, says }] : [];
+    const planned = plan.capacity.find((capacity) => capacity.service === service);
+    if (planned === undefined) return [];
+    const isLowering = (max ?? planned.desired) < planned.desired || (min ?? planned.min) < planned.min;
+    const boundsText = [min === undefined ? [] : [`min ${min}`], max === undefined ? [] : [`max ${max}`]]
+      .flat()
+      .join(', ');
+    const says = `A scheduled action will set ${service} in ${plan.to} to ${boundsText}. This plan needs more (${name}, ${when}).`;
+    return isLowering ? [{ service, name, says }] : [];
   });
 }

@@ -44,7 +44,7 @@ export const snapshotName = (name: string, digest: Digest): string =>
     : `${truncateForHash(name).replace(/-+$/, '')}-${digest(name).slice(0, HASH_LENGTH)}`;
 
 /** Returns the pattern that matches `snapshotName` of every name with this beginning, for a grant. */
-export const snapshotPattern = (beginning: string): string => `${truncateForHash(beginning)}*`;
+export const snapshotPattern = (prefix: string): string => `${truncateForHash(prefix)}*`;
 
 /** Returns a new name for each try, because a failed snapshot keeps its name until people delete it. */
 export const staleSnapshotName = (cluster: string, operation: string, retries: number, digest: Digest): string =>
@@ -86,10 +86,10 @@ export function findRescueSnapshots(
 ): { readonly rescue: SnapshotObserved | undefined; readonly copy: SnapshotObserved | undefined } {
   const findNewest = (list: readonly SnapshotObserved[]) =>
     list.toSorted((a, b) => ((a.at ?? '') < (b.at ?? '') ? 1 : -1))[0];
-  const own = observed.filter((snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase());
-  const rescue = findNewest(own.filter(({ id }) => id.startsWith(RESCUE_SNAPSHOT_PREFIX)));
+  const clusterSnapshots = observed.filter((snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase());
+  const rescue = findNewest(clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_SNAPSHOT_PREFIX)));
   // The rescue snapshot may have expired since, so its copy counts.
-  const copies = own.filter(({ id }) => id.startsWith(RESCUE_COPY_PREFIX));
+  const copies = clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_COPY_PREFIX));
   const copy =
     rescue === undefined ? findNewest(copies) : copies.find(({ id }) => id === rescueCopyName(rescue.id, digest));
   return { rescue, copy };

@@ -20,18 +20,20 @@ const listBalancerGroups = ({ targetGroupArn, advancedConfiguration }: Balancer)
 /** Returns every target group in which a service may have tasks. CodeDeploy's present one comes first. */
 export function listServiceTargetGroups({ loadBalancers = [], taskSets = [] }: EcsLoadBalancing): readonly string[] {
   const primaryFirst = taskSets.toSorted((a, b) => Number(b.status === 'PRIMARY') - Number(a.status === 'PRIMARY'));
-  const deployed = primaryFirst.flatMap((taskSet) => taskSet.loadBalancers ?? []);
-  return [...new Set([...deployed, ...loadBalancers].flatMap(listBalancerGroups))];
+  const taskSetBalancers = primaryFirst.flatMap((taskSet) => taskSet.loadBalancers ?? []);
+  return [...new Set([...taskSetBalancers, ...loadBalancers].flatMap(listBalancerGroups))];
 }
 
 /**
  * Returns the target groups between which deployments move the tasks that muster.yaml expects in `configured`. The groups of
  * other load balancers are left out, because they hold the same tasks again.
  */
-export function listBlueGreenGroups(service: EcsLoadBalancing, configured: string): readonly string[] {
-  const all = listServiceTargetGroups(service);
-  if (all.length === 0) return [configured];
+export function listBlueGreenGroups(service: EcsLoadBalancing, configuredGroup: string): readonly string[] {
+  const allGroups = listServiceTargetGroups(service);
+  if (allGroups.length === 0) return [configuredGroup];
   // CodeDeploy takes one load balancer for each service.
-  if ((service.taskSets ?? []).length > 0) return all;
-  return (service.loadBalancers ?? []).map(listBalancerGroups).find((pair) => pair.includes(configured)) ?? all;
+  if ((service.taskSets ?? []).length > 0) return allGroups;
+  return (
+    (service.loadBalancers ?? []).map(listBalancerGroups).find((pair) => pair.includes(configuredGroup)) ?? allGroups
+  );
 }

@@ -18,18 +18,18 @@ export const matchName = (input: string, names: readonly string[]): string | und
   names.find((name) => name === input) ?? names.find((name) => name === normalizeName(input));
 
 /** Returns where the typed text differs from the wanted name, in words, or '' if it does not. */
-export function describeMismatch(input: string, wanted: string): string {
-  const given = [...normalizeName(input)];
-  const expected = [...wanted];
-  const at = expected.findIndex((letter, index) => letter !== given[index]);
-  if (at === -1) {
-    const rest = given.slice(expected.length).join('');
-    return rest === '' ? '' : `behind it there is "${formatLetters(rest)}"`;
+export function describeMismatch(input: string, expectedName: string): string {
+  const inputLetters = [...normalizeName(input)];
+  const expectedLetters = [...expectedName];
+  const mismatchIndex = expectedLetters.findIndex((letter, index) => letter !== inputLetters[index]);
+  if (mismatchIndex === -1) {
+    const surplus = inputLetters.slice(expectedLetters.length).join('');
+    return surplus === '' ? '' : `behind it there is "${formatLetters(surplus)}"`;
   }
-  const [letter, right] = [given[at], expected[at] ?? ''];
+  const [letter, expectedLetter] = [inputLetters[mismatchIndex], expectedLetters[mismatchIndex] ?? ''];
   return letter === undefined
-    ? `it ends where "${right}" should come (character ${at + 1})`
-    : `character ${at + 1} is "${formatLetters(letter)}", it should be "${right}"`;
+    ? `it ends where "${expectedLetter}" should come (character ${mismatchIndex + 1})`
+    : `character ${mismatchIndex + 1} is "${formatLetters(letter)}", it should be "${expectedLetter}"`;
 }
 
 /** Returns the letters to show. A letter of another alphabet can look like a Latin one, so its code is added. */

@@ -13,17 +13,17 @@ export function findNearest(word: string, candidates: readonly string[]): string
 /** Damerau-Levenshtein distance, optimal string alignment. Two exchanged neighbours count as one typing error. */
 function editDistance(a: string, b: string): number {
   const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)];
-  const at = (i: number, j: number): number => rows[i]?.[j] ?? 0;
+  const getDistance = (i: number, j: number): number => rows[i]?.[j] ?? 0;
   for (let i = 1; i <= a.length; i += 1) {
     const row = [i];
     rows.push(row);
     for (let j = 1; j <= b.length; j += 1) {
       const cost = a[i - 1] === b[j - 1] ? 0 : 1;
-      let distance = Math.min(at(i - 1, j) + 1, at(i, j - 1) + 1, at(i - 1, j - 1) + cost);
+      let distance = Math.min(getDistance(i - 1, j) + 1, getDistance(i, j - 1) + 1, getDistance(i - 1, j - 1) + cost);
       if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1])
-        distance = Math.min(distance, at(i - 2, j - 2) + 1);
+        distance = Math.min(distance, getDistance(i - 2, j - 2) + 1);
       row[j] = distance;
     }
   }
-  return at(a.length, b.length);
+  return getDistance(a.length, b.length);
 }

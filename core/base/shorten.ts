@@ -52,6 +52,6 @@ export function truncateText(text: string, limit: number): string {
 /** Cuts like `truncateText`, but after a whole word, unless the first one is too long. */
 function truncateAtWord(text: string, limit: number): string {
   if (text.length <= limit) return text;
-  const kept = text.slice(0, Math.max(0, text.lastIndexOf(' ', limit - 3))).replace(/[\s,;:.]+$/, '');
-  return kept === '' ? truncateText(text, limit) : `${kept}...`;
+  const wholeWords = text.slice(0, Math.max(0, text.lastIndexOf(' ', limit - 3))).replace(/[\s,;:.]+$/, '');
+  return wholeWords === '' ? truncateText(text, limit) : `${wholeWords}...`;
 }

@@ -18,15 +18,15 @@ type JsonObject = Readonly<Record<string, unknown>>;
  */
 export function parseSlackAccount(requestedId: string, user: JsonObject, organisation?: string): SlackAccount {
   const id = asString(user['id']);
-  const inOrganisation = asObject(user['enterprise_user']);
+  const enterpriseUser = asObject(user['enterprise_user']);
   // When a workspace joins an organisation, its people get new ids. Slack answers a request for an old id with the new
   // one.
-  const isSame = id === requestedId || (id !== '' && id === inOrganisation['id']);
-  const isStranger = user['is_stranger'] === true || !isSame;
+  const isRequestedUser = id === requestedId || (id !== '' && id === enterpriseUser['id']);
+  const isStranger = user['is_stranger'] === true || !isRequestedUser;
   const ownTeam = asString(user['team_id']) || asString(asObject(user['profile'])['team']);
   return {
     user: id,
-    teams: isStranger ? [] : [ownTeam, ...asStrings(inOrganisation['teams']), ...asStrings(user['teams'])],
+    teams: isStranger ? [] : [ownTeam, ...asStrings(enterpriseUser['teams']), ...asStrings(user['teams'])],
     isColleague: !isStranger && organisation !== undefined && getOrganisationId(user) === organisation,
     deleted: user['deleted'] === true,
     bot: user['is_bot'] === true || user['is_workflow_bot'] === true || id === 'USLACKBOT',

@@ -67,7 +67,9 @@ export function createStreamNames(region: string): StreamNames {
 export function parseStream(
   stream: string,
 ): { readonly kind: StreamKind; readonly region: string; readonly name: string } | undefined {
-  const [kind, region, name, ...more] = stream.split('#');
-  const known = STREAM_KINDS.find((candidate) => candidate === kind);
-  return known === undefined || !region || !name || more.length > 0 ? undefined : { kind: known, region, name };
+  const [kind, region, name, ...extraParts] = stream.split('#');
+  const streamKind = STREAM_KINDS.find((candidate) => candidate === kind);
+  return streamKind === undefined || !region || !name || extraParts.length > 0
+    ? undefined
+    : { kind: streamKind, region, name };
 }

@@ -3,12 +3,12 @@ export function formatDuration(span_s: number): string {
   if (!Number.isFinite(span_s) || span_s < 0) return 'unknown';
   if (span_s === 0) return '0 s';
   if (span_s < 1) return `${Math.max(1, Math.round(span_s * 1000))} ms`;
-  const whole = Math.round(span_s);
+  const rounded_s = Math.round(span_s);
   const parts: readonly (readonly [number, string])[] = [
-    [Math.floor(whole / 86_400), 'd'],
-    [Math.floor(whole / 3_600) % 24, 'h'],
-    [Math.floor(whole / 60) % 60, 'min'],
-    [whole % 60, 's'],
+    [Math.floor(rounded_s / 86_400), 'd'],
+    [Math.floor(rounded_s / 3_600) % 24, 'h'],
+    [Math.floor(rounded_s / 60) % 60, 'min'],
+    [rounded_s % 60, 's'],
   ];
   const first = parts.findIndex(([count]) => count > 0);
   return parts

@@ -93,20 +93,20 @@ interface Quota {
 }
 
 export async function readQuota(read: ReadAws, region: string, { ServiceCode, QuotaCode }: Quota): Promise<number> {
-  const [input, answer] = [{ ServiceCode, QuotaCode }, v.object({ Quota: v.object({ Value: v.number() }) })];
-  const readValue = async (action: ReadAction) => (await read({ action, region, input, answer })).Quota.Value;
+  const [input, schema] = [{ ServiceCode, QuotaCode }, v.object({ Quota: v.object({ Value: v.number() }) })];
+  const readValue = async (action: ReadAction) => (await read({ action, region, input, answer: schema })).Quota.Value;
   // If no value was ever applied, AWS answers that there is no such quota (API reference, GetServiceQuota).
-  const applied = await unlessAbsent(readValue('servicequotas:GetServiceQuota'));
-  return applied ?? readValue('servicequotas:GetAWSDefaultServiceQuota');
+  const appliedQuota = await unlessAbsent(readValue('servicequotas:GetServiceQuota'));
+  return appliedQuota ?? readValue('servicequotas:GetAWSDefaultServiceQuota');
 }
 
 /** `needs` has the vCPUs of each service at its desired count and at its maximum. */
 export async function checkVcpuQuota(
   { app, read }: CheckContext,
   { title, suffix = '', ...input }: Quota,
-  needs: readonly { readonly desired: number; readonly max: number }[],
+  vcpuNeeds: readonly { readonly desired: number; readonly max: number }[],
 ): Promise<readonly CheckOutcome[]> {
-  const sum = (key: 'desired' | 'max'): number => needs.reduce((total, entry) => total + entry[key], 0);
+  const sum = (key: 'desired' | 'max'): number => vcpuNeeds.reduce((total, entry) => total + entry[key], 0);
   const [desired, max, region] = [sum('desired'), sum('max'), app.standby];
   if (max === 0) return [];
   const limit = await readQuota(read, region, { title, ...input });

@@ -13,23 +13,23 @@ export function checkAccounts(config: Config): Contradiction[] {
     contradictions.push({ path: ['account'], value: undefined, fix });
   }
   for (const [name, app] of entries) {
-    const at = ['applications', name];
+    const appPath = ['applications', name];
     contradictions.push(
       ...checkArnAccounts(app, app.account?.id ?? config.account).map((contradiction) => ({
         ...contradiction,
-        path: [...at, ...contradiction.path],
+        path: [...appPath, ...contradiction.path],
       })),
     );
     const { account } = app;
     if (account === undefined) continue;
     if (account.id === config.account) {
       const fix = "leave 'account' out: the application lives in Muster's own account";
-      contradictions.push({ path: [...at, 'account', 'id'], value: account.id, fix });
+      contradictions.push({ path: [...appPath, 'account', 'id'], value: account.id, fix });
     }
     const first = firstByAccount.get(account.id);
     if (first !== undefined && first.externalId !== account.externalId) {
       const fix = `make it the same as applications.${first.name}.account.externalId: both are reached through the same roles`;
-      contradictions.push({ path: [...at, 'account', 'externalId'], value: account.externalId, fix });
+      contradictions.push({ path: [...appPath, 'account', 'externalId'], value: account.externalId, fix });
     }
     if (first === undefined) firstByAccount.set(account.id, { name, externalId: account.externalId });
   }

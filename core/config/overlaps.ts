@@ -23,10 +23,11 @@ export function checkOverlaps(config: Config): Contradiction[] {
       ...listServiceResources(app),
       ...listWorkerResources(app),
     ]) {
-      const at = ['applications', name, ...path];
+      const fullPath = ['applications', name, ...path];
       const owner = owners.get(thing);
-      if (owner === undefined) owners.set(thing, at.join('.'));
-      else contradictions.push({ path: at, value, fix: `name another, or remove one: ${owner} names it already` });
+      if (owner === undefined) owners.set(thing, fullPath.join('.'));
+      else
+        contradictions.push({ path: fullPath, value, fix: `name another, or remove one: ${owner} names it already` });
     }
   }
   return contradictions;

@@ -32,12 +32,12 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
     locateProblem(yaml, normalized.originalPath(path), value, fix);
   const parsed = v.safeParse(ConfigSchema, normalized.value);
   const schemaProblems = parsed.success ? [] : parsed.issues.map(issueToContradiction);
-  const found = keepFirstPerPath([...normalized.problems, ...schemaProblems]);
-  const problems = [...yaml.problems.slice(0, MAX_PROBLEMS), ...found.slice(0, MAX_PROBLEMS).map(toProblem)];
+  const contradictions = keepFirstPerPath([...normalized.problems, ...schemaProblems]);
+  const problems = [...yaml.problems.slice(0, MAX_PROBLEMS), ...contradictions.slice(0, MAX_PROBLEMS).map(toProblem)];
   if (!parsed.success || problems.length > 0) return toFailure(problems);
   const config = parsed.output;
-  const contradicting = findContradictions(config).map(toProblem);
-  if (contradicting.length > 0) return toFailure(contradicting);
+  const ruleProblems = findContradictions(config).map(toProblem);
+  if (ruleProblems.length > 0) return toFailure(ruleProblems);
   return { ok: true, config, warnings: [...normalized.warnings, ...findConfigWarnings(config)].map(toProblem) };
 }
 
@@ -52,16 +52,16 @@ function issueToContradiction(issue: v.BaseIssue<unknown>): Contradiction {
 }
 
 /** The first problem of each path names the cause, because the typed values are read before they are checked. */
-const keepFirstPerPath = (found: readonly Contradiction[]): readonly Contradiction[] =>
-  [...groupBy(found, ({ path }) => path.join('.')).values()].flatMap((same) => same.slice(0, 1));
+const keepFirstPerPath = (contradictions: readonly Contradiction[]): readonly Contradiction[] =>
+  [...groupBy(contradictions, ({ path }) => path.join('.')).values()].flatMap((samePath) => samePath.slice(0, 1));
 
 /** Shows the value as people typed it if YAML reads a different one. */
 function locateProblem(yaml: YamlFile, path: Path, value: unknown, fix: string): ConfigProblem {
-  const at = { key: path.map(String).join('.'), line: yaml.findLine(path) };
+  const location = { key: path.map(String).join('.'), line: yaml.findLine(path) };
   const fillInHint = yaml.getFillInHint(path);
-  if (fillInHint !== undefined) return { ...at, value: 'still to fill in', fix: fillInHint };
+  if (fillInHint !== undefined) return { ...location, value: 'still to fill in', fix: fillInHint };
   const displayValue = value === undefined ? '(missing)' : (yaml.typed(path) ?? truncateValue(JSON.stringify(value)));
-  return { ...at, value: displayValue, fix };
+  return { ...location, value: displayValue, fix };
 }
 
 const truncateValue = (value: string): string => (value.length > 80 ? `${value.slice(0, 77)}...` : value);

@@ -170,9 +170,9 @@ function checkAcrossApplications(config: Config): Contradiction[] {
   }
   const standbys = new Set(entries.map(([, app]) => app.standby));
   const [standby = ''] = standbys;
-  const fault = findStandbyRegionProblem(standby);
-  if (fault !== undefined) {
-    const fix = `choose another standby region: ${fault}`;
+  const regionProblem = findStandbyRegionProblem(standby);
+  if (regionProblem !== undefined) {
+    const fix = `choose another standby region: ${regionProblem}`;
     found.push({ path: ['applications', entries[0]?.[0] ?? '', 'standby'], value: standby, fix });
   }
   if (standbys.size > 1) {
@@ -271,10 +271,10 @@ const checkFenceListeners = (app: ApplicationConfig): Contradiction[] =>
 /** Rejects duplicate smoke tests, a bucket that is its own copy, and a test record outside the users' zone. */
 function checkRehearsal({ drill, traffic }: ApplicationConfig): Contradiction[] {
   if (drill === undefined) return [];
-  const tests = drill.smokeTests.flatMap((_, index) =>
+  const smokeTestProblems = drill.smokeTests.flatMap((_, index) =>
     checkUniqueName(drill.smokeTests, index, ['drill', 'smokeTests', index], 'smoke tests'),
   );
-  const same = drill.buckets.flatMap(({ home, standby }, index) =>
+  const selfCopyProblems = drill.buckets.flatMap(({ home, standby }, index) =>
     home === standby
       ? [
           {
@@ -289,8 +289,8 @@ function checkRehearsal({ drill, traffic }: ApplicationConfig): Contradiction[] 
   const domain = traffic.record.toLowerCase().split('.').slice(-2).join('.');
   const isOutside = record !== undefined && !record.toLowerCase().endsWith(`.${domain}`);
   return [
-    ...tests,
-    ...same,
+    ...smokeTestProblems,
+    ...selfCopyProblems,
     ...(isOutside
       ? [
           {
@@ -321,7 +321,7 @@ const parseArnRegion = (arn: string): string => arn.split(':')[3] ?? '';
 /** A region's own name never moves, and a wildcard is verified through a host that it covers. */
 function findNameContradictions({ traffic, standby, verify }: ApplicationConfig): Contradiction[] {
   const targets = [traffic.home.target, traffic.standby.target].map(normalizeHostName);
-  const regional = [traffic.record, ...traffic.names].flatMap((name, index) => {
+  const regionalNameProblems = [traffic.record, ...traffic.names].flatMap((name, index) => {
     const path = index === 0 ? ['traffic', 'record'] : ['traffic', 'names', index - 1];
     const owner = hasRegionCode(name, standby)
       ? standby
@@ -331,7 +331,8 @@ function findNameContradictions({ traffic, standby, verify }: ApplicationConfig)
     const fix = `name only what users resolve: this is the own name of ${owner}, and a move would lead it to the other region`;
     return owner === undefined ? [] : [{ path, value: name, fix }];
   });
-  if (!isWildcard(traffic.record) || coversHost(traffic.record, new URL(verify.healthUrl).hostname)) return regional;
+  if (!isWildcard(traffic.record) || coversHost(traffic.record, new URL(verify.healthUrl).hostname))
+    return regionalNameProblems;
   const fix = `write an address whose host ${traffic.record} covers: Muster verifies the wildcard through it`;
-  return [...regional, { path: ['verify', 'healthUrl'], value: verify.healthUrl, fix }];
+  return [...regionalNameProblems, { path: ['verify', 'healthUrl'], value: verify.healthUrl, fix }];
 }

@@ -22,10 +22,10 @@ const SHARING_RISKS: Readonly<Partial<Record<SharedKind, string>>> = {
 
 /** Sharing that is valid, and hurts one of the applications when the other moves. */
 export function findSharingWarnings(config: Config): readonly Contradiction[] {
-  const shared = findSharedResources(config);
+  const sharedResources = findSharedResources(config);
   return [
-    ...shared.flatMap(warnOfSharedResource),
-    ...Object.keys(config.applications).flatMap((name) => warnOfUnfenceableHome(name, config, shared)),
+    ...sharedResources.flatMap(warnOfSharedResource),
+    ...Object.keys(config.applications).flatMap((name) => warnOfUnfenceableHome(name, config, sharedResources)),
   ];
 }
 
@@ -39,17 +39,19 @@ function warnOfSharedResource({ kind, name, users: [first, ...rest] }: SharedRes
 function warnOfUnfenceableHome(
   name: string,
   { applications }: Config,
-  shared: readonly SharedResource[],
+  sharedResources: readonly SharedResource[],
 ): Contradiction[] {
   const app = applications[name];
   if (app === undefined || !hasFenceWithoutTargetGroups(app)) return [];
-  const entryPoints = shared.filter(({ kind, region }) => region === app.home && SHARING_RISKS[kind] === undefined);
+  const entryPoints = sharedResources.filter(
+    ({ kind, region }) => region === app.home && SHARING_RISKS[kind] === undefined,
+  );
   const [entryPoint] = entryPoints.filter(({ users }) => users.some((user) => user.application === name));
-  const own = entryPoint?.users.find((user) => user.application === name);
+  const ownUser = entryPoint?.users.find((user) => user.application === name);
   const neighbour = entryPoint?.users.find((user) => user.application !== name);
-  if (entryPoint === undefined || own === undefined || neighbour === undefined) return [];
+  if (entryPoint === undefined || ownUser === undefined || neighbour === undefined) return [];
   const fix = `${neighbour.path.join('.')} names it too. If Muster cannot tell the users of ${name} from those of ${neighbour.application}, it does not fence ${app.home}. Name the target groups of ${name} in services[].home.targetGroupArn`;
-  return [{ path: own.path, value: entryPoint.name, fix }];
+  return [{ path: ownUser.path, value: entryPoint.name, fix }];
 }
 
 const hasFenceWithoutTargetGroups = ({ fence, services }: ApplicationConfig): boolean =>

@@ -35,9 +35,9 @@ export function findSharedResources({ applications }: Config): readonly SharedRe
     for (const reference of listReferences(app)) {
       const id = [app.account?.id, reference.kind, reference.region, reference.name].join(' ');
       const shared = found.get(id) ?? { ...reference, users: [] };
-      const isKnown = shared.users.some((user) => user.application === application);
+      const isListed = shared.users.some((user) => user.application === application);
       const user = { application, path: ['applications', application, ...reference.path] };
-      found.set(id, isKnown ? shared : { ...shared, users: [...shared.users, user] });
+      found.set(id, isListed ? shared : { ...shared, users: [...shared.users, user] });
     }
   }
   return [...found.values()].filter(({ users }) => users.length > 1);
@@ -73,7 +73,7 @@ function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[]
       return name === undefined ? [] : [{ kind: 'target group', name, region: app[side], path }];
     }),
   );
-  const active: ResourceReference[] =
+  const activeGroups: ResourceReference[] =
     listener === undefined
       ? []
       : [
@@ -84,7 +84,7 @@ function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[]
             path: ['listener', 'activeTargetGroupArn'],
           },
         ];
-  return [...balancers, ...fenceListeners, ...groups, ...active];
+  return [...balancers, ...fenceListeners, ...groups, ...activeGroups];
 }
 
 function listDataReferences(app: ApplicationConfig): ResourceReference[] {
@@ -92,14 +92,14 @@ function listDataReferences(app: ApplicationConfig): ResourceReference[] {
   const clusters = getDatabaseRules(app).parts.map(
     ({ side, ...reference }): ResourceReference => ({ ...reference, path: ['database', side] }),
   );
-  const stores = caches.map(
+  const globalDatastores = caches.map(
     ({ globalDatastore: name }, index): ResourceReference => ({
       kind: 'Global Datastore',
       name,
       path: ['caches', index, 'globalDatastore'],
     }),
   );
-  const listed = data.flatMap((store, index): ResourceReference[] =>
+  const dataStores = data.flatMap((store, index): ResourceReference[] =>
     store.kind === 'dynamodb-table'
       ? [{ kind: 'table', name: store.name, path: ['data', index, 'name'] }]
       : SIDES.map((side) => ({ kind: 'bucket', name: store[side], path: ['data', index, side] })),
@@ -112,5 +112,5 @@ function listDataReferences(app: ApplicationConfig): ResourceReference[] {
       (side): ResourceReference => ({ kind: 'bucket', name: pair[side], path: ['drill', 'buckets', index, side] }),
     ),
   );
-  return [...clusters, ...stores, ...listed, ...tables, ...buckets];
+  return [...clusters, ...globalDatastores, ...dataStores, ...tables, ...buckets];
 }

@@ -18,8 +18,8 @@ export const findConfigWarnings = (config: Config): readonly Contradiction[] => 
 function warnOfDeletionQuorum({ people, approvals, applications }: Config): Contradiction[] {
   const rule = approvals.delete;
   const approvers = Object.values(people).filter(({ approver }) => approver).length;
-  const isPossible = Object.values(applications).some((app) => getDatabaseRules(app).recreate !== null);
-  if (!isPossible || rule.requesterCounts || rule.people < approvers) return [];
+  const canDelete = Object.values(applications).some((app) => getDatabaseRules(app).recreate !== null);
+  if (!canDelete || rule.requesterCounts || rule.people < approvers) return [];
   const fix = `the request of an approver does not count here, and ${approvers} of the people listed may approve. So no approver can ask for a failback that deletes home's stale database: name one more`;
   return [{ path: ['approvals', 'delete', 'people'], value: rule.people, fix }];
 }

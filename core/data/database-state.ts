@@ -103,8 +103,10 @@ export function findWriterRegion(database: DatabaseObserved, to: string): string
 /** `2 instances`, or what those are at that are not simply available. */
 export function formatInstances(instances: readonly InstanceObserved[]): string {
   const count = formatCount(instances.length, 'instance');
-  const others = instances.filter(({ status }) => status !== 'available');
-  return others.length === 0 ? count : `${count} (${others.map(({ id, status }) => `${id} ${status}`).join(', ')})`;
+  const unavailable = instances.filter(({ status }) => status !== 'available');
+  return unavailable.length === 0
+    ? count
+    : `${count} (${unavailable.map(({ id, status }) => `${id} ${status}`).join(', ')})`;
 }
 
 export const formatLag = (lag: DatabaseObserved['lag']): string =>

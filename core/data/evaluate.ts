@@ -21,13 +21,13 @@ import {
 export function evaluateStoreReplication(
   store: StoreObserved,
   direction: Direction,
-  isComplete = false,
+  mustBeComplete = false,
 ): ReplicationVerdict {
   switch (store.kind) {
     case 'dynamodb-table':
       return table.evaluateTableReplication(store, direction);
     case 's3-bucket':
-      return bucket.evaluateBucketReplication(store, direction, isComplete);
+      return bucket.evaluateBucketReplication(store, direction, mustBeComplete);
     default:
       return assertNever(store);
   }
@@ -41,25 +41,25 @@ export const estimateStoreLosses = (
   stores: readonly StoreConfig[],
   observations: readonly Observed<StoreObserved>[] | undefined,
   move: StoreMove,
-  earlier?: readonly KnownFaults[],
+  earlierFaults?: readonly KnownFaults[],
 ): readonly StoreLoss[] =>
   stores.map((store, index): StoreLoss => {
     const observed = observations?.[index];
-    const named = { kind: store.kind, name: storeName(store) };
-    const faults = findKnownFaults(earlier, named);
-    if (observed?.known === true) return { ...named, ...estimateStoreLoss(observed.value, move, faults) };
+    const storeKey = { kind: store.kind, name: storeName(store) };
+    const faults = findKnownFaults(earlierFaults, storeKey);
+    if (observed?.known === true) return { ...storeKey, ...estimateStoreLoss(observed.value, move, faults) };
     return {
-      ...named,
+      ...storeKey,
       ...(faults.length > 0 ? unboundedLoss(faults) : unmeasuredLoss(observed?.why ?? 'Muster did not read it')),
     };
   });
 
-function estimateStoreLoss(store: StoreObserved, move: StoreMove, earlier: readonly CopyFault[]) {
+function estimateStoreLoss(store: StoreObserved, move: StoreMove, earlierFaults: readonly CopyFault[]) {
   switch (store.kind) {
     case 'dynamodb-table':
       return table.estimateTableLoss(store, move);
     case 's3-bucket':
-      return bucket.estimateBucketLoss(store, move, earlier);
+      return bucket.estimateBucketLoss(store, move, earlierFaults);
     default:
       return assertNever(store);
   }

@@ -36,9 +36,9 @@ export interface CopyFault {
 export type KnownFaults = Pick<StoreLoss, 'kind' | 'name' | 'faults'>;
 
 export const findKnownFaults = (
-  known: readonly KnownFaults[] | undefined,
+  knownFaults: readonly KnownFaults[] | undefined,
   { kind, name }: Pick<StoreLoss, 'kind' | 'name'>,
-): readonly CopyFault[] => known?.find((entry) => entry.kind === kind && entry.name === name)?.faults ?? [];
+): readonly CopyFault[] => knownFaults?.find((entry) => entry.kind === kind && entry.name === name)?.faults ?? [];
 
 /** What a move loses of one store, and how Muster knows that. */
 export interface StoreLoss {
@@ -66,7 +66,7 @@ export const unboundedLoss = (faults: readonly CopyFault[]): Loss => ({
 });
 
 /** Returns the loss of a planned move, which loses nothing if the region that takes over has everything. */
-export function plannedLoss(status: ReplicationVerdict): Loss {
-  if (status.follows === 'yes') return noLoss(status.says);
-  return status.behind_s === undefined ? unmeasuredLoss(status.says) : boundedLoss(status.behind_s, status.says);
+export function plannedLoss(verdict: ReplicationVerdict): Loss {
+  if (verdict.follows === 'yes') return noLoss(verdict.says);
+  return verdict.behind_s === undefined ? unmeasuredLoss(verdict.says) : boundedLoss(verdict.behind_s, verdict.says);
 }

@@ -15,8 +15,8 @@ export function findDeclaredStores({ data, drill }: HasStores): readonly StoreCo
     ...(drill?.buckets ?? []).map((pair) => ({ kind: 's3-bucket', ...pair }) as const),
   ];
   if (data === undefined && drillStores.length === 0) return undefined;
-  const named = [...(data ?? []), ...drillStores];
-  return named.filter((store, index) => named.findIndex((other) => isSameStore(store, other)) === index);
+  const allStores = [...(data ?? []), ...drillStores];
+  return allStores.filter((store, index) => allStores.findIndex((other) => isSameStore(store, other)) === index);
 }
 
 export const listStores = (app: HasStores): readonly StoreConfig[] => findDeclaredStores(app) ?? [];

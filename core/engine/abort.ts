@@ -32,8 +32,11 @@ export interface AbortState {
 
 /** Returns how many places a call has taken since it was last withdrawn. More than one means several tries. */
 export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): number {
-  const last = events.findLastIndex(({ type, data }) => type === 'no-return-withdrawn' && isSameAct(data.act, act));
-  return events.slice(last + 1).filter(({ type, data }) => type === 'no-return' && isSameAct(data.act, act)).length;
+  const lastWithdrawal = events.findLastIndex(
+    ({ type, data }) => type === 'no-return-withdrawn' && isSameAct(data.act, act),
+  );
+  return events.slice(lastWithdrawal + 1).filter(({ type, data }) => type === 'no-return' && isSameAct(data.act, act))
+    .length;
 }
 
 /**

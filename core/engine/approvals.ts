@@ -75,8 +75,8 @@ function canAdvance(
   { identity, slackUser }: { readonly identity: string; readonly slackUser: string },
   isDecided = false,
 ): boolean {
-  const configured = config.people[identity];
-  const isApproverNow = configured?.approver === true && listAccounts(configured).includes(slackUser);
+  const configuredPerson = config.people[identity];
+  const isApproverNow = configuredPerson?.approver === true && listAccounts(configuredPerson).includes(slackUser);
   const wasApprover = terms.approvers.some(
     (approver) => approver.id === identity && listAccounts(approver).includes(slackUser),
   );
@@ -269,10 +269,14 @@ function checkPauseDecision(
   if (step.pause === undefined || request.nonce !== step.pause.nonce)
     return refuse('decision-outdated', { step: stepTitle(step.step, operation) });
   // The step may need a minute to notice a decision. A second one would have no effect.
-  const first = findPauseDecision(config, operation, step);
-  if (first === undefined) return undefined;
-  const decision = first.choice === 'skip' ? 'skipped' : 'retried';
-  return refuse('already-decided', { decision, by: formatNamesById(config, [first.identity]), at: first.at });
+  const firstDecision = findPauseDecision(config, operation, step);
+  if (firstDecision === undefined) return undefined;
+  const decision = firstDecision.choice === 'skip' ? 'skipped' : 'retried';
+  return refuse('already-decided', {
+    decision,
+    by: formatNamesById(config, [firstDecision.identity]),
+    at: firstDecision.at,
+  });
 }
 
 function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequest, now: string): Refusal | undefined {
@@ -287,11 +291,11 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
   // A command that starts operations of a kind is called like the kind (core/slack/commands.ts).
   const retryCommand = getRepeatCommand(operation.plan);
   const state = evaluateQuorum(ballot, round, now);
-  const decided = round.decision;
-  if (decided?.what === 'not-needed') return refuse('request-not-needed', { application: operation.application });
-  if (state.state === 'approved' || decided?.what === 'approved') {
-    const by = state.state === 'approved' ? state.by : (decided?.by ?? []);
-    const at = state.state === 'approved' ? state.at : (decided?.at ?? now);
+  const roundDecision = round.decision;
+  if (roundDecision?.what === 'not-needed') return refuse('request-not-needed', { application: operation.application });
+  if (state.state === 'approved' || roundDecision?.what === 'approved') {
+    const by = state.state === 'approved' ? state.by : (roundDecision?.by ?? []);
+    const at = state.state === 'approved' ? state.at : (roundDecision?.at ?? now);
     if (request.choice === 'decline') {
       const { application } = operation;
       return checkAbort(operation) ?? refuse('declined-too-late', { by: formatNamesById(config, by), at, application });
@@ -301,7 +305,7 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
   if (state.state === 'declined' || state.state === 'aborted') {
     return refuse('already-decided', { decision: state.state, by: formatNamesById(config, state.by), at: now });
   }
-  if (state.state === 'expired' || decided?.what === 'expired') {
+  if (state.state === 'expired' || roundDecision?.what === 'expired') {
     return refuse('request-expired', { at: round.deadline, ...retryCommand });
   }
   if (request.choice === 'extend' && countExtensions(round) >= MAX_EXTENSIONS) {
@@ -309,23 +313,29 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
     return refuse('extended-enough', { minutes, at: round.deadline, command: retryCommand.command });
   }
   if (!isApproval(request.choice)) return undefined;
-  const others = formatRemainingApprovers(ballot, round);
+  const otherApprovers = formatRemainingApprovers(ballot, round);
   // An approval counts only from Muster's own question about this very round.
   const isOutdated = request.nonce !== round.nonce;
   if (request.choice === 'approve-alone') {
-    const from = getSoloApprovalTime(rule, operation, round);
+    const soloAllowedAt = getSoloApprovalTime(rule, operation, round);
     // Once preflight is done, no page goes to people who could still decline. So one person cannot decide alone.
-    if (from === undefined || getDeclineEffect(operation) !== 'ends') return refuse('never-alone', { others });
-    if (now < from) return refuse('alone-too-early', { at: from, others, application: operation.application });
+    if (soloAllowedAt === undefined || getDeclineEffect(operation) !== 'ends')
+      return refuse('never-alone', { others: otherApprovers });
+    if (now < soloAllowedAt)
+      return refuse('alone-too-early', {
+        at: soloAllowedAt,
+        others: otherApprovers,
+        application: operation.application,
+      });
     return isOutdated ? refuse('request-outdated') : undefined;
   }
   const ownVote = round.votes.find((vote) => vote.choice === 'approve' && vote.identity === identity.id);
-  if (ownVote !== undefined) return refuse('already-voted', { at: ownVote.at, others });
+  if (ownVote !== undefined) return refuse('already-voted', { at: ownVote.at, others: otherApprovers });
   if (identity.id === operation.request.requester && (!rule.requesterCounts || isRequestCountedAsVote(ballot, round))) {
-    const counted = rule.requesterCounts
+    const explanation = rule.requesterCounts
       ? 'Your request already counts as your approval'
       : 'Your approval does not count, because you requested this';
-    return refuse('requester-does-not-count', { counted, others });
+    return refuse('requester-does-not-count', { counted: explanation, others: otherApprovers });
   }
   return isOutdated ? refuse('request-outdated') : undefined;
 }

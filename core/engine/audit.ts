@@ -30,8 +30,8 @@ export function auditItems(items: readonly LedgerItem[]): StreamAudit {
     if (!parsed.ok) return { records, faults: [`${item.stream}: event ${item.seq} ${parsed.failure}`] };
     records.push(parsed.value);
   }
-  const broken = describeChainFault(records);
-  return { records, faults: broken === undefined ? [] : [broken] };
+  const chainFault = describeChainFault(records);
+  return { records, faults: chainFault === undefined ? [] : [chainFault] };
 }
 
 /**
@@ -94,9 +94,9 @@ function findMissingRecord(event: LedgerEvent, { op, vote, abort }: OperationRec
   switch (event.type) {
     case 'thread-told': {
       const { opSeq, voteSeq } = event.data;
-      const upTo = (seq: number): string => `its end is missing, up to event ${seq} it was told in Slack`;
-      if (opSeq > op.length) return { from: 'op', what: upTo(opSeq) };
-      return voteSeq > vote.length ? { from: 'vote', what: upTo(voteSeq) } : undefined;
+      const formatMissingEnd = (seq: number): string => `its end is missing, up to event ${seq} it was told in Slack`;
+      if (opSeq > op.length) return { from: 'op', what: formatMissingEnd(opSeq) };
+      return voteSeq > vote.length ? { from: 'vote', what: formatMissingEnd(voteSeq) } : undefined;
     }
     case 'approval-decided': {
       const { votes, round } = event.data;

@@ -34,8 +34,8 @@ export function listApprovalRecords({ events, votes }: ApprovalEvidence, round: 
 
 /** Returns a fault in the two streams that is visible without the key, or undefined if there is none. */
 export function findEvidenceFault({ events, votes }: ApprovalEvidence): string | undefined {
-  const broken = describeChainFault(events) ?? describeChainFault(votes);
-  if (broken !== undefined) return broken;
+  const chainFault = describeChainFault(events) ?? describeChainFault(votes);
+  if (chainFault !== undefined) return chainFault;
   for (const { event } of events) {
     if (event.type !== 'approval-decided' || event.data.votes === undefined) continue;
     if (containsHead(votes, event.data.votes)) continue;
@@ -48,12 +48,17 @@ export function findEvidenceFault({ events, votes }: ApprovalEvidence): string |
  * Do these records alone, without any other, make the approval of what is to be done? The same rules as at every step's
  * gate, on nothing but what was found genuine.
  */
-export function isApprovalProven(config: Config, operation: Operation, genuine: ApprovalEvidence): boolean {
-  const proven = foldOperation(operation.id, toEvents(genuine.events), toEvents(genuine.votes), []);
-  if (proven === undefined || !hasQuorum(config, proven)) return false;
+export function isApprovalProven(config: Config, operation: Operation, verifiedEvidence: ApprovalEvidence): boolean {
+  const provenOperation = foldOperation(
+    operation.id,
+    toEvents(verifiedEvidence.events),
+    toEvents(verifiedEvidence.votes),
+    [],
+  );
+  if (provenOperation === undefined || !hasQuorum(config, provenOperation)) return false;
   return (
-    proven.application === operation.application &&
-    proven.planHash === operation.planHash &&
-    findApprovedRound(proven)?.round === findApprovedRound(operation)?.round
+    provenOperation.application === operation.application &&
+    provenOperation.planHash === operation.planHash &&
+    findApprovedRound(provenOperation)?.round === findApprovedRound(operation)?.round
   );
 }

@@ -16,10 +16,10 @@ export function findApprovalStaleness(operation: Operation, valid_minutes: numbe
   const { facts, home, plan } = operation;
   if (findPlannedInstance(plan, 'before-move') && facts.verdict === 'lost' && (home.answeredAt ?? '') > observedAt)
     return `${plan.from} has answered while the standby’s instance started`;
-  const [oldest, what] =
+  const [oldestAt, eventText] =
     observedAt < approvedAt ? [observedAt, 'what was approved was seen'] : [approvedAt, 'it was approved'];
-  const minutes = Math.floor((now_ms - Date.parse(oldest)) / 60_000);
+  const minutes = Math.floor((now_ms - Date.parse(oldestAt)) / 60_000);
   return minutes < valid_minutes
     ? undefined
-    : `${what} ${formatCount(minutes, 'minute')} ago, and what cannot be undone may be called for ${formatCount(valid_minutes, 'minute')} only`;
+    : `${eventText} ${formatCount(minutes, 'minute')} ago, and what cannot be undone may be called for ${formatCount(valid_minutes, 'minute')} only`;
 }

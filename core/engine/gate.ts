@@ -29,8 +29,9 @@ export function evaluateGate(config: Config, operation: Operation, id: StepId, n
   if (operation.ended !== undefined) return { go: 'stop', why: `the operation is over: ${operation.ended.outcome}` };
   if (operation.abort !== undefined) return { go: 'stop', why: `aborted by ${operation.abort.identity}` };
   // After the point of no return, always run the remaining steps. Stopping here would leave users on the failed region.
-  const failed = [...operation.steps.values()].find((step) => step.outcome === 'failed');
-  if (failed !== undefined && operation.noReturn === undefined) return { go: 'stop', why: `${failed.step} failed` };
+  const failedStep = [...operation.steps.values()].find((step) => step.outcome === 'failed');
+  if (failedStep !== undefined && operation.noReturn === undefined)
+    return { go: 'stop', why: `${failedStep.step} failed` };
   // The approval branch succeeds even when people decline, so preflight has to check the decision.
   const round = operation.rounds.findLast(({ decision }) => decision?.what !== 'not-needed');
   if (id === 'preflight' && round?.decision?.what !== 'approved') {
@@ -51,8 +52,8 @@ export function evaluateGate(config: Config, operation: Operation, id: StepId, n
 export function hasQuorum(config: Config, operation: Operation): boolean {
   const round = findApprovedRound(operation);
   if (round === undefined || round.planHash !== operation.planHash) return false;
-  const counted = evaluateQuorum(createBallot(config, { ...operation, abort: undefined }, round), round, round.askedAt);
-  return counted.state === 'approved';
+  const quorum = evaluateQuorum(createBallot(config, { ...operation, abort: undefined }, round), round, round.askedAt);
+  return quorum.state === 'approved';
 }
 
 function evaluatePausedGate(config: Config, operation: Operation, state: StepState, now: string): GateDecision {

@@ -37,7 +37,7 @@ export function listHeldMinimums(
   const older = newestFirst.slice(newestFirst.indexOf(holder) + 1);
   const lastMove = findIntentHolder(older);
   // Their pre-warm was still there, and the load may have given them another count.
-  const expired = older
+  const expiredRequests = older
     .slice(0, lastMove && older.indexOf(lastMove))
     .filter(({ ended, undone }) => ended?.outcome === 'expired' && undone === undefined);
   return services.flatMap(({ service, min: plannedMin, desired }) => {
@@ -46,13 +46,13 @@ export function listHeldMinimums(
         .filter((change) => change.region === region && change.resource.name === service)
         .map((change) => ({ from: getPreviousCapacity(change).min ?? 0, to: (change.after as Capacity).min ?? 0 }))
         .filter(({ from, to }) => from !== to);
-    const leftOver = listRaises(expired);
-    const held = Math.max(desired, ...leftOver.map(({ to }) => to));
-    const last = listRaises(newestFirst).find(({ to }) => to === held)?.from ?? held;
-    const first = leftOver.reduce((min, { from, to }) => (to === min ? from : min), last);
-    const configured = getApprovedApp(holder)?.services.find(({ name }) => name === service)?.active.min;
+    const leftoverRaises = listRaises(expiredRequests);
+    const heldMin = Math.max(desired, ...leftoverRaises.map(({ to }) => to));
+    const minBeforeRaise = listRaises(newestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
+    const originalMin = leftoverRaises.reduce((min, { from, to }) => (to === min ? from : min), minBeforeRaise);
+    const configuredMin = getApprovedApp(holder)?.services.find(({ name }) => name === service)?.active.min;
     // A higher minimum that people had set stays.
-    const min = Math.max(Math.min(plannedMin, configured ?? plannedMin), first);
-    return min < held ? [{ service, held, min }] : [];
+    const min = Math.max(Math.min(plannedMin, configuredMin ?? plannedMin), originalMin);
+    return min < heldMin ? [{ service, held: heldMin, min }] : [];
   });
 }

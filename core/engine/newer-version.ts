@@ -25,8 +25,8 @@ export function foldIfSupported(
 ): Operation | undefined | Error {
   const newer = findNewerVersionProblem([...events, ...votes, ...aborts]);
   if (newer === undefined || events[0]?.type !== 'operation-drafted') return foldOperation(id, events, votes, aborts);
-  const end = events.find((event) => event.type === 'operation-ended');
-  if (end === undefined || mayHaveMoved(id, events, aborts)) return new Error(newer);
+  const endEvent = events.find((event) => event.type === 'operation-ended');
+  if (endEvent === undefined || mayHaveMoved(id, events, aborts)) return new Error(newer);
   try {
     return foldOperation(id, events, votes, aborts);
   } catch {

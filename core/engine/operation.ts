@@ -160,11 +160,11 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
   }
 }
 
-function setCurrentPlan(state: FoldState, from: CurrentPlan | undefined): void {
-  if (from === undefined) return;
-  state.plan = from.plan;
-  state.planHash = from.planHash;
-  state.facts = from.facts;
+function setCurrentPlan(state: FoldState, source: CurrentPlan | undefined): void {
+  if (source === undefined) return;
+  state.plan = source.plan;
+  state.planHash = source.planHash;
+  state.facts = source.facts;
 }
 
 export const findApprovedRound = (operation: Operation): ApprovalRound | undefined =>

@@ -28,12 +28,16 @@ export function listActiveLocks(events: readonly LedgerEvent[]): readonly Person
  * Picks the lock to remove: the named person's, or else the caller's own. So people remove another person's lock only
  * on purpose.
  */
-export function findLockToRemove(locks: readonly PersonLock[], caller: string, named: string): PersonLock | undefined {
+export function findLockToRemove(
+  locks: readonly PersonLock[],
+  caller: string,
+  ownerName: string,
+): PersonLock | undefined {
   const owner =
-    named === ''
+    ownerName === ''
       ? caller
       : matchName(
-          named.replace(/^@/, ''),
+          ownerName.replace(/^@/, ''),
           locks.map(({ by }) => by),
         );
   return locks.find(({ by }) => by === owner);

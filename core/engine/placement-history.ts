@@ -43,15 +43,15 @@ export const isPlacementCurrent = (recorded: RecordedPlacement, at: string): boo
 /** Returns the record of a new placement, continuing the last one. */
 export function continueHistory(last: RecordedPlacement | undefined, placement: Placement): RecordedPlacement {
   const { at } = placement;
-  const before = last !== undefined && isPlacementCurrent(last, at) ? last : undefined;
-  const lost = Object.keys(placement.regions).filter((region) => isRegionLost(placement, region));
-  const lostSince = Object.fromEntries(lost.map((region) => [region, before?.lostSince[region] ?? at]));
+  const previous = last !== undefined && isPlacementCurrent(last, at) ? last : undefined;
+  const lostRegions = Object.keys(placement.regions).filter((region) => isRegionLost(placement, region));
+  const lostSince = Object.fromEntries(lostRegions.map((region) => [region, previous?.lostSince[region] ?? at]));
   const access = getUserAccess(placement);
   // An observation that tells nothing neither begins an outage nor ends one.
-  if (!access.known) return { placement, lostSince, ...(before?.outage && { outage: before.outage }) };
+  if (!access.known) return { placement, lostSince, ...(previous?.outage && { outage: previous.outage }) };
   if (access.value.canWrite === 'all') return { placement, lostSince };
-  const wasObserved = before !== undefined && getUserAccess(before.placement).known;
-  const outage = before?.outage ?? { since: at, ...(wasObserved ? {} : { isUnobservedBefore: true as const }) };
+  const wasObserved = previous !== undefined && getUserAccess(previous.placement).known;
+  const outage = previous?.outage ?? { since: at, ...(wasObserved ? {} : { isUnobservedBefore: true as const }) };
   return { placement, lostSince, outage };
 }
 
@@ -68,17 +68,17 @@ export const listRoutedWhileUp = (
 
 export function isWorthRecording(last: RecordedPlacement | undefined, placement: Placement): boolean {
   if (last === undefined) return true;
-  const after_ms = Date.parse(placement.at) - Date.parse(last.placement.at);
+  const elapsed_ms = Date.parse(placement.at) - Date.parse(last.placement.at);
   return (
-    after_ms > 0 &&
-    (after_ms >= getInterval_ms(last) || fingerprintPlacement(last.placement) !== fingerprintPlacement(placement))
+    elapsed_ms > 0 &&
+    (elapsed_ms >= getInterval_ms(last) || fingerprintPlacement(last.placement) !== fingerprintPlacement(placement))
   );
 }
 
 /** Leaves out what changes all the time: times, texts, and the counts of autoscaling. */
 function fingerprintPlacement({ writer, dns, users, regions }: Placement): string {
-  const pick = <T>(field: Observed<T> | undefined, part: (value: T) => unknown = (value) => value): unknown =>
-    field?.known === true ? part(field.value) : null;
+  const pick = <T>(field: Observed<T> | undefined, select: (value: T) => unknown = (value) => value): unknown =>
+    field?.known === true ? select(field.value) : null;
   return canonicalJson([
     pick(writer),
     pick(dns),
@@ -87,8 +87,8 @@ function fingerprintPlacement({ writer, dns, users, regions }: Placement): strin
       .toSorted()
       .map((region) => {
         const { frontDoor, showsPage, cluster, services = {}, workers = {} } = regions[region] ?? {};
-        const byName = <T>(all: Readonly<Record<string, Observed<T>>>, part?: (value: T) => unknown): unknown =>
-          Object.fromEntries(Object.entries(all).map(([name, observed]) => [name, pick(observed, part)]));
+        const byName = <T>(entries: Readonly<Record<string, Observed<T>>>, select?: (value: T) => unknown): unknown =>
+          Object.fromEntries(Object.entries(entries).map(([name, observed]) => [name, pick(observed, select)]));
         return [
           pick(frontDoor, ({ result }) => result),
           pick(showsPage),

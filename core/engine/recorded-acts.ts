@@ -19,8 +19,9 @@ export function markAccepted(
 ): RecordedAct {
   if (!isSameAct(recorded.act, data.act)) return recorded;
   const { change } = recorded;
-  const found = change === undefined || data.before === undefined ? {} : { change: { ...change, before: data.before } };
-  return { ...recorded, ...found, acceptedAt: at };
+  const changeUpdate =
+    change === undefined || data.before === undefined ? {} : { change: { ...change, before: data.before } };
+  return { ...recorded, ...changeUpdate, acceptedAt: at };
 }
 
 /** Marks the act as refused while it is tried again. */

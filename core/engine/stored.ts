@@ -18,14 +18,14 @@ export interface ChainFault {
 
 /** Returns the first fault in one stream's records, which are in order. Checking the MACs needs the key. */
 export function findChainFault(records: readonly LedgerRecord[]): ChainFault | undefined {
-  let prev = '';
+  let expectedMac = '';
   for (const [index, record] of records.entries()) {
     const { stream, seq, prev: before } = record.event;
     if (stream !== records[0]?.event.stream) return { stream, seq, fault: 'of-another-stream' };
     if (seq !== index + 1) return { stream, seq: index + 1, fault: 'missing' };
-    if (before !== prev) return { stream, seq, fault: 'not-chained' };
+    if (before !== expectedMac) return { stream, seq, fault: 'not-chained' };
     if (!matchesSignedBody(record)) return { stream, seq, fault: 'not-as-signed' };
-    prev = record.mac;
+    expectedMac = record.mac;
   }
   return undefined;
 }

@@ -47,11 +47,11 @@ export function createTerms(config: Config, kind: OperationKind, application: st
     approver ? [{ id, slack, ...(aws === undefined ? {} : { aws }) }] : [],
   );
   const neighbours = listNeighbours(config, application);
-  const deletes = KIND_TRAITS[kind].mayDelete && app !== undefined && getDatabaseRules(app).recreate !== null;
+  const canDelete = KIND_TRAITS[kind].mayDelete && app !== undefined && getDatabaseRules(app).recreate !== null;
   return {
     ...(app === undefined ? {} : { app }),
     rule: getConfiguredRule(config, kind),
-    ...(deletes ? { deletion: config.approvals.delete } : {}),
+    ...(canDelete ? { deletion: config.approvals.delete } : {}),
     approvers,
     ...(neighbours.length === 0 ? {} : { neighbours }),
   };

@@ -43,15 +43,17 @@ type RecordedChange = { readonly at: string; readonly step?: string; readonly ch
  */
 export function planRollback(operation: Operation, app: ApplicationConfig): readonly DesiredSetting[] {
   if (mayHaveMovedApplication(operation)) return [];
-  const list = listChanges(operation).filter(
+  const changesToUndo = listChanges(operation).filter(
     (recorded) =>
       isHomeChange(recorded, operation) ||
       recorded.change?.resource.kind === 'db-instance' ||
       (recorded.step !== undefined && getStepRules(recorded.step as StepId).isRolledBack),
   );
   // Home got these back when its fence was lifted, and people use them again.
-  const restored = operation.home.restored?.done.map(getResourceKey) ?? [];
-  return toOriginalSettings(list, app, operation).filter(({ change }) => !restored.includes(getResourceKey(change)));
+  const restoredKeys = operation.home.restored?.done.map(getResourceKey) ?? [];
+  return toOriginalSettings(changesToUndo, app, operation).filter(
+    ({ change }) => !restoredKeys.includes(getResourceKey(change)),
+  );
 }
 
 /**
@@ -60,16 +62,16 @@ export function planRollback(operation: Operation, app: ApplicationConfig): read
  * `newestFirst` begins with the operation whose fence was lifted. Pure.
  */
 export function planHomeRestore(newestFirst: readonly Operation[], app: ApplicationConfig): readonly DesiredSetting[] {
-  const [lifted, ...older] = newestFirst;
-  if (lifted === undefined) return [];
-  const last = older.findIndex(isHomeBackToNormal);
-  const since = [lifted, ...(last < 0 ? older : older.slice(0, last))].filter(
-    (operation) => operation === lifted || operation.undone?.left.length !== 0,
+  const [liftedOperation, ...older] = newestFirst;
+  if (liftedOperation === undefined) return [];
+  const lastNormalIndex = older.findIndex(isHomeBackToNormal);
+  const operationsSince = [liftedOperation, ...(lastNormalIndex < 0 ? older : older.slice(0, lastNormalIndex))].filter(
+    (operation) => operation === liftedOperation || operation.undone?.left.length !== 0,
   );
   return toOriginalSettings(
-    since.flatMap((operation) => listChanges(operation).filter((change) => isHomeChange(change, operation))),
+    operationsSince.flatMap((operation) => listChanges(operation).filter((change) => isHomeChange(change, operation))),
     app,
-    lifted,
+    liftedOperation,
   );
 }
 
@@ -91,12 +93,12 @@ const isHomeChange = ({ step, change }: RecordedChange, { plan, steps }: Operati
   (isMove(plan) && change?.region === plan.from) || (step === 'early-traffic' && !steps.has('switch-traffic'));
 
 function toOriginalSettings(
-  changed: readonly RecordedChange[],
+  changes: readonly RecordedChange[],
   app: ApplicationConfig,
   { plan }: Operation,
 ): readonly DesiredSetting[] {
   const byResource = new Map<string, RestoreTarget>();
-  for (const { step, change } of changed.toSorted(byTime)) {
+  for (const { step, change } of changes.toSorted(byTime)) {
     if (change === undefined) continue;
     const key = getResourceKey(change);
     const before = byResource.get(key);
@@ -125,8 +127,8 @@ const toTrafficTarget = (change: Change): RestoreTarget => ({ kind: 'traffic', s
  */
 function fillMissingValues(oldest: Change, { before }: Change): Change {
   if (!isObject(oldest.before) || !isObject(before)) return oldest;
-  const known = Object.entries(oldest.before).filter(([, value]) => value !== undefined);
-  return { ...oldest, before: { ...before, ...Object.fromEntries(known) } };
+  const definedEntries = Object.entries(oldest.before).filter(([, value]) => value !== undefined);
+  return { ...oldest, before: { ...before, ...Object.fromEntries(definedEntries) } };
 }
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;

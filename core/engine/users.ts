@@ -20,10 +20,12 @@ export function listInterruptions(operation: Operation): readonly string[] {
   const app = getApprovedApp(operation);
   // A fence stops the workers of a planned move, too: users notice if only workers serve them.
   const stopsUsers = plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedByWorkers(app));
-  const calls = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
+  const callTimes = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
     (step) => steps.get(step)?.acted.find(({ act }) => act.kind !== 'create-instance')?.at,
   );
-  return [...(stopsUsers ? [steps.get('fence')?.startedAt] : []), ...calls].filter((at) => at !== undefined).toSorted();
+  return [...(stopsUsers ? [steps.get('fence')?.startedAt] : []), ...callTimes]
+    .filter((at) => at !== undefined)
+    .toSorted();
 }
 
 /** Returns the newest observation, unless Muster has changed something since that users notice. */

@@ -68,10 +68,10 @@ function upgradeActEvent({ action, change }: Data): Data {
 /** The first sentence that fits gives the kind, and its named groups the parameters. */
 function matchSentence<Kind extends string>(
   sentences: Readonly<Record<Kind, RegExp>>,
-  words: string,
+  sentenceText: string,
 ): (Data & { readonly kind: Kind }) | undefined {
   for (const [kind, sentence] of Object.entries(sentences) as [Kind, RegExp][]) {
-    const match = sentence.exec(words);
+    const match = sentence.exec(sentenceText);
     if (match !== null) return { kind, ...match.groups };
   }
   return undefined;
@@ -121,9 +121,9 @@ const ACT_PATTERNS = {
   >
 >;
 
-function parseAct(words: string): Act {
-  const match = matchSentence(ACT_PATTERNS, words);
-  if (match === undefined) return { kind: 'unknown', words };
+function parseAct(sentenceText: string): Act {
+  const match = matchSentence(ACT_PATTERNS, sentenceText);
+  if (match === undefined) return { kind: 'unknown', words: sentenceText };
   const { service, worker, capacity, names, attempt, says, ...rest } = match as Data;
   return {
     ...rest,
@@ -137,18 +137,21 @@ function parseAct(words: string): Act {
 }
 
 /** `min 4, desired 6, max 24, scaling suspended` */
-function parseCapacity(words: string): Data {
+function parseCapacity(sentenceText: string): Data {
   const readNumber = (name: string): number | undefined => {
-    const match = new RegExp(`${name} (\\d+)`).exec(words)?.[1];
+    const match = new RegExp(`${name} (\\d+)`).exec(sentenceText)?.[1];
     return match === undefined ? undefined : Number(match);
   };
-  const isSuspended = words.endsWith('suspended') ? { isSuspended: true } : {};
+  const isSuspended = sentenceText.endsWith('suspended') ? { isSuspended: true } : {};
   return { min: readNumber('min'), desired: readNumber('desired'), max: readNumber('max'), ...isSuspended };
 }
 
 /** `shop.example.com (A, AAAA), www.example.com (A)` */
-const parseNames = (words: string): readonly DnsNameAndTypes[] =>
-  [...words.matchAll(/(\S+) \(([A, ]+)\)/g)].map(([, name = '', types = '']) => ({ name, types: types.split(', ') }));
+const parseNames = (sentenceText: string): readonly DnsNameAndTypes[] =>
+  [...sentenceText.matchAll(/(\S+) \(([A, ]+)\)/g)].map(([, name = '', types = '']) => ({
+    name,
+    types: types.split(', '),
+  }));
 
 /** Version 2 had none of them. */
 type NewerNote =
@@ -187,9 +190,9 @@ const NOTE_PATTERNS = {
   'prewarm-kept': /^the standby stays pre-warmed until (?<until>[^,]+),/,
 } as const satisfies Readonly<Record<Exclude<Note['kind'], NewerNote>, RegExp>>;
 
-function parseNote(words: string): Note {
-  const match = matchSentence(NOTE_PATTERNS, words);
-  if (match === undefined) return { kind: 'unknown', words };
+function parseNote(sentenceText: string): Note {
+  const match = matchSentence(NOTE_PATTERNS, sentenceText);
+  if (match === undefined) return { kind: 'unknown', words: sentenceText };
   const { minutes, ...rest } = match as Data;
   return {
     ...rest,
@@ -212,8 +215,8 @@ const RESOURCE_PREFIXES: readonly (readonly [words: string, kind: ResourceKind])
   ['Global Datastore ', 'global-datastore'],
 ];
 
-function parseResource(words: unknown): Resource {
-  const text = String(words);
+function parseResource(sentenceText: unknown): Resource {
+  const text = String(sentenceText);
   for (const [prefix, kind] of RESOURCE_PREFIXES)
     if (text.startsWith(prefix)) return { kind, name: text.slice(prefix.length) };
   const [kind = '', ...name] = text.split(' ');
@@ -243,19 +246,20 @@ function upgradeAdjustments({ done, left }: Data): Data {
 }
 
 /** `ecs web in us-west-2, which was min 1, desired 1, max 2`, or `... to min 0, desired 0, max 2` */
-function parseAdjustment(words: string): Adjustment {
-  const [, resource = words, region = '', value = ''] = /^(.+?) in (\S+?)(?:, which was| to) (.*)$/s.exec(words) ?? [];
+function parseAdjustment(sentenceText: string): Adjustment {
+  const [, resource = sentenceText, region = '', value = ''] =
+    /^(.+?) in (\S+?)(?:, which was| to) (.*)$/s.exec(sentenceText) ?? [];
   return { resource: parseResource(resource), region, value: upgradeValue(value) };
 }
 
 /** Reads the same with a reason in brackets. */
-function parseFailedAdjustment(words: string): FailedAdjustment {
-  const used = /^(.+) in (\S+): (\S+) uses it now$/.exec(words);
-  if (used !== null) {
-    const [, resource, region = '', operation = ''] = used;
+function parseFailedAdjustment(sentenceText: string): FailedAdjustment {
+  const inUseMatch = /^(.+) in (\S+): (\S+) uses it now$/.exec(sentenceText);
+  if (inUseMatch !== null) {
+    const [, resource, region = '', operation = ''] = inUseMatch;
     return { resource: parseResource(resource), region, why: { code: 'in-use', operation } };
   }
-  const [, rest = words, says = ''] = /^(.*?) \((.*)\)$/s.exec(words) ?? [];
+  const [, rest = sentenceText, says = ''] = /^(.*?) \((.*)\)$/s.exec(sentenceText) ?? [];
   const unobservedMatch = /^(\S+) in (\S+) cannot be seen$/.exec(rest);
   if (unobservedMatch !== null) {
     const [, name = '', region = ''] = unobservedMatch;
@@ -298,7 +302,7 @@ const upgradeReport = ({ drift, outage, ...report }: Data): Data => ({
   ...(outage === undefined ? { outage: null, rto_s: null } : { outage }),
   ...(String(report['rpoHow']).startsWith('not bounded') ? { isUnbounded: true } : {}),
   drift: (drift as readonly Data[]).map(({ resource, now, ...row }) => {
-    const [, what = '', region = ''] = /^(.*) \((\S+)\)$/.exec(String(resource)) ?? [];
-    return { ...row, resource: parseResource(what), region, now: String(now ?? 'not seen').replace(' ', '-') };
+    const [, resourceText = '', region = ''] = /^(.*) \((\S+)\)$/.exec(String(resource)) ?? [];
+    return { ...row, resource: parseResource(resourceText), region, now: String(now ?? 'not seen').replace(' ', '-') };
   }),
 });

@@ -69,8 +69,8 @@ export const crashBackoff_s = ({ age_s }: HistoryUsage): number => pickByAge(age
  * is called less often. Waits of a second belong to the first hour, which has room for all.
  */
 export function scaleWaitByOpenSteps_s(wait_s: number, { steps }: Operation): number {
-  const open = [...steps.values()].filter(({ status }) => status !== 'done').length;
-  return wait_s <= 1 ? wait_s : Math.ceil(wait_s * Math.max(1, open / 2));
+  const openSteps = [...steps.values()].filter(({ status }) => status !== 'done').length;
+  return wait_s <= 1 ? wait_s : Math.ceil(wait_s * Math.max(1, openSteps / 2));
 }
 
 type ValuesByAge = readonly [first: number, toFour: number, toEight: number, toDay: number, later: number];
@@ -79,11 +79,11 @@ type ValuesByAge = readonly [first: number, toFour: number, toEight: number, toD
  * Returns the value for the operation's age: the first hour, up to 4 hours, up to 8 hours, up to a day, or later. A
  * failback can take that long.
  */
-function pickByAge(age_s: number, [first, toFour, toEight, toDay, later]: ValuesByAge): number {
-  if (age_s < HOUR_S) return first;
-  if (age_s < 4 * HOUR_S) return toFour;
-  if (age_s < 8 * HOUR_S) return toEight;
-  return age_s < 24 * HOUR_S ? toDay : later;
+function pickByAge(age_s: number, [inFirstHour, upTo4Hours, upTo8Hours, upToOneDay, later]: ValuesByAge): number {
+  if (age_s < HOUR_S) return inFirstHour;
+  if (age_s < 4 * HOUR_S) return upTo4Hours;
+  if (age_s < 8 * HOUR_S) return upTo8Hours;
+  return age_s < 24 * HOUR_S ? upToOneDay : later;
 }
 
 /**

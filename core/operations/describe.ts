@@ -41,8 +41,8 @@ export function describeSteps(
 }
 
 function withOwnTitle(step: StepDefinition<StepId>, plan: Plan, app: ApplicationConfig): StepDefinition<StepId> {
-  const own = step.point && findOwnStep(step.point, app, plan);
-  return own === undefined ? step : { ...step, title: own.title };
+  const ownStep = step.point && findOwnStep(step.point, app, plan);
+  return ownStep === undefined ? step : { ...step, title: ownStep.title };
 }
 
 const CAPACITY_STEPS: readonly StepId[] = ['scale-out', 'own-capacity'];
@@ -52,8 +52,10 @@ function sortByExecutionOrder(
   steps: readonly StepDefinition<StepId>[],
   { forced }: Plan,
 ): readonly StepDefinition<StepId>[] {
-  const [fence = -1, scaleOut = -1] = ['fence', 'scale-out'].map((id) => steps.findIndex((step) => step.id === id));
-  if (forced || fence < 0 || scaleOut < fence) return steps;
-  const first = CAPACITY_STEPS.flatMap((id) => steps.filter((step) => step.id === id));
-  return steps.filter((step) => !first.includes(step)).toSpliced(fence, 0, ...first);
+  const [fenceIndex = -1, scaleOutIndex = -1] = ['fence', 'scale-out'].map((id) =>
+    steps.findIndex((step) => step.id === id),
+  );
+  if (forced || fenceIndex < 0 || scaleOutIndex < fenceIndex) return steps;
+  const capacitySteps = CAPACITY_STEPS.flatMap((id) => steps.filter((step) => step.id === id));
+  return steps.filter((step) => !capacitySteps.includes(step)).toSpliced(fenceIndex, 0, ...capacitySteps);
 }

@@ -38,7 +38,7 @@ export function listFollowUps(
   lockEvents: readonly LedgerEvent[] = [],
 ): readonly FollowUp[] {
   const ended = newestFirst.filter((operation) => operation.ended !== undefined);
-  const [holder, fenced] = [findIntentHolder(ended), findFenceHolder(newestFirst)];
+  const [intentHolder, fenceHolder] = [findIntentHolder(ended), findFenceHolder(newestFirst)];
   const entryIfOpen = (
     kind: Exclude<FollowUp['kind'], 'snapshot'>,
     operation: Operation | undefined,
@@ -47,17 +47,17 @@ export function listFollowUps(
     operation?.ended !== undefined && isOpen(operation)
       ? [{ kind, operation: operation.id, region: operation.plan.from }]
       : [];
-  const commands = holder === undefined ? [] : getMoveRules(holder.plan).standbyCommands;
+  const commands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
   const followUps: readonly FollowUp[] = [
-    ...entryIfOpen('fence', fenced, isUnfenced),
-    ...entryIfOpen('code', holder, isCodeOutdated),
+    ...entryIfOpen('fence', fenceHolder, isUnfenced),
+    ...entryIfOpen('code', intentHolder, isCodeOutdated),
     ...listSnapshots(ended),
     ...entryIfOpen(
       'pin',
-      holder,
+      intentHolder,
       (operation) => getTrafficMove(operation.plan)?.needsPin === true && isUnpinned(operation),
     ),
-    ...entryIfOpen('standby', holder, hasNoStandby).map((entry) => ({
+    ...entryIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
       ...entry,
       ...(commands.length > 0 && { commands }),
     })),
@@ -76,10 +76,11 @@ const isCodeOutdated = ({ home, plan, steps }: Operation): boolean =>
 
 /** A failback's report carries the entry of the promote before it, which may be many operations ago by then. */
 function listSnapshots(newestFirst: readonly Operation[]): readonly FollowUp[] {
-  const carried = newestFirst.flatMap(({ ended }) => ended?.report?.rescue ?? []);
-  const own = newestFirst.flatMap(
-    (entry) => findRescue(entry, carried.find(({ operation }) => operation === entry.id)?.snapshot ?? null) ?? [],
+  const carriedRescues = newestFirst.flatMap(({ ended }) => ended?.report?.rescue ?? []);
+  const ownRescues = newestFirst.flatMap(
+    (entry) =>
+      findRescue(entry, carriedRescues.find(({ operation }) => operation === entry.id)?.snapshot ?? null) ?? [],
   );
-  const older = carried.filter(({ operation }) => newestFirst.every(({ id }) => id !== operation));
-  return [...own, ...older].map((rescue) => ({ kind: 'snapshot', ...rescue }));
+  const olderRescues = carriedRescues.filter(({ operation }) => newestFirst.every(({ id }) => id !== operation));
+  return [...ownRescues, ...olderRescues].map((rescue) => ({ kind: 'snapshot', ...rescue }));
 }

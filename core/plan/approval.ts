@@ -60,8 +60,8 @@ export function findApprovalInvalidation(
   { database, at, home }: { readonly database: Topology['database']; readonly at: string; readonly home: HomeResponse },
 ): string | undefined {
   if (plan.database.method === 'none') return findUnfenceInvalidation(plan, database);
-  const target = database?.known === true ? findTargetChange(plan.database, database.value) : undefined;
-  if (target !== undefined) return target;
+  const targetChange = database?.known === true ? findTargetChange(plan.database, database.value) : undefined;
+  if (targetChange !== undefined) return targetChange;
   const { method } = plan.database;
   if ((method !== 'failover' && method !== 'detach') || plan.maxLoss_s === null) return undefined;
   // A home that writes makes the loss grow whether or not the database can be seen.

@@ -14,7 +14,7 @@ export function estimateDowntime_s(
   writer_s: readonly [number, number],
 ): readonly [number, number] {
   // Users follow after the health check and the TTL.
-  const users_s = traffic.ttl_s + getTrafficRules(traffic).propagation_s;
-  const stopped_s = oneRegion === undefined ? ([0, 0] as const) : WRITE_STOP_DURATION_S;
-  return [writer_s[0] + Math.round(users_s / 2) + stopped_s[0], writer_s[1] + users_s + stopped_s[1]];
+  const routing_s = traffic.ttl_s + getTrafficRules(traffic).propagation_s;
+  const writeStop_s = oneRegion === undefined ? ([0, 0] as const) : WRITE_STOP_DURATION_S;
+  return [writer_s[0] + Math.round(routing_s / 2) + writeStop_s[0], writer_s[1] + routing_s + writeStop_s[1]];
 }

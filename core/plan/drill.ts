@@ -16,7 +16,7 @@ export function planDrill(
   { home, standby }: ApplicationConfig,
   topology: Topology,
   /** The hash that it carries (core/engine/terms.ts). */
-  terms?: string,
+  termsHash?: string,
 ): PlanResult {
   const why = findStandbyActivity(standby, topology);
   if (why !== undefined) {
@@ -33,7 +33,7 @@ export function planDrill(
     capacity: [],
     traffic: { strategy: 'none', record: '', target: '' },
     maxLoss_s: 0,
-    ...(terms === undefined ? {} : { terms }),
+    ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   return {
     ok: true,

@@ -25,7 +25,7 @@ export function planFailback(
   app: ApplicationConfig,
   topology: Topology,
   /** The hash that it carries (core/engine/terms.ts). */
-  terms?: string,
+  termsHash?: string,
 ): PlanResult {
   const refusal = checkHomeReachable(name, app, topology);
   if (refusal !== undefined) return { ok: false, refusal };
@@ -48,7 +48,7 @@ export function planFailback(
     traffic: planTrafficHome(app),
     maxLoss_s: 0,
     ...planOneRegionTables(app),
-    ...(terms === undefined ? {} : { terms }),
+    ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   return { ok: true, plan, facts: buildFailbackFacts(app, topology, homeDatabase, plan, load) };
 }
@@ -102,10 +102,10 @@ function buildFailbackFacts(
   load: PlannedLoad,
 ): PlanFacts {
   const stores = findDeclaredStores(app);
-  const data =
+  const storeLosses =
     stores && estimateStoreLosses(stores, topology.storesHome, { from: plan.from, to: plan.to, isForced: false });
-  const ofLoad = listLoadNotices(load);
-  const warnings = [...listWriteStopNotices(plan, app), ...homeDatabase.warnings, ...ofLoad.warnings];
+  const loadNotices = listLoadNotices(load);
+  const warnings = [...listWriteStopNotices(plan, app), ...homeDatabase.warnings, ...loadNotices.warnings];
   return {
     observedAt: topology.at,
     verdict: topology.home.verdict,
@@ -113,8 +113,8 @@ function buildFailbackFacts(
     users: summarizeUsers(toPlacement(topology, app)),
     why: homeDatabase.why,
     lag: getLag(topology.wayHome),
-    expectedLoss_s: homeDatabase.loss_s ?? largestLoss_s(undefined, data),
-    ...(data === undefined ? {} : { data }),
+    expectedLoss_s: homeDatabase.loss_s ?? largestLoss_s(undefined, storeLosses),
+    ...(storeLosses === undefined ? {} : { data: storeLosses }),
     ...toLoadFacts(load),
     writesAcross: null,
     expectedDowntime_s: estimateDowntime_s(
@@ -126,7 +126,7 @@ function buildFailbackFacts(
       ...homeDatabase.notices,
       ...warnings,
       ...getTrafficRules(app.traffic).failback.notices,
-      ...ofLoad.notices,
+      ...loadNotices.notices,
       ...(topology.home.verdict === 'impaired'
         ? [`${app.home} is impaired. Muster checks its application again before the writer moves.`]
         : []),

@@ -32,9 +32,9 @@ export function fillUnknown(first: Topology, later: Topology): Topology {
 
 /** Returns `later`, with the lag of `first` if it has none. Copied data stays copied, so an older lag is still a bound. */
 export function withEarlierLag(first: Topology, later: Topology): Topology {
-  const earlier = rebaseLagAge(first.database, first.at, later.at);
-  if (later.database?.known !== true || later.database.value.lag.known || earlier?.known !== true) return later;
-  const { lag } = earlier.value;
+  const earlierDatabase = rebaseLagAge(first.database, first.at, later.at);
+  if (later.database?.known !== true || later.database.value.lag.known || earlierDatabase?.known !== true) return later;
+  const { lag } = earlierDatabase.value;
   return lag.known ? { ...later, database: known({ ...later.database.value, lag }) } : later;
 }
 
@@ -56,6 +56,6 @@ export function rebaseLagAge(
 ): Observed<DatabaseObserved> | undefined {
   if (database?.known !== true || !database.value.lag.known) return database;
   const { lag_ms, age_s } = database.value.lag.value;
-  const later_s = (Date.parse(at) - Date.parse(readAt)) / 1000;
-  return known({ ...database.value, lag: known({ lag_ms, age_s: Math.max(0, age_s + later_s) }) });
+  const shift_s = (Date.parse(at) - Date.parse(readAt)) / 1000;
+  return known({ ...database.value, lag: known({ lag_ms, age_s: Math.max(0, age_s + shift_s) }) });
 }

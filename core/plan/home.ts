@@ -83,15 +83,17 @@ export function evaluateHomePart(part: HomePart, probes: readonly Probe[]): Part
 
 /** Judges home by its last two checks. Only what both say counts, because one failure of 3 s is not a lost region. */
 export function evaluateHomeSamples(samples: readonly HomeSample[]): HomeObservation {
-  const [newest, before] = samples.toReversed();
+  const [newest, previous] = samples.toReversed();
   if (newest === undefined) throw new Error('home was not looked at');
-  const last = before === undefined ? [newest] : [before, newest];
+  const recentSamples = previous === undefined ? [newest] : [previous, newest];
   const evaluatePart = (part: HomePart): PartVerdict => {
-    const verdicts = last.map(({ probes }) => evaluateHomePart(part, probes)).filter((value) => value !== 'unknown');
+    const verdicts = recentSamples
+      .map(({ probes }) => evaluateHomePart(part, probes))
+      .filter((value) => value !== 'unknown');
     return findConsensus(verdicts) ?? 'unknown';
   };
   return {
-    verdict: findConsensus(last.map(({ probes }) => evaluateHomeProbes(probes))) ?? 'impaired',
+    verdict: findConsensus(recentSamples.map(({ probes }) => evaluateHomeProbes(probes))) ?? 'impaired',
     parts: {
       frontDoor: evaluatePart('frontDoor'),
       database: evaluatePart('database'),
@@ -111,11 +113,11 @@ function findConsensus<Verdict extends string>(verdicts: readonly Verdict[]): Ve
 
 /** Returns whether the last two checks agree on every part. */
 export function doSamplesAgree({ looks }: HomeObservation): boolean {
-  const [newest, before] = looks.toReversed();
-  if (newest === undefined || before === undefined) return false;
+  const [newest, previous] = looks.toReversed();
+  if (newest === undefined || previous === undefined) return false;
   return (
-    evaluateHomeProbes(newest.probes) === evaluateHomeProbes(before.probes) &&
-    HOME_PARTS.every((part) => evaluateHomePart(part, newest.probes) === evaluateHomePart(part, before.probes))
+    evaluateHomeProbes(newest.probes) === evaluateHomeProbes(previous.probes) &&
+    HOME_PARTS.every((part) => evaluateHomePart(part, newest.probes) === evaluateHomePart(part, previous.probes))
   );
 }
 
@@ -160,13 +162,13 @@ export const toHomeFacts = (home: HomeObservation): HomeFacts => ({
  * without a verdict at either time does not count.
  */
 export function findChangedPart(
-  was: HomeFacts | undefined,
+  previousState: HomeFacts | undefined,
   { parts }: Pick<HomeObservation, 'parts'>,
 ): string | undefined {
-  for (const { part, verdict } of was?.parts ?? []) {
-    const is = parts[part];
-    if (verdict !== is && verdict !== 'unknown' && is !== 'unknown')
-      return `${PART_NAMES[part]} was ${verdict} and is ${is} now`;
+  for (const { part, verdict } of previousState?.parts ?? []) {
+    const currentVerdict = parts[part];
+    if (verdict !== currentVerdict && verdict !== 'unknown' && currentVerdict !== 'unknown')
+      return `${PART_NAMES[part]} was ${verdict} and is ${currentVerdict} now`;
   }
   return undefined;
 }
@@ -180,10 +182,11 @@ const PART_NAMES = {
 
 function toPartObservation(part: HomePart, { parts, looks }: HomeObservation): PartObservation {
   const verdict = parts[part];
-  const isBad = ({ probes }: HomeSample): boolean => !['healthy', 'unknown'].includes(evaluateHomePart(part, probes));
-  const lastHealthy = looks.findLastIndex((sample) => !isBad(sample));
+  const isUnhealthySample = ({ probes }: HomeSample): boolean =>
+    !['healthy', 'unknown'].includes(evaluateHomePart(part, probes));
+  const lastHealthy = looks.findLastIndex((sample) => !isUnhealthySample(sample));
   // Where the newest look found it well again, the last one that did not is what there is to tell.
-  const since = lastHealthy === looks.length - 1 ? looks.findLast(isBad) : looks[lastHealthy + 1];
+  const since = lastHealthy === looks.length - 1 ? looks.findLast(isUnhealthySample) : looks[lastHealthy + 1];
   const unwell = verdict === 'impaired' || verdict === 'lost';
   const newest = (looks.at(-1)?.probes ?? []).filter((probe) => probe.part === part);
   const isFenced = newest.length > 0 && newest.every(({ result }) => result === 'fenced');
@@ -201,18 +204,22 @@ function toPartObservation(part: HomePart, { parts, looks }: HomeObservation): P
  * different.
  */
 function formatPart(part: HomePart, samples: readonly HomeSample[]): string {
-  const [newest, before] = samples.toReversed();
+  const [newest, previous] = samples.toReversed();
   const probes = (newest?.probes ?? []).filter((probe) => probe.part === part);
   const unwell = probes.filter((probe) => !isHealthyProbe(probe));
-  const shown = unwell.length > 0 ? unwell : probes;
-  const descriptions = shown.map(({ what, result, detail }) =>
+  const shownProbes = unwell.length > 0 ? unwell : probes;
+  const descriptions = shownProbes.map(({ what, result, detail }) =>
     // These details are complete answers: `answers`, `no answer in 1.2 s`.
     ['ok', 'untold', 'silent'].includes(result) && detail !== ''
       ? `${what}: ${detail}`
       : `${what}: ${result}${detail === '' ? '' : ` (${detail})`}`,
   );
-  const was = before === undefined ? undefined : evaluateHomePart(part, before.probes);
-  const is = evaluateHomePart(part, newest?.probes ?? []);
-  const changed = was !== undefined && was !== 'unknown' && is !== 'unknown' && was !== is;
-  return `${descriptions.join('; ')}${changed ? ` (${was} in the look before)` : ''}`;
+  const previousState = previous === undefined ? undefined : evaluateHomePart(part, previous.probes);
+  const currentVerdict = evaluateHomePart(part, newest?.probes ?? []);
+  const hasChanged =
+    previousState !== undefined &&
+    previousState !== 'unknown' &&
+    currentVerdict !== 'unknown' &&
+    previousState !== currentVerdict;
+  return `${descriptions.join('; ')}${hasChanged ? ` (${previousState} in the look before)` : ''}`;
 }

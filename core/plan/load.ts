@@ -42,21 +42,22 @@ interface Source {
 export function findGrowth(
   service: ServiceConfig,
   { counts = [], share }: Partial<ServiceLoad> = {},
-  now?: Pick<ServiceObserved, 'region' | 'desired'>,
+  current?: Pick<ServiceObserved, 'region' | 'desired'>,
 ): Growth | undefined {
   const { desired, max } = service.active;
   const sampled = Math.max(desired, ...counts);
-  const peak = Math.max(sampled, now?.desired ?? 0);
+  const peak = Math.max(sampled, current?.desired ?? 0);
   if (peak === desired) return undefined;
   // The share is of the sampled growth. What grew since then has no room in a quota that is full.
-  const fits = share === undefined ? max : desired + Math.floor((Math.min(sampled, max) - desired) * share + 1e-9);
-  const count = Math.min(peak, fits);
+  const fittingCount =
+    share === undefined ? max : desired + Math.floor((Math.min(sampled, max) - desired) * share + 1e-9);
+  const count = Math.min(peak, fittingCount);
   return {
     service: service.name,
     unit: getComputeRules(service).unit,
     configured: desired,
     peak,
-    ...(now !== undefined && peak > sampled ? { region: now.region } : {}),
+    ...(current !== undefined && peak > sampled ? { region: current.region } : {}),
     count,
     ...(count === peak ? {} : { cap: count === max ? 'active.max' : 'quota' }),
   };
@@ -73,11 +74,11 @@ export function planLoad(
   const grown = app.services.flatMap((service, index) => {
     const observed = services[index];
     // A daemon takes no count.
-    const now = observed?.known === true && observed.value.isDaemon !== true ? observed.value : undefined;
+    const current = observed?.known === true && observed.value.isDaemon !== true ? observed.value : undefined;
     const { counts = [], share } = sampled.find((load) => load.service === service.name) ?? {};
     // The share is of the standby's quota, and says nothing of home's.
     const load = share === undefined || region !== app.home ? { counts } : { counts, share };
-    return findGrowth(service, load, now && { region, desired: now.desired }) ?? [];
+    return findGrowth(service, load, current && { region, desired: current.desired }) ?? [];
   });
   if (samples === undefined || sampled.length > 0) return { grown };
   return { grown, lacks: samples.known ? 'no-sample' : 'ledger-silent' };
@@ -116,8 +117,8 @@ export function listLoadNotices({ grown, lacks }: PlannedLoad): Record<'warnings
     const [first, ...others] = grown.filter((growth) => growth.cap === cap);
     if (first === undefined) return [];
     const { service, count, peak, unit } = first;
-    const more = others.length === 0 ? '' : `, and ${formatCount(others.length, 'more service')}`;
-    return [`Capped by ${CAP_LABELS[cap]}: ${service} gets ${count} of ${formatCount(peak, unit)}${more}.`];
+    const overflowNote = others.length === 0 ? '' : `, and ${formatCount(others.length, 'more service')}`;
+    return [`Capped by ${CAP_LABELS[cap]}: ${service} gets ${count} of ${formatCount(peak, unit)}${overflowNote}.`];
   });
   const unlisted = grown.length - MAX_LISTED_SERVICES;
   const notices = [

@@ -75,8 +75,10 @@ export function pickLatestReplicated(
   }, first);
 }
 
-export const lossBound_s = (copied: Observed<string>, wroteUntil: string): Observed<number> =>
-  copied.known ? known(Math.max(0, (Date.parse(wroteUntil) - Date.parse(copied.value)) / 1000)) : copied;
+export const lossBound_s = (replicatedUntil: Observed<string>, wroteUntil: string): Observed<number> =>
+  replicatedUntil.known
+    ? known(Math.max(0, (Date.parse(wroteUntil) - Date.parse(replicatedUntil.value)) / 1000))
+    : replicatedUntil;
 
 /** Returns the latest time at which home can write, as a plan made at `at` must assume. */
 function estimateLastWrite(verdict: HomeVerdict, lag: Observed<LagPoint>, at: string): string {
@@ -118,14 +120,16 @@ export interface PreflightObservation {
  */
 export function findHomeSilentSince(first: PlanObservation, second: PreflightObservation): string | undefined {
   if (first.verdict !== 'lost' || second.home !== 'silent') return undefined;
-  const ends = [first.lostSince ?? first.observedAt, first.observedAt].map((at) => addSeconds(at, PROBE_TIMEOUT_S));
-  return ends.find((end) => !hasWriteAfter(end, second.lag, second.at));
+  const checkEnds = [first.lostSince ?? first.observedAt, first.observedAt].map((at) =>
+    addSeconds(at, PROBE_TIMEOUT_S),
+  );
+  return checkEnds.find((end) => !hasWriteAfter(end, second.lag, second.at));
 }
 
 /** Returns what may be lost if the move is called now. The standby keeps what it had at the first check. */
 export function currentLossBound_s(first: PlanObservation, second: PreflightObservation): Observed<number> {
-  const copied = getLatestReplicated(first, second.lag, second.at);
-  return lossBound_s(copied, findHomeSilentSince(first, second) ?? second.at);
+  const replicatedUntil = getLatestReplicated(first, second.lag, second.at);
+  return lossBound_s(replicatedUntil, findHomeSilentSince(first, second) ?? second.at);
 }
 
 /** What is known at the end of a forced move. */
@@ -169,13 +173,13 @@ export function computeReportedLoss(move: ForcedMove): ReportedLoss {
     };
   }
   const bound = lossBound_s(copied, until);
-  const stopped =
+  const stopEvidence =
     move.silentSince === undefined
       ? `nothing of it was seen to run in ${from} from ${formatClockTime(until)} on`
       : `${from} was silent in every look from ${formatClockTime(until)} on`;
   return {
     rpo_s: bound.known ? bound.value : null,
-    how: `upper bound: the standby had everything until ${formatClockTime(copied.value)} (replication lag and age of its data point), and ${stopped}`,
+    how: `upper bound: the standby had everything until ${formatClockTime(copied.value)} (replication lag and age of its data point), and ${stopEvidence}`,
   };
 }
 

@@ -58,15 +58,15 @@ function listScalingNotices(plan: NoticeInput, { standbyServices, standbySchedul
   const names = services.map(({ name }) => name).join(', ');
   const processes = [...new Set(services.flatMap((service) => service.suspended ?? []))].join(', ');
   // One warning for all: each has its first sentence above the buttons.
-  const what = services.length > 1 ? `${services.length} services` : names;
-  const which = services.length > 1 ? `${names}: ${processes}` : processes;
-  const suspended =
+  const subject = services.length > 1 ? `${services.length} services` : names;
+  const details = services.length > 1 ? `${names}: ${processes}` : processes;
+  const suspensionNotices =
     services.length === 0
       ? []
       : [
-          `Scaling of ${what} in ${plan.to} is suspended, and the promote resumes it. An abort suspends it again (${which}).`,
+          `Scaling of ${subject} in ${plan.to} is suspended, and the promote resumes it. An abort suspends it again (${details}).`,
         ];
   const conflicts = standbySchedules?.known === true ? findConflictingSchedules(plan, standbySchedules.value) : [];
   const advice = 'Suspend or change it now: after verification Muster does not set the capacity again.';
-  return [...suspended, ...conflicts.map(({ says }) => `${says} ${advice}`)];
+  return [...suspensionNotices, ...conflicts.map(({ says }) => `${says} ${advice}`)];
 }

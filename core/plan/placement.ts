@@ -93,13 +93,13 @@ export function canReachWriter(placement: Placement, region: string): Observed<b
   const { writer } = placement;
   if (writer === undefined) return known(true);
   if (!writer.known) return writer;
-  const { region: at, takesRemoteWrites } = writer.value;
-  if (at === null || (at !== region && !takesRemoteWrites)) return known(false);
-  const cluster = placement.regions[at]?.cluster;
-  if (cluster === undefined) return unknown(`the writer is in ${at}, which muster.yaml does not name`);
+  const { region: writerRegion, takesRemoteWrites } = writer.value;
+  if (writerRegion === null || (writerRegion !== region && !takesRemoteWrites)) return known(false);
+  const cluster = placement.regions[writerRegion]?.cluster;
+  if (cluster === undefined) return unknown(`the writer is in ${writerRegion}, which muster.yaml does not name`);
   if (cluster.known) return known(!cluster.value.isDown);
   // A database goes on without its API, so only the silence of the whole region counts against it.
-  return known(at === region || !isRegionLost(placement, at));
+  return known(writerRegion === region || !isRegionLost(placement, writerRegion));
 }
 
 /** Returns whether a user who is routed to the region can write. */
@@ -147,17 +147,18 @@ export function getUserAccess(placement: Placement): Observed<UserAccess> {
   if (!users.known) return unknown(users.why);
   if (users.value.result !== 'ok') return known({ canWrite: 'none', regions: [] });
   // Something answers users. A region that serves may be its origin, unless its own answer is of another kind.
-  const serving = Object.keys(placement.regions).filter((region) => {
+  const servingRegions = Object.keys(placement.regions).filter((region) => {
     const serves = isServing(placement, region);
     return serves.known && serves.value;
   });
-  const writing = regions.filter((region) => {
+  const writableRegions = regions.filter((region) => {
     const { frontDoor } = getRegion(placement, region);
     const signature = frontDoor.known ? frontDoor.value.signature : undefined;
     return signature === undefined || signature === users.value.signature;
   });
-  if (writing.length > 0) return known({ canWrite: 'all', regions: writing.length === 1 ? writing : [] });
-  return serving.length > 0 && unobserved === undefined
+  if (writableRegions.length > 0)
+    return known({ canWrite: 'all', regions: writableRegions.length === 1 ? writableRegions : [] });
+  return servingRegions.length > 0 && unobserved === undefined
     ? known({ canWrite: 'none', regions: [] })
     : unknown('the addresses do not tell which region answers users');
 }

@@ -121,10 +121,10 @@ export function planPromote(
   app: ApplicationConfig,
   topology: Topology,
   choice: MethodChoice = 'proposed',
-  terms?: string,
+  termsHash?: string,
 ): PlanResult {
-  const without = listUnobservedServices(app, topology).flatMap(({ name, isGone }) => (isGone ? [name] : []));
-  const refusal = checkPromote(name, app, topology, without);
+  const missingServices = listUnobservedServices(app, topology).flatMap(({ name, isGone }) => (isGone ? [name] : []));
+  const refusal = checkPromote(name, app, topology, missingServices);
   if (refusal !== undefined) return { ok: false, refusal };
   const rules = getDatabaseRules(app);
   const homeInstance =
@@ -137,17 +137,21 @@ export function planPromote(
   const lostSince = findLostSince(topology, lag);
   const stores = findDeclaredStores(app);
   const move = { from: app.home, to: app.standby, isForced: database.forced };
-  const data = stores && estimateStoreLosses(stores, topology.stores, move, topology.knownFaults);
+  const storeLosses = stores && estimateStoreLosses(stores, topology.stores, move, topology.knownFaults);
   const expectedLoss_s =
-    database.loss === 'no-database' ? largestLoss_s(undefined, data) : estimateLoss_s(database.loss, lag, topology);
+    database.loss === 'no-database'
+      ? largestLoss_s(undefined, storeLosses)
+      : estimateLoss_s(database.loss, lag, topology);
   // A planned move leaves a region that still delivers its writes.
-  const losing = database.forced ? (data ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name])) : [];
+  const lossyStores = database.forced
+    ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
+    : [];
   const crossRegionWrites = rules.findWritesAcross(topology.database);
-  const stay = findReasonToStay(topology, app.home);
-  const decided =
+  const reasonToStay = findReasonToStay(topology, app.home);
+  const plannedLoad =
     topology.keptLoad ?? planLoad(app, topology.samples, { region: app.home, services: topology.homeServices });
-  const load = { ...decided, grown: decided.grown.filter(({ service }) => !without.includes(service)) };
-  const ofLoad = listLoadNotices(load);
+  const load = { ...plannedLoad, grown: plannedLoad.grown.filter(({ service }) => !missingServices.includes(service)) };
+  const loadNotices = listLoadNotices(load);
   const plan: Plan = {
     version: 1,
     kind: 'promote',
@@ -157,20 +161,20 @@ export function planPromote(
     database: database.plan,
     forced: database.forced,
     capacity: app.services.flatMap((service) =>
-      without.includes(service.name) ? [] : [{ service: service.name, ...getPlannedCapacity(service, load) }],
+      missingServices.includes(service.name) ? [] : [{ service: service.name, ...getPlannedCapacity(service, load) }],
     ),
-    ...(without.length === 0 ? {} : { without }),
+    ...(missingServices.length === 0 ? {} : { without: missingServices }),
     traffic: planTraffic(app),
     maxLoss_s: rules.acceptLoss_s(database, expectedLoss_s),
-    ...(losing.length === 0 ? {} : { losing }),
+    ...(lossyStores.length === 0 ? {} : { losing: lossyStores }),
     ...(database.forced ? {} : planOneRegionTables(app)),
-    ...(terms === undefined ? {} : { terms }),
+    ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   const trafficNotices = getTrafficRules(app.traffic).listNotices(plan.from, plan.to, topology);
   const warnings = [
     ...listWriteStopNotices(plan, app),
     ...listPlanWarnings(app, topology, plan, database.notices, crossRegionWrites),
-    ...ofLoad.warnings,
+    ...loadNotices.warnings,
   ];
   return {
     ok: true,
@@ -182,17 +186,17 @@ export function planPromote(
       users,
       ...(outageSince === undefined ? {} : { outageSince }),
       ...(lostSince === undefined ? {} : { lostSince }),
-      ...(stay === undefined ? {} : { stay }),
+      ...(reasonToStay === undefined ? {} : { stay: reasonToStay }),
       why: database.why,
       lag,
       expectedLoss_s,
-      ...(data === undefined ? {} : { data }),
+      ...(storeLosses === undefined ? {} : { data: storeLosses }),
       ...toLoadFacts(load),
       ...(homeInstance === undefined ? {} : { homeInstance }),
       writesAcross: crossRegionWrites,
       expectedDowntime_s: estimateDowntime_s(app, plan, getMoveRules(plan).duration_s),
       ...(trafficNotices.isDowntimeOpen ? { isDowntimeOpen: true } : {}),
-      notices: [...warnings, ...trafficNotices.notices, ...ofLoad.notices, ...listStandardNotices(plan)],
+      notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan)],
       warnings,
     },
   };
@@ -206,7 +210,7 @@ function checkPromote(
   application: string,
   app: ApplicationConfig,
   topology: Topology,
-  without: readonly string[],
+  missingServices: readonly string[],
 ): Refusal | undefined {
   if (topology.noAccess !== undefined) {
     const account = app.account?.id ?? '';
@@ -218,8 +222,8 @@ function checkPromote(
   if (why !== undefined) return refuse('record-not-movable', { why });
   if (!topology.isBegun && isPromoted(app, topology))
     return refuse('already-promoted', { application, region: app.standby });
-  return without.length > 0 && without.length === app.services.length
-    ? refuse('nothing-to-run', { services: without.join(', '), region: app.standby })
+  return missingServices.length > 0 && missingServices.length === app.services.length
+    ? refuse('nothing-to-run', { services: missingServices.join(', '), region: app.standby })
     : undefined;
 }
 
@@ -257,12 +261,12 @@ export const formatTrafficNames = ({ record, names = [] }: Plan['traffic']): str
 
 /** Returns the control planes in the left region that this plan needs, or undefined if there are none. */
 export function formatSourceDependencies(plan: Plan): string | undefined {
-  const needs: string[] = [];
+  const dependencies: string[] = [];
   if (plan.database.method === 'switchover' && plan.database.callRegion === plan.from) {
-    needs.push("RDS (a switchover is called in the primary's region)");
+    dependencies.push("RDS (a switchover is called in the primary's region)");
   }
-  if (needsWritesStopped(plan)) needs.push('its APIs (Muster stops the tasks there first)');
-  return needs.length === 0 ? undefined : needs.join(' and ');
+  if (needsWritesStopped(plan)) dependencies.push('its APIs (Muster stops the tasks there first)');
+  return dependencies.length === 0 ? undefined : dependencies.join(' and ');
 }
 
 /** Returns whether the left region has Route 53's API, which moves these users. The plan's notices say what that means. */

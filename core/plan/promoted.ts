@@ -26,8 +26,8 @@ function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, move
   if (leadsHome !== null && recordSets?.known === true) {
     return leadsHome(recordSets.value) && !(isMoved && moved.hasRecordsLeft);
   }
-  const isHeld = flag?.known === true ? flag.value : isMoved;
-  return !isHeld && home.verdict !== 'healthy';
+  const isHeldInStandby = flag?.known === true ? flag.value : isMoved;
+  return !isHeldInStandby && home.verdict !== 'healthy';
 }
 
 /**

@@ -21,13 +21,13 @@ export function proposeMethod(
 ): Proposal {
   if (verdict === 'healthy') return 'switchover';
   if (verdict === 'lost') return 'failover';
-  const areServed = parts.frontDoor === 'healthy' && parts.capacity !== 'lost';
-  if (database === 'none') return areServed && parts.controlPlane === 'lost' ? 'stay' : 'switchover';
+  const areUsersServed = parts.frontDoor === 'healthy' && parts.capacity !== 'lost';
+  if (database === 'none') return areUsersServed && parts.controlPlane === 'lost' ? 'stay' : 'switchover';
   // Only RDS in home reports the database's status. So RDS answers, and can take the call of a switchover. One of two
   // checks is enough.
   const isDatabaseAnswering = parts.database === 'healthy' || parts.database === 'impaired';
   if (isDatabaseAnswering && database === 'copies') return 'switchover';
-  return areServed && parts.database !== 'lost' ? 'stay' : 'failover';
+  return areUsersServed && parts.database !== 'lost' ? 'stay' : 'failover';
 }
 
 export const proposeForTopology = ({ home, database }: Pick<Topology, 'home' | 'database'>): Proposal =>

@@ -41,13 +41,17 @@ export function toWriter(observed: DatabaseObserved, app: ApplicationConfig, isF
   const { home, standby } = app;
   const { members, standbyCluster } = observed;
   const region = getMovement(observed) === 'settled' ? findWriterRegion(observed, standby) : null;
-  const isShared = [home, standby].every((entry) => members.some((member) => member.region === entry));
+  const hasBothMembers = [home, standby].every((entry) => members.some((member) => member.region === entry));
   const hasWriteForwarding =
     isForwarding ?? (standbyCluster.known && standbyCluster.value.writeForwarding === 'enabled');
-  const isGlobal = getDatabaseRules(app).hasGlobalEndpoint;
+  const hasGlobalEndpoint = getDatabaseRules(app).hasGlobalEndpoint;
   const oldRegion =
     region === null ? undefined : members.find((member) => member.isWriter && member.region !== region)?.region;
-  return { region, takesRemoteWrites: isShared && (isGlobal || hasWriteForwarding), ...(oldRegion && { oldRegion }) };
+  return {
+    region,
+    takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
+    ...(oldRegion && { oldRegion }),
+  };
 }
 
 /**
@@ -57,10 +61,10 @@ export function toWriter(observed: DatabaseObserved, app: ApplicationConfig, isF
 export function toPlacement(topology: Topology, app: ApplicationConfig): Placement {
   const { at, database, home, traffic, fronts } = topology;
   const notObserved = { ...unknown('not asked'), at };
-  const toServices = (all: readonly Observed<ServiceObserved>[]): RegionPlacement['services'] =>
+  const toServices = (observations: readonly Observed<ServiceObserved>[]): RegionPlacement['services'] =>
     Object.fromEntries(
       app.services.flatMap(({ name }, index) => {
-        const entry = all[index];
+        const entry = observations[index];
         return entry === undefined
           ? []
           : [[name, mapKnown({ ...entry, at }, ({ desired, running }) => ({ desired, running }))]];

@@ -14,7 +14,7 @@ export function planUnfence(
   { home }: ApplicationConfig,
   topology: Topology,
   /** The hash that it carries (core/engine/terms.ts). */
-  terms?: string,
+  termsHash?: string,
 ): PlanResult {
   const risk = findTwoWriterRisk(home, topology.database);
   const plan: Plan = {
@@ -28,7 +28,7 @@ export function planUnfence(
     capacity: [],
     traffic: { strategy: 'none', record: '', target: '' },
     maxLoss_s: risk === undefined ? 0 : null,
-    ...(terms === undefined ? {} : { terms }),
+    ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   return { ok: true, plan, facts: buildUnfenceFacts(home, topology, risk) };
 }

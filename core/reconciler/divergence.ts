@@ -35,9 +35,9 @@ const countWorkers = ({ services, workers }: Workers): number => services.length
 function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: string }) | undefined {
   const { app, placement } = facts;
   const inBothRegions = listActiveWorkers(placement, app.home, listActiveWorkers(placement, app.standby, app));
-  const kept = chooseWorkersRegion(facts);
-  if (countWorkers(inBothRegions) === 0 || (kept !== app.home && kept !== app.standby)) return undefined;
-  return { ...inBothRegions, region: kept === app.home ? app.standby : app.home };
+  const keptRegion = chooseWorkersRegion(facts);
+  if (countWorkers(inBothRegions) === 0 || (keptRegion !== app.home && keptRegion !== app.standby)) return undefined;
+  return { ...inBothRegions, region: keptRegion === app.home ? app.standby : app.home };
 }
 
 /**
@@ -75,8 +75,8 @@ function chooseWorkersRegion({ holder, placement, running }: GuardFacts): string
     return running.abort === undefined ? getIntent(running).workers : null;
   const writer = getWriterRegion(placement);
   if (writer !== undefined) return writer;
-  const [users, ...more] = listUserRegions(placement);
-  const isUnsettled = more.length > 0 || (holder !== undefined && hasRecordsLeft(holder));
+  const [users, ...otherRegions] = listUserRegions(placement);
+  const isUnsettled = otherRegions.length > 0 || (holder !== undefined && hasRecordsLeft(holder));
   return isUnsettled ? holder && getIntent(holder).workers : users;
 }
 
@@ -87,25 +87,31 @@ const formatMoveCommand = (region: string, name: string, { home }: ApplicationCo
  * Returns the message about a move outside Muster, or undefined if there is none. Its command makes users follow the
  * writer. `stopped` are the workers that Muster has just stopped. Pure.
  */
-export function describeExternalMove(name: string, facts: GuardFacts, stopped?: Workers): BlockedIntent | undefined {
+export function describeExternalMove(
+  name: string,
+  facts: GuardFacts,
+  stoppedWorkers?: Workers,
+): BlockedIntent | undefined {
   const { app, holder, placement } = facts;
   const move = findExternalMove(facts);
   const writer = getWriterRegion(placement);
   if (holder === undefined || move === undefined || writer === null) return undefined;
-  const what = isWholeMove(facts)
+  const subject = isWholeMove(facts)
     ? `${name} was`
     : move.moved[0] === 'writer'
       ? `The writer of ${name} was`
       : `Users of ${name} were`;
   const { workers: region } = getIntent(holder);
-  const working = listActiveWorkers(placement, region, app);
+  const activeWorkers = listActiveWorkers(placement, region, app);
   const state =
-    countWorkers(working) <= (stopped === undefined ? 0 : countWorkers(stopped)) ? 'are stopped' : 'still run';
+    countWorkers(activeWorkers) <= (stoppedWorkers === undefined ? 0 : countWorkers(stoppedWorkers))
+      ? 'are stopped'
+      : 'still run';
   const wereStopped = holder.home.fenceActed.some(({ change, runsTwice }) => runsTwice && change.region === region);
-  const hasWorkers = wereStopped || countWorkers(working) > 0;
+  const hasWorkers = wereStopped || countWorkers(activeWorkers) > 0;
   const workers = hasWorkers && (writer ?? move.to) === move.to ? ` Its workers in ${region} ${state}.` : '';
   const command = formatMoveCommand(writer ?? move.to, name, app);
-  return { cause: 'moved', command, says: `${what} moved to ${move.to} outside Muster.${workers}` };
+  return { cause: 'moved', command, says: `${subject} moved to ${move.to} outside Muster.${workers}` };
 }
 
 /**
@@ -119,14 +125,14 @@ export function describeGuardRefusal(
 ): BlockedIntent | undefined {
   const { app } = facts;
   const { application, home, undone } = operation;
-  const all = [undone, home.restored, home.scaledIn].flatMap((adjustments) => {
+  const guardRefusals = [undone, home.restored, home.scaledIn].flatMap((adjustments) => {
     const age_s = adjustments === undefined ? 0 : (now_ms - Date.parse(adjustments.at)) / 1000;
     return age_s > getPropagationTime_s(app) ? (adjustments?.left.filter(isRefusedByGuard) ?? []) : [];
   });
-  const refused = all.find(({ why }) => why.code !== 'deferred');
+  const refused = guardRefusals.find(({ why }) => why.code !== 'deferred');
   if (refused === undefined || home.blocked !== undefined || !('says' in refused.why)) return undefined;
   const { region, why } = refused;
-  const names = all
+  const names = guardRefusals
     .flatMap((adjustment) => (adjustment.region === region ? [formatResource(adjustment.resource)] : []))
     .join(', ');
   // The move has a message of its own.

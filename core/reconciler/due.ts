@@ -40,11 +40,11 @@ export function findDueHomeRestore(newestFirst: readonly Operation[], now_ms: nu
   const holder = findIntentHolder(newestFirst);
   // A newer move decides what runs at home.
   const operation = newestFirst.find((candidate) => candidate.home.fenceLifted !== undefined || candidate === holder);
-  const lifted = operation?.home.fenceLifted;
-  if (operation === undefined || lifted?.restores !== true) return undefined;
+  const fenceLift = operation?.home.fenceLifted;
+  if (operation === undefined || fenceLift?.restores !== true) return undefined;
   // People have said meanwhile how it goes on.
   if (operation.ended === undefined && !isHomeNeeded(operation)) return undefined;
-  return isWorkDue(Date.parse(lifted.at), operation.home.restored, now_ms) ? operation : undefined;
+  return isWorkDue(Date.parse(fenceLift.at), operation.home.restored, now_ms) ? operation : undefined;
 }
 
 /** Returns the operation whose old side is to be scaled in now. Pure. */

@@ -47,13 +47,13 @@ export function planScaleIn(
 ): readonly DesiredSetting[] {
   return app.services.flatMap((service, index): DesiredSetting[] => {
     const entry = observed[index];
-    const next = entry?.known
+    const nextCapacity = entry?.known
       ? (getRestartCapacity(operation, service, entry.value) ?? planLower(entry.value, service.idle))
       : undefined;
-    if (!entry?.known || next === undefined) return [];
+    if (!entry?.known || nextCapacity === undefined) return [];
     const region = operation.plan.from;
     const resource = { kind: service.kind, name: service.name };
-    const change = { resource, region, before: next, after: toCapacity(entry.value) };
+    const change = { resource, region, before: nextCapacity, after: toCapacity(entry.value) };
     return [{ kind: 'service', role: 'idle', side: getSide(app, region), service, change }];
   });
 }
@@ -72,11 +72,11 @@ function getRestartCapacity(
   if (change === undefined || isWorker(service) || observed.desired > 0) return undefined;
   const { min, max, suspended = [] } = getPreviousCapacity(change);
   const { idle } = service;
-  const next: Capacity = {
+  const nextCapacity: Capacity = {
     min: min === undefined ? undefined : idle.min,
     desired: idle.desired,
     max: max === undefined ? undefined : idle.max,
     ...(observed.suspended === undefined ? {} : { suspended }),
   };
-  return isSameData(next, toCapacity(observed)) ? undefined : next;
+  return isSameData(nextCapacity, toCapacity(observed)) ? undefined : nextCapacity;
 }

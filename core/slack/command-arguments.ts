@@ -39,10 +39,10 @@ export const parseOneApplication: ArgumentParser<{ readonly application: string 
   const result = parseOptionalApplication(input);
   if (!result.ok) return result;
   const { command, applications } = input;
-  const [only = '', ...others] = applications;
+  const [soleApplication = '', ...others] = applications;
   if (result.value.application !== undefined) return accept({ application: result.value.application });
   return others.length === 0
-    ? accept({ application: only })
+    ? accept({ application: soleApplication })
     : reject(refuse('application-missing', { command, known: applications.join(', ') }));
 };
 
@@ -56,11 +56,11 @@ export const parseApplicationOrPage: ArgumentParser<{
   readonly details?: true;
 }> = (input) => {
   const { applications, words } = input;
-  const [first = '', ...more] = words;
+  const [first = '', ...extraWords] = words;
   const page = normalizeName(first);
-  if (/^\d{1,4}$/.test(page) && more.length === 0) return accept({ application: undefined, page: Number(page) });
-  const group = /^\d{1,4}$/.test(more.join(' ')) ? matchName(first, applications) : undefined;
-  if (group !== undefined) return accept({ application: group, page: Number(more[0]) });
+  if (/^\d{1,4}$/.test(page) && extraWords.length === 0) return accept({ application: undefined, page: Number(page) });
+  const group = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchName(first, applications) : undefined;
+  if (group !== undefined) return accept({ application: group, page: Number(extraWords[0]) });
   const wantsDetails =
     normalizeName(words.at(-1) ?? '') === 'details' && matchName('details', applications) === undefined;
   const result = parseOptionalApplication(wantsDetails ? { ...input, words: words.slice(0, -1) } : input);
@@ -73,13 +73,13 @@ export const parseApplicationAndPage: ArgumentParser<{
   readonly page: number;
 }> = (input) => {
   const { applications, command, words } = input;
-  const last = normalizeName(words.at(-1) ?? '');
-  const isPage = /^[1-9]\d{0,5}$/.test(last);
+  const lastWord = normalizeName(words.at(-1) ?? '');
+  const isPage = /^[1-9]\d{0,5}$/.test(lastWord);
   const result = parseOptionalApplication({ ...input, words: isPage ? words.slice(0, -1) : words });
   if (!result.ok) return result;
-  const [only, ...others] = applications;
-  const application = result.value.application ?? (others.length === 0 ? only : undefined);
-  if (application !== undefined) return accept({ application, page: isPage ? Number(last) : 1 });
+  const [soleApplication, ...others] = applications;
+  const application = result.value.application ?? (others.length === 0 ? soleApplication : undefined);
+  if (application !== undefined) return accept({ application, page: isPage ? Number(lastWord) : 1 });
   return isPage
     ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
     : accept({ application, page: 1 });
@@ -91,16 +91,16 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
 ) => {
   const { command, words, applications } = input;
   const [first, ...rest] = words;
-  const only = applications.length === 1 ? applications[0] : undefined;
+  const soleApplication = applications.length === 1 ? applications[0] : undefined;
   if (first === undefined) {
-    return only === undefined
+    return soleApplication === undefined
       ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
-      : accept({ application: only, reason: '' });
+      : accept({ application: soleApplication, reason: '' });
   }
   const matched = matchName(first, applications);
   if (matched !== undefined) return accept({ application: matched, reason: rest.join(' ') });
-  return only !== undefined && rest.length > 0 && findNearest(first, [only]) === undefined
-    ? accept({ application: only, reason: words.join(' ') })
+  return soleApplication !== undefined && rest.length > 0 && findNearest(first, [soleApplication]) === undefined
+    ? accept({ application: soleApplication, reason: words.join(' ') })
     : reject(refuseUnknownApplication(first, applications));
 };
 
@@ -114,20 +114,27 @@ export const parseDrillArguments: ArgumentParser<{
   readonly reason: string;
 }> = (input) => {
   const [first = '', ...others] = input.words;
-  const only = input.applications.length === 1 ? input.applications : [];
+  const soleApplication = input.applications.length === 1 ? input.applications : [];
   const isDrill =
     matchDrillMode(first) !== undefined ||
     (others.length === 0 && findNearest(normalizeName(first), DRILL_MODES) !== undefined);
   const omitsApplication = matchName(first, input.applications) === undefined && isDrill;
-  const parsed = parseApplicationAndReason(omitsApplication ? { ...input, words: [...only, first, ...others] } : input);
+  const parsed = parseApplicationAndReason(
+    omitsApplication ? { ...input, words: [...soleApplication, first, ...others] } : input,
+  );
   if (!parsed.ok) return parsed;
   const { application, reason } = parsed.value;
   const [word = '', ...rest] = reason.split(' ');
   const drill = matchDrillMode(word);
-  const near = drill === undefined ? findNearest(normalizeName(word), DRILL_MODES) : undefined;
-  if (near !== undefined)
+  const suggestion = drill === undefined ? findNearest(normalizeName(word), DRILL_MODES) : undefined;
+  if (suggestion !== undefined)
     return reject(
-      refuse('drill-unclear', { word: sanitizeWord(word), near, application, reason: sanitizeWord(reason) }),
+      refuse('drill-unclear', {
+        word: sanitizeWord(word),
+        near: suggestion,
+        application,
+        reason: sanitizeWord(reason),
+      }),
     );
   return accept({ application, drill: drill ?? 'rehearsal', reason: drill === undefined ? reason : rest.join(' ') });
 };
@@ -143,9 +150,9 @@ export const parseApplicationAndPerson: ArgumentParser<{ readonly application: s
   input,
 ) => {
   const [first = '', ...rest] = input.words;
-  const [only, ...others] = input.applications;
-  if (only !== undefined && others.length === 0 && matchName(first, [only]) === undefined)
-    return accept({ application: only, whose: input.words.join(' ') });
+  const [soleApplication, ...others] = input.applications;
+  if (soleApplication !== undefined && others.length === 0 && matchName(first, [soleApplication]) === undefined)
+    return accept({ application: soleApplication, whose: input.words.join(' ') });
   const result = parseApplicationAndReason(input);
   return result.ok ? accept({ application: result.value.application, whose: rest.join(' ') }) : result;
 };
@@ -177,8 +184,9 @@ export const parseRunningTarget: ArgumentParser<RunningTarget> = (input) => {
   if (running !== undefined) return accept({ running, reason });
   const operation = normalizeName(first);
   if (isOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation, reason });
-  const [only, ...others] = applications;
-  if (only !== undefined && others.length === 0) return accept({ running: only, reason: words.join(' ') });
+  const [soleApplication, ...others] = applications;
+  if (soleApplication !== undefined && others.length === 0)
+    return accept({ running: soleApplication, reason: words.join(' ') });
   return first === '' ? accept({ reason }) : reject(refuseUnknownApplication(first, applications));
 };
 
@@ -189,8 +197,8 @@ export const parseOperationSelector: ArgumentParser<OperationSelector> = (input)
   if (extra !== undefined) return reject(refuseExtraArgument(command, extra));
   const operation = normalizeName(first ?? '');
   if (isOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation });
-  const [only, ...others] = applications;
-  const newestOf = first === undefined && others.length === 0 ? only : matchName(first ?? '', applications);
+  const [soleApplication, ...others] = applications;
+  const newestOf = first === undefined && others.length === 0 ? soleApplication : matchName(first ?? '', applications);
   if (newestOf !== undefined) return accept({ newestOf });
   return first === undefined
     ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
@@ -226,10 +234,10 @@ const refuseExtraArgument = (command: string, word: string): Refusal =>
   refuse('too-many-words', { command, word: sanitizeWord(word) });
 
 function refuseUnknownApplication(word: string, applications: readonly string[]): Refusal {
-  const near = findNearest(word, applications);
+  const suggestion = findNearest(word, applications);
   return refuse('unknown-application', {
     word: sanitizeWord(word),
-    nearest: near === undefined ? '' : ` Did you mean \`${near}\`?`,
+    nearest: suggestion === undefined ? '' : ` Did you mean \`${suggestion}\`?`,
     known: applications.join(', '),
   });
 }

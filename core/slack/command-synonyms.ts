@@ -25,11 +25,14 @@ export function suggestCommands(
   commands: readonly string[],
   [name = '', next]: readonly string[],
 ): { readonly typed: string; readonly meant: readonly string[] } {
-  const known = new Map<string, readonly string[]>([
+  const commandsBySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [toLetters(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
   ]);
-  const twoWordMatch = next === undefined ? undefined : known.get(toLetters(`${name}${next}`));
+  const twoWordMatch = next === undefined ? undefined : commandsBySpelling.get(toLetters(`${name}${next}`));
   if (twoWordMatch !== undefined) return { typed: `${name} ${next}`, meant: twoWordMatch };
-  return { typed: name, meant: known.get(findNearest(toLetters(name), [...known.keys()]) ?? '') ?? [] };
+  return {
+    typed: name,
+    meant: commandsBySpelling.get(findNearest(toLetters(name), [...commandsBySpelling.keys()]) ?? '') ?? [],
+  };
 }

@@ -340,23 +340,24 @@ function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
  * `application` is used in the examples.
  */
 export function formatHelp(about: string | undefined, application = 'shop'): string {
-  const meant =
+  const suggestedCommands =
     about === undefined ? [] : suggestCommands(COMMAND_NAMES, [about]).meant.flatMap((name) => findCommand(name) ?? []);
-  if (meant.length > 0) return meant.map(({ form, says }) => `\`${form}\`: ${says}.`).join('\n');
+  if (suggestedCommands.length > 0)
+    return suggestedCommands.map(({ form, says }) => `\`${form}\`: ${says}.`).join('\n');
   const rows: readonly CommandSpec[] = COMMANDS;
   const groups = Object.entries(HELP_GROUPS).flatMap(([group, title]) => [
     `*${title}*`,
     ...rows.flatMap(({ name, form, menu }) => {
-      const more = /<.*>/.exec(form)?.[0];
+      const requiredArgument = /<.*>/.exec(form)?.[0];
       return menu?.when === group
-        ? [`\`/dr ${name} ${application}${more === undefined ? '' : ` ${more}`}\` ${menu.says}`]
+        ? [`\`/dr ${name} ${application}${requiredArgument === undefined ? '' : ` ${requiredArgument}`}\` ${menu.says}`]
         : [];
     }),
   ]);
-  const others = rows.filter(({ menu, name }) => menu === undefined && name !== 'help').map(({ name }) => name);
+  const otherCommands = rows.filter(({ menu, name }) => menu === undefined && name !== 'help').map(({ name }) => name);
   return [
     ...groups,
-    `Also: ${others.join(', ')}. \`/dr help promote\` explains one.`,
+    `Also: ${otherCommands.join(', ')}. \`/dr help promote\` explains one.`,
     'If Slack is down, use a terminal: `npx muster status`.',
   ].join('\n');
 }

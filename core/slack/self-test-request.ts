@@ -10,13 +10,14 @@ export type SelfTestRequest =
 /** `typed` are the words after the command. `submitted` is a dialog, with the content of its ids. */
 export function parseSelfTestRequest(
   user: string,
-  sent:
+  request:
     | { readonly typed: string; readonly triggerId: string }
     | { readonly submitted: string; readonly choice: string; readonly operation: string },
 ): SelfTestRequest | undefined {
   if (user !== SELF_TEST_USER) return undefined;
-  if ('typed' in sent) return sent.typed === SELF_TEST ? { ask: 'start', triggerId: sent.triggerId } : undefined;
-  const { submitted, choice, operation } = sent;
+  if ('typed' in request)
+    return request.typed === SELF_TEST ? { ask: 'start', triggerId: request.triggerId } : undefined;
+  const { submitted, choice, operation } = request;
   const isApproval = submitted === CONFIRM_MODAL && choice === 'approve';
   return isApproval && parseOperationKind(operation) === SELF_TEST ? { ask: 'approve', operation } : undefined;
 }

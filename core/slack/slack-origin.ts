@@ -17,15 +17,15 @@ type JsonObject = Readonly<Record<string, unknown>>;
  * the view names the workspace that has the app (bolt-js issue 1614).
  */
 export function parseOrigin(data: JsonObject): RequestOrigin {
-  const person = asString(asObject(data['user'])['team_id']);
+  const userTeam = asString(asObject(data['user'])['team_id']);
   const team = asString(data['team_id']) || asString(asObject(data['team'])['id']);
-  const installed = asString(asObject(data['view'])['app_installed_team_id']);
+  const installedTeam = asString(asObject(data['view'])['app_installed_team_id']);
   const organisation = asString(data['enterprise_id']) || asString(asObject(data['enterprise'])['id']);
   const isInOrganisation = organisation !== '';
   const isInstalledForAll = data['is_enterprise_install'] === true || data['is_enterprise_install'] === 'true';
   return {
     appId: asString(data['api_app_id']),
-    team: isInOrganisation ? installed || team : person || team,
+    team: isInOrganisation ? installedTeam || team : userTeam || team,
     isOrganisationWide: isInOrganisation && (isInstalledForAll || team === ''),
   };
 }

@@ -33,8 +33,8 @@ export function checkDryRun({ command, words, applications }: CommandInput): Ref
     (candidate) => /^dry-?run\b/.test(normalizeName(candidate)) && (isFlag(candidate) || others.length === 1),
   );
   if (word === undefined) return undefined;
-  const [named] = words.flatMap((candidate) => matchName(candidate, applications) ?? []);
-  const application = named ?? (applications.length === 1 ? applications[0] : undefined) ?? '<application>';
+  const [namedApplication] = words.flatMap((candidate) => matchName(candidate, applications) ?? []);
+  const application = namedApplication ?? (applications.length === 1 ? applications[0] : undefined) ?? '<application>';
   return refuse('no-dry-run', { command, word: sanitizeWord(word), application });
 }
 
@@ -53,20 +53,20 @@ export function checkReason(input: CommandInput, { text, subject, actsAtOnce }: 
   // `lock shop and blog`
   const words = text.replace(/^(and|[&+,]) /i, '').split(' ');
   const [first = ''] = words;
-  const understood = {
+  const refusalValues = {
     command,
     typed: subject === undefined ? command : `${command} ${subject}`,
     word: sanitizeWord(first),
   };
-  if (isFlag(first)) return refuse('reason-is-flag', understood);
+  if (isFlag(first)) return refuse('reason-is-flag', refusalValues);
   const others = applications.filter((name) => name !== subject && !isOperationOf(subject ?? '', name));
   const other = matchName(first, others);
-  if (other !== undefined) return refuse('reason-is-application', { ...understood, other });
+  if (other !== undefined) return refuse('reason-is-application', { ...refusalValues, other });
   if (!actsAtOnce || words.length > 1) return undefined;
   const word = normalizeName(first);
   // Also `shop-prod`, and an operation's id whose kind is mistyped.
-  const near = findNearest(word, applications) ?? applications.find((name) => `-${word}-`.includes(`-${name}-`));
-  return near === undefined ? undefined : refuse('reason-is-typo', { ...understood, near });
+  const suggestion = findNearest(word, applications) ?? applications.find((name) => `-${word}-`.includes(`-${name}-`));
+  return suggestion === undefined ? undefined : refuse('reason-is-typo', { ...refusalValues, near: suggestion });
 }
 
 /** An id is the kind, the application, the date, the time and a hash. */

@@ -111,8 +111,8 @@ function checkRoute(region: string, placement: Placement): GuardRefusal | undefi
   if (writer !== undefined && writer !== region) return refuse('cannot-write', `the writer is in ${writer}`);
   const [canWriteThere, access] = [canWrite(placement, region), getUserAccess(placement)];
   const losesNothing = access.known && access.value.canWrite === 'none';
-  const isThere = listUserRegions(placement).join() === region;
-  return (canWriteThere.known && canWriteThere.value) || isThere || losesNothing
+  const areUsersThere = listUserRegions(placement).join() === region;
+  return (canWriteThere.known && canWriteThere.value) || areUsersThere || losesNothing
     ? undefined
     : refuse('cannot-write', `${region} is not seen to serve users`);
 }
@@ -121,16 +121,17 @@ function checkStoppedInOtherRegion(
   { region, of, name }: Extract<GuardedChange, { kind: 'start-worker' }>,
   { app, holder, placement }: GuardFacts,
 ): GuardRefusal | undefined {
-  const other = region === app.home ? app.standby : app.home;
-  const observed = getRegion(placement, other)[of][name];
+  const otherRegion = region === app.home ? app.standby : app.home;
+  const observed = getRegion(placement, otherRegion)[of][name];
   if (observed?.known === true) {
     const { value } = observed;
     const isOff = 'isEnabled' in value ? !value.isEnabled : value.desired === 0 && value.running === 0;
-    return isOff ? undefined : refuse('runs-elsewhere', `it still runs in ${other}`);
+    return isOff ? undefined : refuse('runs-elsewhere', `it still runs in ${otherRegion}`);
   }
   // The reconciler stops the worker there as soon as that region answers.
-  const isFenced = holder !== undefined && getIntent(holder).fenced.region === other && isRegionLost(placement, other);
-  return isFenced ? undefined : refuse('unobserved', `Muster cannot see whether it runs in ${other}`);
+  const isFenced =
+    holder !== undefined && getIntent(holder).fenced.region === otherRegion && isRegionLost(placement, otherRegion);
+  return isFenced ? undefined : refuse('unobserved', `Muster cannot see whether it runs in ${otherRegion}`);
 }
 
 /** A fence may close a region that has users. It may close one that has the writer only while its move runs. */

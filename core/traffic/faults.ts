@@ -18,14 +18,14 @@ export function findMissingNames(traffic: TrafficConfig, sets: readonly RecordSe
 export function findRecordSetBlocker<Traffic extends TrafficConfig>(
   traffic: Traffic,
   sets: readonly RecordSetSummary[],
-  listFaults: (traffic: Traffic, sets: readonly RecordSetSummary[]) => readonly RecordSetProblem[],
+  listProblems: (traffic: Traffic, sets: readonly RecordSetSummary[]) => readonly RecordSetProblem[],
 ): string | undefined {
-  const faults = listRecordNames(traffic).flatMap((name) =>
+  const problems = listRecordNames(traffic).flatMap((name) =>
     listAddressTypes(traffic).flatMap((type) => {
-      const own = listSetsOf(name, sets).filter((set) => set.type === type);
-      const blocking = listFaults(traffic, own).filter(({ stops }) => stops === true);
+      const setsOfType = listSetsOf(name, sets).filter((set) => set.type === type);
+      const blocking = listProblems(traffic, setsOfType).filter(({ stops }) => stops === true);
       return blocking.length === 0 ? [] : [`${name} (${type}): ${blocking.map(({ says }) => says).join('; ')}`];
     }),
   );
-  return findMissingNames(traffic, sets) ?? (faults.length === 0 ? undefined : faults.join('; '));
+  return findMissingNames(traffic, sets) ?? (problems.length === 0 ? undefined : problems.join('; '));
 }

@@ -68,14 +68,14 @@ async function checkSharedHealthChecks(
   { name, app, fleet, read }: CheckContext,
   ids: readonly string[],
 ): Promise<readonly CheckOutcome[]> {
-  const others = Object.entries(fleet).filter(
+  const otherApplications = Object.entries(fleet).filter(
     ([other, { account }]) => other !== name && account?.id === app.account?.id,
   );
-  const found = await Promise.all(
-    others.map(async ([other, config]) => {
-      const used = listHealthCheckIds(await readTrafficRecords(read, config));
+  const warnings = await Promise.all(
+    otherApplications.map(async ([other, config]) => {
+      const usedCheckIds = listHealthCheckIds(await readTrafficRecords(read, config));
       return ids
-        .filter((id) => used.includes(id))
+        .filter((id) => usedCheckIds.includes(id))
         .map((id) =>
           warn(
             `shared-check ${id} ${other}`,
@@ -85,5 +85,5 @@ async function checkSharedHealthChecks(
         );
     }),
   );
-  return found.flat();
+  return warnings.flat();
 }

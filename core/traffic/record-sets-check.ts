@@ -29,11 +29,11 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
   const sets = await readTrafficRecords(context.read, context.app);
   const listCommand = `aws route53 list-resource-record-sets --hosted-zone-id ${traffic.hostedZoneId} --start-record-name ${traffic.record} --max-items 10`;
   const blocker = rules.findFault(sets);
-  const faults = listRecordNames(traffic).flatMap((name) =>
+  const problems = listRecordNames(traffic).flatMap((name) =>
     listNameProblems(name, listSetsOf(name, sets), traffic, hooks),
   );
-  if (faults.length === 0 && blocker !== undefined) return [fail('not-movable', blocker, listCommand)];
-  const elsewhere = rules.listElsewhere(sets).map((set) => {
+  if (problems.length === 0 && blocker !== undefined) return [fail('not-movable', blocker, listCommand)];
+  const foreignSetOutcomes = rules.listElsewhere(sets).map((set) => {
     const id = `elsewhere ${set.name} ${set.type} ${set.target}`;
     return shouldMoveSet(set, traffic)
       ? fail(
@@ -43,15 +43,15 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
         )
       : warn(id, `${formatRecordTarget(set)}, which a promote would pass by`, listCommand);
   });
-  if (faults.length > 0) {
-    const what = faults.join('; ');
+  if (problems.length > 0) {
+    const what = problems.join('; ');
     const fix = hooks.fix === undefined ? listCommand : `${hooks.fix}; ${listCommand}`;
-    return [fail(blocker === undefined ? `differs ${what}` : 'not-movable', what, fix), ...elsewhere];
+    return [fail(blocker === undefined ? `differs ${what}` : 'not-movable', what, fix), ...foreignSetOutcomes];
   }
-  const more = await Promise.all([checkRecordHealthChecks(context, sets), hooks.checkMore?.(sets) ?? []]);
-  const found = [...elsewhere, ...more.flat()];
+  const furtherOutcomes = await Promise.all([checkRecordHealthChecks(context, sets), hooks.checkMore?.(sets) ?? []]);
+  const outcomes = [...foreignSetOutcomes, ...furtherOutcomes.flat()];
   const formatPass = (name: string): string => `${name} has record sets as the strategy ${traffic.strategy} needs them`;
-  return found.length === 0 ? listRecordNames(traffic).map((name) => pass(formatPass(name))) : found;
+  return outcomes.length === 0 ? listRecordNames(traffic).map((name) => pass(formatPass(name))) : outcomes;
 }
 
 /** Checks the AAAA sets that exist too, whatever muster.yaml says of IPv6. */
@@ -64,10 +64,10 @@ function listNameProblems(
   // No other type can stand beside a CNAME.
   const isCname = sets.some(({ type }) => type === 'CNAME');
   return (['A', 'AAAA'] as const).flatMap((type) => {
-    const own = sets.filter((set) => set.type === type);
-    if (own.length === 0 && !listAddressTypes(traffic).includes(type)) return [];
-    if (own.length === 0 && !isCname) return [`${name} has no ${type} record in ${traffic.hostedZoneId}`];
-    const faults = (listFaults?.(own) ?? []).map(({ says }) => says);
-    return faults.length === 0 ? [] : [`${name} (${type}): ${faults.join('; ')}`];
+    const setsOfType = sets.filter((set) => set.type === type);
+    if (setsOfType.length === 0 && !listAddressTypes(traffic).includes(type)) return [];
+    if (setsOfType.length === 0 && !isCname) return [`${name} has no ${type} record in ${traffic.hostedZoneId}`];
+    const problems = (listFaults?.(setsOfType) ?? []).map(({ says }) => says);
+    return problems.length === 0 ? [] : [`${name} (${type}): ${problems.join('; ')}`];
   });
 }

@@ -30,13 +30,15 @@ export function addDeployCheck(
       ...(override === undefined ? {} : { DeployDuringOperation: override }),
     },
   });
-  const own = new Set(
+  const guardConstructs = new Set(
     [guard, guard.role, guard.node.scope, ...guardDependencies].flatMap(
       (dependency) => dependency?.node.findAll() ?? [],
     ),
   );
-  const others = listResources(stack).filter((resource) => resource !== check && !own.has(resource));
-  for (const resource of others) resource.addResourceDependency(check);
+  const guardedResources = listResources(stack).filter(
+    (resource) => resource !== check && !guardConstructs.has(resource),
+  );
+  for (const resource of guardedResources) resource.addResourceDependency(check);
   check.overrideLogicalId(Lazy.uncachedString({ produce: createLogicalIdProducer(stack, check) }));
 }
 
@@ -51,10 +53,10 @@ function createLogicalIdProducer(stack: Stack, check: CfnResource): () => string
     // The others depend on it, and so name it.
     if (isResolving) return 'DeployCheck';
     isResolving = true;
-    const rest = listResources(stack)
+    const otherResources = listResources(stack)
       .filter((resource) => resource !== check)
       .map((resource): unknown => stack.resolve(resource._toCloudFormation()));
-    name = `DeployCheck${createHash('sha256').update(JSON.stringify(rest)).digest('hex').slice(0, 16)}`;
+    name = `DeployCheck${createHash('sha256').update(JSON.stringify(otherResources)).digest('hex').slice(0, 16)}`;
     return name;
   };
 }

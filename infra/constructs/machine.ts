@@ -58,6 +58,8 @@ export class MusterMachine extends Construct {
 
 /** The functions that a definition calls, without the prefix that the deployment fills in. */
 export function listInvokedFunctions(definition: string): readonly string[] {
-  const found = [...definition.matchAll(/"FunctionName":"\$\{Prefix\}-([a-z0-9-]+)"/g)].map((match) => match[1] ?? '');
-  return [...new Set(found)].sort();
+  const functionNames = [...definition.matchAll(/"FunctionName":"\$\{Prefix\}-([a-z0-9-]+)"/g)].map(
+    (match) => match[1] ?? '',
+  );
+  return [...new Set(functionNames)].sort();
 }

@@ -32,14 +32,14 @@ export function createRole(
     return JSON.stringify({ ...grant, pattern: undefined, effect: 'Allow', resources }).length;
   };
   const parts = mergeGrants(grants).flatMap((grant) => splitGrant(grant, measureGrant));
-  const [inline = [], ...more] = packPolicies(parts, measureGrant);
+  const [inline = [], ...managed] = packPolicies(parts, measureGrant);
   const role = new Role(scope, id, {
     assumedBy,
     ...(roleName === undefined ? {} : { roleName }),
     inlinePolicies: { grants: new PolicyDocument({ statements: inline.map(toStatement) }) },
   });
   acknowledgePatterns(role, grants);
-  for (const [index, policyGrants] of more.entries()) {
+  for (const [index, policyGrants] of managed.entries()) {
     const statements = policyGrants.map(toStatement);
     const policy = new ManagedPolicy(scope, `${id}More${index + 1}`, { statements, roles: [role] });
     acknowledgePatterns(policy, policyGrants);
@@ -72,15 +72,15 @@ function splitGrant(grant: Grant, measureGrant: (grant: Grant) => number): reado
 /** In order: first what fits inline, then policy by policy. */
 function packPolicies(grants: readonly Grant[], measureGrant: (grant: Grant) => number): readonly (readonly Grant[])[] {
   const policies: Grant[][] = [[]];
-  let left = MAX_INLINE_LENGTH;
+  let remainingLength = MAX_INLINE_LENGTH;
   for (const grant of grants) {
     const length = measureGrant(grant) + 1;
-    if (length > left) {
+    if (length > remainingLength) {
       policies.push([]);
-      left = MAX_MANAGED_LENGTH;
+      remainingLength = MAX_MANAGED_LENGTH;
     }
     policies.at(-1)?.push(grant);
-    left -= length;
+    remainingLength -= length;
   }
   return policies;
 }

@@ -8,8 +8,8 @@ interface Project {
 
 /** Starts builds of these projects, finds them again, and reads how they ended. What a build may do is its project's role. */
 export function allowRunBuilds(projects: readonly Project[]): readonly Grant[] {
-  const toArns = (service: string, rest: (project: string) => string): readonly string[] =>
-    unique(projects.map(({ project, region }) => arn(service, region, rest(project))));
+  const toArns = (service: string, toResource: (project: string) => string): readonly string[] =>
+    unique(projects.map(({ project, region }) => arn(service, region, toResource(project))));
   return [
     ...grantIfAny({
       sid: 'Builds',

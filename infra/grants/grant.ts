@@ -40,6 +40,6 @@ export const collectFromSides = (
 export const grantOnAllResources = (
   sid: string,
   actions: readonly string[],
-  needed: boolean,
+  isNeeded: boolean,
   pattern: string,
-): readonly Grant[] => (needed ? [{ sid, actions, resources: ['*'], pattern }] : []);
+): readonly Grant[] => (isNeeded ? [{ sid, actions, resources: ['*'], pattern }] : []);

@@ -55,7 +55,7 @@ const KEY_WRITES = ['kms:Encrypt', 'kms:GenerateDataKey', 'kms:ReEncryptFrom', '
  */
 export function allowLedger(
   deployment: DeploymentTarget,
-  own: OwnArns,
+  ownArns: OwnArns,
   reads: readonly StreamKind[],
   appends: readonly StreamKind[],
   /** With `follows` the function may read the later events of a stream by their keys. */
@@ -63,7 +63,7 @@ export function allowLedger(
 ): readonly Grant[] {
   const table = [tableArn(deployment)];
   const viaService = { 'kms:ViaService': `dynamodb.${deployment.region}.amazonaws.com` };
-  const key = { resources: [own.dataKeyArn], conditions: { StringEquals: viaService } };
+  const key = { resources: [ownArns.dataKeyArn], conditions: { StringEquals: viaService } };
   return [
     {
       sid: 'LedgerRead',
@@ -84,7 +84,7 @@ export function allowLedger(
           {
             sid: 'LedgerSign',
             actions: ['kms:GenerateMac'],
-            resources: [own.macKeyArn],
+            resources: [ownArns.macKeyArn],
             conditions: { StringEquals: { 'kms:MacAlgorithm': 'HMAC_SHA_256' } },
           },
         ]),
@@ -105,20 +105,20 @@ export const allowLease = ({ prefix, region }: DeploymentTarget, name: string): 
 ];
 
 /** Before a call that nothing brings back: were the votes signed with the ledger's key? */
-export const allowVerifyVotes = (own: OwnArns): readonly Grant[] => [
+export const allowVerifyVotes = (ownArns: OwnArns): readonly Grant[] => [
   {
     sid: 'LedgerVerify',
     actions: ['kms:VerifyMac'],
-    resources: [own.macKeyArn],
+    resources: [ownArns.macKeyArn],
     conditions: { StringEquals: { 'kms:MacAlgorithm': 'HMAC_SHA_256' } },
   },
 ];
 
-export const allowReadSecrets = (own: OwnArns, ...secrets: readonly Secret[]): readonly Grant[] => [
+export const allowReadSecrets = (ownArns: OwnArns, ...secrets: readonly Secret[]): readonly Grant[] => [
   {
     sid: 'Secrets',
     actions: ['secretsmanager:GetSecretValue'],
-    resources: secrets.map((secret) => own.secretArns[secret]),
+    resources: secrets.map((secret) => ownArns.secretArns[secret]),
   },
 ];
 
@@ -172,14 +172,14 @@ export const allowPage = (deployment: DeploymentTarget): readonly Grant[] => {
 };
 
 /** A stream mapping reads on the function's behalf (Lambda developer guide, "Using Lambda with DynamoDB"). */
-export const allowReadStream = (own: OwnArns): readonly Grant[] => [
+export const allowReadStream = (ownArns: OwnArns): readonly Grant[] => [
   {
     sid: 'Stream',
     actions: ['dynamodb:DescribeStream', 'dynamodb:GetRecords', 'dynamodb:GetShardIterator'],
-    resources: [own.streamArn],
+    resources: [ownArns.streamArn],
   },
   // No condition here: which service's name the stream's own reads carry is not documented.
-  { sid: 'StreamKey', actions: ['kms:Decrypt'], resources: [own.dataKeyArn] },
+  { sid: 'StreamKey', actions: ['kms:Decrypt'], resources: [ownArns.dataKeyArn] },
   {
     sid: 'Streams',
     actions: ['dynamodb:ListStreams'],
@@ -189,17 +189,17 @@ export const allowReadStream = (own: OwnArns): readonly Grant[] => [
 ];
 
 /** Events that Lambda gave up on are kept by Lambda with the function's role. */
-export const allowSendDropped = (own: OwnArns): readonly Grant[] => [
-  { sid: 'Dropped', actions: ['sqs:SendMessage'], resources: [own.droppedQueueArn] },
+export const allowSendDropped = (ownArns: OwnArns): readonly Grant[] => [
+  { sid: 'Dropped', actions: ['sqs:SendMessage'], resources: [ownArns.droppedQueueArn] },
 ];
 
 /** It may not read what it wrote: names and ETags say enough. */
-export const allowWriteArchive = (own: OwnArns): readonly Grant[] => [
-  { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [own.archiveArn] },
+export const allowWriteArchive = (ownArns: OwnArns): readonly Grant[] => [
+  { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [ownArns.archiveArn] },
   {
     sid: 'Archive',
     actions: ['s3:PutObject'],
-    resources: [`${own.archiveArn}/*`],
+    resources: [`${ownArns.archiveArn}/*`],
     pattern: 'one object an event of the ledger',
   },
 ];

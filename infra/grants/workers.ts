@@ -41,13 +41,13 @@ export function allowReadWorkers(deployment: DeploymentTarget, sides: readonly S
 const allowSwitchWorkers = (
   deployment: DeploymentTarget,
   sides: readonly Side[],
-  way: 'Off' | 'On',
+  state: 'Off' | 'On',
 ): readonly Grant[] => {
   const arnsOfKind = (kind: WorkerKind): readonly string[] => workerArns(deployment, sides, kind);
-  const action = way === 'On' ? 'events:EnableRule' : 'events:DisableRule';
+  const action = state === 'On' ? 'events:EnableRule' : 'events:DisableRule';
   return [
     ...allowReadWorkers(deployment, sides),
-    ...grantIfAny({ sid: `Rules${way}`, actions: [action], resources: arnsOfKind('eventbridge-rule') }),
+    ...grantIfAny({ sid: `Rules${state}`, actions: [action], resources: arnsOfKind('eventbridge-rule') }),
     ...grantIfAny({ sid: 'SwitchSchedules', actions: ['scheduler:UpdateSchedule'], resources: arnsOfKind('schedule') }),
     // UpdateSchedule hands the schedule its own role again (EventBridge Scheduler, "Using identity-based policies").
     ...grantIfAny({

@@ -22,15 +22,15 @@ export class AccessStack extends OwnStack {
   constructor(scope: Construct, id: string, props: AccessStackProps) {
     super(scope, id, props);
     const { deployment, account } = props;
-    const muster = deployment.config.account;
-    if (muster === undefined) throw new Error("muster.yaml does not say which account is Muster's own");
+    const musterAccountId = deployment.config.account;
+    if (musterAccountId === undefined) throw new Error("muster.yaml does not say which account is Muster's own");
     for (const { name } of FUNCTIONS) {
       const grants = getCrossAccountGrants(name, deployment, account.id);
       if (grants.length > 0)
         createRole(
           this,
           name,
-          createTrustPrincipal(deployment, name, muster, account),
+          createTrustPrincipal(deployment, name, musterAccountId, account),
           grants,
           functionRoleName(deployment, name),
         );
@@ -47,11 +47,11 @@ export class AccessStack extends OwnStack {
 function createTrustPrincipal(
   deployment: DeploymentTarget,
   name: string,
-  muster: string,
+  musterAccountId: string,
   account: AccountConfig,
 ): PrincipalWithConditions {
-  return new PrincipalWithConditions(new AccountPrincipal(muster), {
-    ArnEquals: { 'aws:PrincipalArn': roleArn(PARTITION, muster, functionRoleName(deployment, name)) },
+  return new PrincipalWithConditions(new AccountPrincipal(musterAccountId), {
+    ArnEquals: { 'aws:PrincipalArn': roleArn(PARTITION, musterAccountId, functionRoleName(deployment, name)) },
     StringEquals: { 'sts:ExternalId': account.externalId },
   });
 }

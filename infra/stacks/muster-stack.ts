@@ -72,7 +72,7 @@ export class MusterStack extends OwnStack {
     new RunbookBucket(this, deployment, deployment.region);
     const leases = deployment.config.deployment.reserveConcurrency ? undefined : addLeaseTable(this, deployment);
     const secretArns = createSecrets(this, deployment);
-    const dropped = createDeadLetterQueue(this, deployment);
+    const droppedQueue = createDeadLetterQueue(this, deployment);
     const machines = KINDS.map((kind) => new MusterMachine(this, MACHINE_IDS[kind], deployment, kind));
     const streamArn = store.table.tableStreamArn;
     if (streamArn === undefined) throw new Error('the ledger’s table has no stream');
@@ -80,13 +80,13 @@ export class MusterStack extends OwnStack {
     const experimentTemplateArns = templates.map(([, id]) =>
       arn('fis', deployment.region, `experiment-template/${id}`),
     );
-    const own: OwnArns = {
+    const ownArns: OwnArns = {
       secretArns,
       macKeyArn: store.macKey.keyArn,
       dataKeyArn: store.dataKey.keyArn,
       streamArn,
       archiveArn: store.archive.bucketArn,
-      droppedQueueArn: dropped.queueArn,
+      droppedQueueArn: droppedQueue.queueArn,
       ...(templates.length > 0 && { experimentTemplateArns }),
     };
     const { topic } = new AlarmTopic(this, 'Pages', topicName(deployment));
@@ -100,9 +100,9 @@ export class MusterStack extends OwnStack {
     };
     const functions = new Map<string, LambdaFunction>();
     const getFunction = (name: string): LambdaFunction => {
-      const found = functions.get(name);
-      if (found === undefined) throw new Error(`core/operations/functions.ts has no function ${name}`);
-      return found;
+      const lambdaFunction = functions.get(name);
+      if (lambdaFunction === undefined) throw new Error(`core/operations/functions.ts has no function ${name}`);
+      return lambdaFunction;
     };
     const failureTargets: [CfnEventInvokeConfig, string][] = [];
     for (const spec of FUNCTIONS) {
@@ -110,10 +110,10 @@ export class MusterStack extends OwnStack {
       const { lambda, events } = new MusterFunction(this, toPascalCase(spec.name), {
         deployment,
         spec,
-        grants: getFunctionGrants(spec, deployment, own),
+        grants: getFunctionGrants(spec, deployment, ownArns),
         roleName: functionRoleName(deployment, spec.name),
         environment: { ...environment, ...ownVariables },
-        ...(isAsynchronous(spec) ? { givenUpTo: getFailureDestination(deployment, spec, dropped) } : {}),
+        ...(isAsynchronous(spec) ? { givenUpTo: getFailureDestination(deployment, spec, droppedQueue) } : {}),
       });
       functions.set(spec.name, lambda);
       if (leases !== undefined && needsLease(spec, deployment.config)) lambda.node.addDependency(leases);
@@ -127,7 +127,7 @@ export class MusterStack extends OwnStack {
       addStreamMapping(this, `${toPascalCase(name)}Stream`, {
         lambda: getFunction(name),
         streamArn,
-        droppedTo: dropped.queueArn,
+        droppedTo: droppedQueue.queueArn,
       });
     }
     allowRelayFromHome(this, inOwnAccount, getFunction('relay'));
@@ -135,11 +135,11 @@ export class MusterStack extends OwnStack {
     subscribeToAurora(this, inOwnAccount, deployment.region, topic);
     const { runbook } = props;
     const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook });
-    addOperationalAlarms(alarms, { deployment, dropped });
+    addOperationalAlarms(alarms, { deployment, dropped: droppedQueue });
     addAlarmRule(this, deployment, getFunction('watch'));
-    if (deployment.config.deployment.webhooks) addWebhook(this, { deployment, own, environment, alarms });
+    if (deployment.config.deployment.webhooks) addWebhook(this, { deployment, own: ownArns, environment, alarms });
     if (deployment.config.deployment.dashboard)
-      addDashboard(this, { deployment, alarms: alarms.alarms, machines, dropped, runbook });
+      addDashboard(this, { deployment, alarms: alarms.alarms, machines, dropped: droppedQueue, runbook });
     const url = addReceiverUrl(this, getFunction('slack'), props.warm);
     getFunction(SELF_TEST).addEnvironment('MUSTER_RECEIVER_URL', url);
     const addOutput = (id: string, value: string, description: string) =>
@@ -158,14 +158,14 @@ export class MusterStack extends OwnStack {
 }
 
 function createDeadLetterQueue(scope: Construct, { prefix }: DeploymentTarget): Queue {
-  const dropped = new Queue(scope, 'Dropped', {
+  const droppedQueue = new Queue(scope, 'Dropped', {
     queueName: `${prefix}-dropped`,
     retentionPeriod: Duration.days(14),
     encryption: QueueEncryption.SQS_MANAGED,
     enforceSSL: true,
   });
-  acknowledgeNag(dropped, 'AwsSolutions-SQS3', 'It is where dropped events end: itself a dead-letter queue.');
-  return dropped;
+  acknowledgeNag(droppedQueue, 'AwsSolutions-SQS3', 'It is where dropped events end: itself a dead-letter queue.');
+  return droppedQueue;
 }
 
 /** The variables that every function has: the same as in the sandbox's deployment. A test compares the two. */
@@ -219,8 +219,8 @@ function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly
 }
 
 /** A function that informs people, or the queue that an alarm watches. */
-const getFailureDestination = (deployment: DeploymentTarget, spec: FunctionSpec, dropped: Queue): string =>
-  spec.onFailure === undefined ? dropped.queueArn : functionArn(deployment, spec.onFailure);
+const getFailureDestination = (deployment: DeploymentTarget, spec: FunctionSpec, droppedQueue: Queue): string =>
+  spec.onFailure === undefined ? droppedQueue.queueArn : functionArn(deployment, spec.onFailure);
 
 /** EventBridge Scheduler: a minute that is missed is not made up for. */
 function addSchedule(
@@ -277,15 +277,15 @@ function addExecutionRule(
 /** Topics at home may call the relay; their subscriptions are in home's own stack (home-stack.ts). */
 function allowRelayFromHome(scope: Construct, deployment: DeploymentTarget, relay: LambdaFunction): void {
   for (const region of listHomeRegions(deployment)) {
-    const allowed = {
+    const permission = {
       action: 'lambda:InvokeFunction',
       functionName: relay.functionName,
       sourceArn: arn('sns', region, homeTopicName(deployment)),
     };
-    new CfnPermission(scope, `Relay-${region}`, { ...allowed, principal: 'sns.amazonaws.com' });
+    new CfnPermission(scope, `Relay-${region}`, { ...permission, principal: 'sns.amazonaws.com' });
     // SNS developer guide, "Prerequisites for integrating Amazon SNS with Lambda functions across regions".
     if (isOptInRegion(region)) {
-      new CfnPermission(scope, `Relay-${region}-OptIn`, { ...allowed, principal: `sns.${region}.amazonaws.com` });
+      new CfnPermission(scope, `Relay-${region}-OptIn`, { ...permission, principal: `sns.${region}.amazonaws.com` });
     }
   }
 }

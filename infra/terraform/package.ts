@@ -42,16 +42,20 @@ export function writePackage(
       }) as IReusableStackSynthesizer,
     });
     const { muster, stop, others } = musterApp;
-    const withCode = new Set<Stack | undefined>([muster, stop, ...others.map((otherAccount) => otherAccount.stop)]);
+    const stacksWithCode = new Set<Stack | undefined>([
+      muster,
+      stop,
+      ...others.map((otherAccount) => otherAccount.stop),
+    ]);
     const stacks = listStacks(musterApp);
-    for (const stack of stacks.filter((candidate) => withCode.has(candidate)))
+    for (const stack of stacks.filter((candidate) => stacksWithCode.has(candidate)))
       new CfnParameter(stack, BUCKET_PARAMETER, { type: 'String', description: 'Has the archives of the folder code' });
     const assembly = musterApp.app.synth();
     for (const folder of ['templates', 'code']) {
       rmSync(join(out, folder), { recursive: true, force: true });
       mkdirSync(join(out, folder), { recursive: true });
     }
-    const packaged = stacks.map((stack) => writeStack(assembly, stack, withCode.has(stack), config, out));
+    const packaged = stacks.map((stack) => writeStack(assembly, stack, stacksWithCode.has(stack), config, out));
     writeFileSync(join(out, 'stacks.json'), `${JSON.stringify({ stacks: packaged }, null, 2)}\n`);
     // Not copied: an installed file may be read-only, and its copy could then not be replaced next time.
     writeFileSync(join(out, 'main.tf'), readFileSync(packagePath('infra/terraform/main.tf')));
@@ -73,11 +77,11 @@ function writeStack(
   if (limitProblem !== undefined) throw new Error(limitProblem);
   const file = `templates/${stack.artifactId}.json`;
   writeFileSync(join(out, file), template);
-  const other = config.account !== stack.account && /^\d{12}$/.test(stack.account) && stack.account;
+  const foreignAccount = config.account !== stack.account && /^\d{12}$/.test(stack.account) && stack.account;
   return {
     name: stack.stackName,
     region: stack.region,
-    account: other === false ? null : other,
+    account: foreignAccount === false ? null : foreignAccount,
     template: file,
     code: hasCode ? writeCode(assembly, stack, template, out) : [],
     bucketParameters: hasCode ? [BUCKET_PARAMETER] : [],

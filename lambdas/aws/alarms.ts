@@ -26,9 +26,9 @@ export async function observeAlarms(
   clientOptions: ClientOptions,
   names: readonly string[],
 ): Promise<AlarmsObservation> {
-  const found = names.length === 0 ? [] : await readAlarms(region, clientOptions, names);
+  const alarms = names.length === 0 ? [] : await readAlarms(region, clientOptions, names);
   return {
-    ringing: found.flatMap((alarm) => (alarm.StateValue === 'ALARM' ? [alarm.AlarmName ?? ''] : [])),
-    missing: names.filter((name) => !found.some((alarm) => alarm.AlarmName === name)),
+    ringing: alarms.flatMap((alarm) => (alarm.StateValue === 'ALARM' ? [alarm.AlarmName ?? ''] : [])),
+    missing: names.filter((name) => !alarms.some((alarm) => alarm.AlarmName === name)),
   };
 }

@@ -39,14 +39,14 @@ const getLogsClient = cachePerRegion(
 );
 
 export function buildClient(region: string, clientOptions: ClientOptions): BuildClient {
-  const builder = getCodeBuildClient(region, clientOptions);
+  const codeBuild = getCodeBuildClient(region, clientOptions);
   const listBuilds = async ({ project, operation, purpose }: BuildKey): Promise<readonly BuildObserved[]> => {
     // The newest 100: an operation's own builds are among them.
-    const { ids = [] } = await builder.send(
+    const { ids = [] } = await codeBuild.send(
       new ListBuildsForProjectCommand({ projectName: project, sortOrder: 'DESCENDING' }),
     );
     if (ids.length === 0) return [];
-    const { builds = [] } = await builder.send(new BatchGetBuildsCommand({ ids: ids.slice(0, 100) }));
+    const { builds = [] } = await codeBuild.send(new BatchGetBuildsCommand({ ids: ids.slice(0, 100) }));
     return builds
       .filter(
         (build) =>
@@ -61,11 +61,11 @@ export function buildClient(region: string, clientOptions: ClientOptions): Build
       return toObserved(result);
     },
     start: async ({ project, operation, purpose }, attemptNumber, variables = {}) => {
-      const all = { ...variables, [OPERATION_VARIABLE]: operation, [PURPOSE_VARIABLE]: purpose };
-      await builder.send(
+      const allVariables = { ...variables, [OPERATION_VARIABLE]: operation, [PURPOSE_VARIABLE]: purpose };
+      await codeBuild.send(
         new StartBuildCommand({
           projectName: project,
-          environmentVariablesOverride: Object.entries(all).map(([name, value]) => ({
+          environmentVariablesOverride: Object.entries(allVariables).map(([name, value]) => ({
             name,
             value,
             type: 'PLAINTEXT',

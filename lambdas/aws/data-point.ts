@@ -27,15 +27,17 @@ export async function readNewestPoints(
   selectors: readonly MetricSelector[],
   now_ms: number,
 ): Promise<readonly (DataPoint | undefined)[]> {
-  const all = await readMetricData(metrics, {
+  const results = await readMetricData(metrics, {
     StartTime: new Date(now_ms - 30 * 60_000),
     EndTime: new Date(now_ms),
     ScanBy: 'TimestampDescending',
     MetricDataQueries: selectors.flatMap(buildQueries),
   });
   return selectors.map((_, index) => {
-    const own = all.filter(({ Id }) => selectors.length === 1 || Id === `metric${index}` || Id === `found${index}`);
-    return findNewestPoint(own, now_ms);
+    const selectorResults = results.filter(
+      ({ Id }) => selectors.length === 1 || Id === `metric${index}` || Id === `found${index}`,
+    );
+    return findNewestPoint(selectorResults, now_ms);
   });
 }
 

@@ -27,7 +27,7 @@ export async function readCheckers(route53: Route53Api, HealthCheckId: string): 
 
 const POLL_MS = 5_000;
 /** The slowest check settles in 5 minutes: 10 results, 30 s apart. */
-export const SETTLES_WITHIN_MINUTES = 12;
+export const SETTLE_TIMEOUT_MINUTES = 12;
 
 export interface Timer {
   now_ms(): number;
@@ -44,7 +44,7 @@ export async function waitForStableStatus(
   { RequestInterval = 30, FailureThreshold = 3 }: HealthCheckConfig,
   timer: Timer,
 ): Promise<readonly CheckerReport[] | undefined> {
-  const until_ms = timer.now_ms() + SETTLES_WITHIN_MINUTES * 60_000;
+  const until_ms = timer.now_ms() + SETTLE_TIMEOUT_MINUTES * 60_000;
   let streak: Streak | undefined;
   while (timer.now_ms() < until_ms) {
     try {

@@ -21,7 +21,7 @@ export interface ListenerObserved {
 export interface ListenerClient {
   observe(arn: string): Promise<ListenerObserved>;
   /** Forwards everything to one target group. Twice is as once. */
-  forward(arn: string, targetGroupArn: string, others?: readonly string[]): Promise<void>;
+  forward(arn: string, targetGroupArn: string, idleGroupArns?: readonly string[]): Promise<void>;
   /** Writes an action that `observe` returned again. */
   restore(arn: string, action: Action): Promise<void>;
 }
@@ -30,21 +30,21 @@ export function listenerClient(region: string, clientOptions: ClientOptions): Li
   const elb = new ElasticLoadBalancingV2Client(createClientConfig(region, clientOptions));
   const defaultActions = async (arn: string): Promise<readonly Action[]> => {
     const answer = await elb.send(new DescribeListenersCommand({ ListenerArns: [arn] }));
-    const found = answer.Listeners?.[0]?.DefaultActions;
-    if (found === undefined) throw new Error(`the load balancer in ${region} answered without the listener ${arn}`);
-    return found;
+    const actions = answer.Listeners?.[0]?.DefaultActions;
+    if (actions === undefined) throw new Error(`the load balancer in ${region} answered without the listener ${arn}`);
+    return actions;
   };
   return {
     observe: async (arn) => {
-      const all = await defaultActions(arn);
-      return { ...toListenerObservation(all), action: sortActions(all).at(-1) };
+      const currentActions = await defaultActions(arn);
+      return { ...toListenerObservation(currentActions), action: sortActions(currentActions).at(-1) };
     },
     restore: async (arn, { Order: _, ...action }) => {
       const DefaultActions = replaceLastAction(await defaultActions(arn), action);
       await elb.send(new ModifyListenerCommand({ ListenerArn: arn, DefaultActions }));
     },
-    forward: async (arn, targetGroupArn, others) => {
-      const DefaultActions = withForwardAction(await defaultActions(arn), targetGroupArn, others);
+    forward: async (arn, targetGroupArn, idleGroupArns) => {
+      const DefaultActions = withForwardAction(await defaultActions(arn), targetGroupArn, idleGroupArns);
       await elb.send(new ModifyListenerCommand({ ListenerArn: arn, DefaultActions }));
     },
   };
@@ -55,32 +55,32 @@ const sortActions = (defaultActions: readonly Action[]): Action[] =>
   [...defaultActions].sort((a, b) => (a.Order ?? 0) - (b.Order ?? 0));
 
 export function toListenerObservation(defaultActions: readonly Action[]): ListenerObserved {
-  const last = sortActions(defaultActions).at(-1);
-  switch (last?.Type) {
+  const lastAction = sortActions(defaultActions).at(-1);
+  switch (lastAction?.Type) {
     case 'forward':
-      return toForwardObservation(last);
+      return toForwardObservation(lastAction);
     case 'fixed-response':
       return {
-        leads: `fixed-response ${last.FixedResponseConfig?.StatusCode ?? ''}`.trim(),
+        leads: `fixed-response ${lastAction.FixedResponseConfig?.StatusCode ?? ''}`.trim(),
         targetGroupArn: undefined,
       };
     case 'redirect': {
-      const { Host, Path } = last.RedirectConfig ?? {};
+      const { Host, Path } = lastAction.RedirectConfig ?? {};
       return { leads: `redirect to ${Host ?? ''}${Path ?? ''}`, targetGroupArn: undefined };
     }
     default:
-      return { leads: last?.Type ?? 'nothing', targetGroupArn: undefined };
+      return { leads: lastAction?.Type ?? 'nothing', targetGroupArn: undefined };
   }
 }
 
 function toForwardObservation(action: Action): ListenerObserved {
   const groups = action.ForwardConfig?.TargetGroups ?? [{ TargetGroupArn: action.TargetGroupArn, Weight: 1 }];
-  const used = groups.filter((group) => (group.Weight ?? 1) > 0);
-  const leads = groups.map((group) => `${group.TargetGroupArn ?? '?'} (weight ${group.Weight ?? 1})`).join(', ');
+  const weightedGroups = groups.filter((group) => (group.Weight ?? 1) > 0);
+  const groupsText = groups.map((group) => `${group.TargetGroupArn ?? '?'} (weight ${group.Weight ?? 1})`).join(', ');
   return {
-    leads: groups.length === 1 ? `forward to ${groups[0]?.TargetGroupArn ?? '?'}` : `forward to ${leads}`,
-    targetGroupArn: used.length === 1 ? used[0]?.TargetGroupArn : undefined,
-    groups: used.flatMap((group) => group.TargetGroupArn ?? []),
+    leads: groups.length === 1 ? `forward to ${groups[0]?.TargetGroupArn ?? '?'}` : `forward to ${groupsText}`,
+    targetGroupArn: weightedGroups.length === 1 ? weightedGroups[0]?.TargetGroupArn : undefined,
+    groups: weightedGroups.flatMap((group) => group.TargetGroupArn ?? []),
   };
 }
 
@@ -92,27 +92,29 @@ function toForwardObservation(action: Action): ListenerObserved {
 export function withForwardAction(
   defaultActions: readonly Action[],
   targetGroupArn: string,
-  others: readonly string[] = [],
+  idleGroupArns: readonly string[] = [],
 ): Action[] {
-  return replaceLastAction(defaultActions, createForwardAction(targetGroupArn, others));
+  return replaceLastAction(defaultActions, createForwardAction(targetGroupArn, idleGroupArns));
 }
 
-function replaceLastAction(defaultActions: readonly Action[], last: Action): Action[] {
-  const kept = sortActions(defaultActions)
+function replaceLastAction(defaultActions: readonly Action[], lastAction: Action): Action[] {
+  const authActions = sortActions(defaultActions)
     .slice(0, -1)
     .map((action) =>
       action.AuthenticateOidcConfig === undefined
         ? action
         : { ...action, AuthenticateOidcConfig: { ...action.AuthenticateOidcConfig, UseExistingClientSecret: true } },
     );
-  return [...kept, last].map((action, index) => (kept.length === 0 ? action : { ...action, Order: index + 1 }));
+  return [...authActions, lastAction].map((action, index) =>
+    authActions.length === 0 ? action : { ...action, Order: index + 1 },
+  );
 }
 
-function createForwardAction(targetGroupArn: string, others: readonly string[]): Action {
-  if (others.length === 0) return { Type: 'forward', TargetGroupArn: targetGroupArn };
+function createForwardAction(targetGroupArn: string, idleGroupArns: readonly string[]): Action {
+  if (idleGroupArns.length === 0) return { Type: 'forward', TargetGroupArn: targetGroupArn };
   const TargetGroups = [
     { TargetGroupArn: targetGroupArn, Weight: 100 },
-    ...others.map((TargetGroupArn) => ({ TargetGroupArn, Weight: 0 })),
+    ...idleGroupArns.map((TargetGroupArn) => ({ TargetGroupArn, Weight: 0 })),
   ];
   return { Type: 'forward', ForwardConfig: { TargetGroups } };
 }

@@ -46,20 +46,20 @@ const createIncompleteError = (why: string | undefined): Error =>
 
 /** A result with `PartialData` goes on in the next page, under the same id and label. */
 function appendPage(
-  before: readonly MetricDataResult[],
+  previous: readonly MetricDataResult[],
   page: readonly MetricDataResult[],
 ): readonly MetricDataResult[] {
-  const all = [...before];
+  const merged = [...previous];
   for (const result of page) {
-    const at = before.findIndex(
+    const partialIndex = previous.findIndex(
       (earlier) => earlier.StatusCode === 'PartialData' && earlier.Id === result.Id && earlier.Label === result.Label,
     );
-    const partial = before[at];
-    if (partial === undefined) all.push(result);
+    const partial = previous[partialIndex];
+    if (partial === undefined) merged.push(result);
     else {
       const Timestamps = [...(partial.Timestamps ?? []), ...(result.Timestamps ?? [])];
-      all[at] = { ...result, Timestamps, Values: [...(partial.Values ?? []), ...(result.Values ?? [])] };
+      merged[partialIndex] = { ...result, Timestamps, Values: [...(partial.Values ?? []), ...(result.Values ?? [])] };
     }
   }
-  return all;
+  return merged;
 }

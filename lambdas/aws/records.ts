@@ -38,10 +38,10 @@ export async function readRecordSets(
 ): Promise<readonly RecordSet[]> {
   const { hostedZoneId } = app.traffic;
   const client = route53Client(app, retryPolicy);
-  const found = await Promise.all(
+  const setsByName = await Promise.all(
     listRecordNames(app.traffic).map((name) => listRecordSetsByName(client, hostedZoneId, name)),
   );
-  return found.flat();
+  return setsByName.flat();
 }
 
 /** Also those that are not on all name servers yet (Route 53 API reference, ListResourceRecordSets). */
@@ -73,8 +73,8 @@ export async function writeRecordSets(
  * include resolvers.
  */
 export const PROPAGATION_S = 120;
-export const ROUTE_53_MS = 5_000;
+export const ROUTE_53_TIMEOUT_MS = 5_000;
 
 /** Route 53's control plane is in us-east-1. If users leave that region, nothing may depend on an answer from there. */
-export const getRoute53Retry = (leftRegion: string): RetryPolicy =>
-  leftRegion === ROUTE_53_REGION ? bestEffort(ROUTE_53_MS) : STANDARD_RETRY;
+export const getRoute53Retry = (sourceRegion: string): RetryPolicy =>
+  sourceRegion === ROUTE_53_REGION ? bestEffort(ROUTE_53_TIMEOUT_MS) : STANDARD_RETRY;

@@ -37,16 +37,18 @@ export async function readSeries(
         StartTime: new Date(start_ms),
         EndTime: new Date(now_ms),
         ScanBy: 'TimestampDescending',
-        MetricDataQueries: selectors.flatMap((selector, nth) =>
-          (selector.since_ms ?? now_ms - WINDOW_MS) === start_ms ? [buildQuery(selector, nth, now_ms - start_ms)] : [],
+        MetricDataQueries: selectors.flatMap((selector, queryIndex) =>
+          (selector.since_ms ?? now_ms - WINDOW_MS) === start_ms
+            ? [buildQuery(selector, queryIndex, now_ms - start_ms)]
+            : [],
         ),
       }),
     ),
   );
   const results = answers.flat();
-  return selectors.map((_, nth) =>
+  return selectors.map((_, queryIndex) =>
     results
-      .filter(({ Id }) => Id === `m${nth}`)
+      .filter(({ Id }) => Id === `m${queryIndex}`)
       .map(({ Values = [], Timestamps = [] }) =>
         Values.flatMap((value, index): MetricPoint[] => {
           const at = Timestamps[index];
@@ -63,11 +65,11 @@ export async function readSeriesGroups(
   selectors: readonly (readonly SeriesSelector[])[],
   now_ms: number,
 ): Promise<readonly (readonly Series[])[]> {
-  const all = await readSeries(metrics, selectors.flat(), now_ms);
+  const allSeries = await readSeries(metrics, selectors.flat(), now_ms);
   let at = 0;
   return selectors.map(({ length }) => {
     at += length;
-    return all.slice(at - length, at);
+    return allSeries.slice(at - length, at);
   });
 }
 
@@ -78,23 +80,23 @@ const choosePeriod_s = (span_ms: number): number =>
 
 function buildQuery(
   { namespace, name, dimensions, others = [], statistic, period_s }: SeriesSelector,
-  nth: number,
+  queryIndex: number,
   span_ms: number,
 ) {
-  const Id = `m${nth}`;
+  const Id = `m${queryIndex}`;
   const Period = period_s ?? choosePeriod_s(span_ms);
-  const named = Object.entries(dimensions);
+  const dimensionEntries = Object.entries(dimensions);
   if (others.length === 0) {
     const Metric = {
       Namespace: namespace,
       MetricName: name,
-      Dimensions: named.map(([Name, Value]) => ({ Name, Value })),
+      Dimensions: dimensionEntries.map(([Name, Value]) => ({ Name, Value })),
     };
     return { Id, MetricStat: { Metric, Period, Stat: statistic } } satisfies MetricDataQuery;
   }
   // CloudWatch user guide, "CloudWatch search expression syntax".
-  const schema = [namespace, ...named.map(([key]) => key), ...others].join(',');
-  const terms = named.map(([key, value]) => `${key}="${value}"`).join(' ');
+  const schema = [namespace, ...dimensionEntries.map(([key]) => key), ...others].join(',');
+  const terms = dimensionEntries.map(([key, value]) => `${key}="${value}"`).join(' ');
   const Expression = `SEARCH('{${schema}} MetricName="${name}" ${terms}', '${statistic}', ${Period})`;
   return { Id, Expression } satisfies MetricDataQuery;
 }

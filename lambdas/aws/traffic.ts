@@ -16,12 +16,12 @@ export async function observeTraffic(app: ApplicationConfig): Promise<Observed<T
   if (answers.length === 0) return unknown(`none of the resolvers ${verify.resolvers.join(', ')} answered`);
   const kinds = new Set(answers.map((answer) => answer.kind));
   const addresses = [...new Set(answers.flatMap((answer) => answer.addresses))].sort();
-  const [only] = kinds;
+  const [soleKind] = kinds;
   const hasSilentResolver = answers.length < perResolver.length;
   const isIncomplete = hasSilentResolver && isRoutedByLocation(app.traffic);
-  if (kinds.size === 1 && only !== undefined)
+  if (kinds.size === 1 && soleKind !== undefined)
     return known({
-      answer: only,
+      answer: soleKind,
       addresses,
       ...(isIncomplete && { isIncomplete }),
       ...(hasSilentResolver && { hasSilentResolver }),
@@ -105,8 +105,8 @@ export function classifyAddresses(
   addresses: readonly string[],
   { home, standby }: { readonly home: readonly string[]; readonly standby: readonly string[] },
 ): Answer {
-  const atStandby = addresses.some((a) => standby.includes(a));
-  const atHome = addresses.some((a) => home.includes(a));
-  if (atStandby && atHome) return 'mixed';
-  return atStandby ? 'standby' : atHome ? 'home' : 'neither';
+  const isAtStandby = addresses.some((a) => standby.includes(a));
+  const isAtHome = addresses.some((a) => home.includes(a));
+  if (isAtStandby && isAtHome) return 'mixed';
+  return isAtStandby ? 'standby' : isAtHome ? 'home' : 'neither';
 }

@@ -53,10 +53,10 @@ export async function resolveWith(
   type: AddressType = 'A',
 ): Promise<readonly string[]> {
   try {
-    const found = await queryDns(resolver, timeout_ms, (dns) =>
+    const addresses = await queryDns(resolver, timeout_ms, (dns) =>
       type === 'A' ? dns.resolve4(name) : dns.resolve6(name),
     );
-    return found.toSorted();
+    return addresses.toSorted();
   } catch (error) {
     const code = (error as { code?: unknown }).code;
     if (code === 'ENOTFOUND' || code === 'ENODATA') return [];
@@ -74,13 +74,13 @@ export async function resolveFirstAddress(
   timeout_ms: number,
 ): Promise<string | undefined> {
   const answers = resolvers.map((resolver) => resolveWith(resolver, name, timeout_ms));
-  const given = answers.map(async (answer) => {
+  const pendingAddresses = answers.map(async (answer) => {
     const [address] = await answer;
     if (address === undefined) throw new Error('no address');
     return address;
   });
-  const first = await Promise.any(given).catch(() => undefined);
-  if (first !== undefined) return first;
+  const firstAddress = await Promise.any(pendingAddresses).catch(() => undefined);
+  if (firstAddress !== undefined) return firstAddress;
   // One that says that there is no such name has answered.
   return Promise.any(answers).then(
     () => undefined,

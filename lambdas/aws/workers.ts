@@ -38,9 +38,9 @@ export function workerClient(region: string, side: Side, clientOptions: ClientOp
   const schedules = new SchedulerClient(settings);
   const lambda = new LambdaClient(settings);
 
-  const schedule = async (place: ScheduleRef): Promise<FetchedSchedule> => {
-    const found = await schedules.send(new GetScheduleCommand({ Name: place.name, GroupName: place.group }));
-    return { found, barred: findScheduleRoleMismatch(place, found, side) };
+  const schedule = async (ref: ScheduleRef): Promise<FetchedSchedule> => {
+    const definition = await schedules.send(new GetScheduleCommand({ Name: ref.name, GroupName: ref.group }));
+    return { found: definition, barred: findScheduleRoleMismatch(ref, definition, side) };
   };
 
   return {
@@ -63,8 +63,8 @@ export function workerClient(region: string, side: Side, clientOptions: ClientOp
     set: async (worker, enabled, now_ms) => {
       switch (worker.kind) {
         case 'eventbridge-rule': {
-          const place = { Name: worker[side].name, EventBusName: worker[side].bus };
-          await (enabled ? rules.send(new EnableRuleCommand(place)) : rules.send(new DisableRuleCommand(place)));
+          const ref = { Name: worker[side].name, EventBusName: worker[side].bus };
+          await (enabled ? rules.send(new EnableRuleCommand(ref)) : rules.send(new DisableRuleCommand(ref)));
           return;
         }
         case 'schedule': {
@@ -97,12 +97,16 @@ const toScheduleObservation = ({ found, barred }: FetchedSchedule): WorkerObserv
  * again, and Muster may pass only the one that `muster.yaml` names (EventBridge Scheduler, "Using identity-based
  * policies", `iam:PassRole`).
  */
-export function findScheduleRoleMismatch(place: ScheduleRef, found: GetScheduleOutput, side: Side): string | undefined {
-  const actualRole = parseRoleName(found.Target?.RoleArn);
-  if (actualRole === place.roleName) return undefined;
-  const schedule = `${place.group}/${place.name}`;
+export function findScheduleRoleMismatch(
+  ref: ScheduleRef,
+  definition: GetScheduleOutput,
+  side: Side,
+): string | undefined {
+  const actualRole = parseRoleName(definition.Target?.RoleArn);
+  if (actualRole === ref.roleName) return undefined;
+  const schedule = `${ref.group}/${ref.name}`;
   return (
-    `the schedule ${schedule} has the role ${actualRole ?? 'of no name'}, and muster.yaml says ${place.roleName}: ` +
+    `the schedule ${schedule} has the role ${actualRole ?? 'of no name'}, and muster.yaml says ${ref.roleName}: ` +
     `give it that role, or fix ${side}.roleName and deploy Muster again; meanwhile switch it by hand`
   );
 }
@@ -125,8 +129,12 @@ export function toWorkerObservation(raw: string | undefined): WorkerObserved {
  * (EventBridge Scheduler API reference). It leaves out a start that has passed. Scheduler refuses a start more than 5
  * minutes ago, and a schedule without one starts at once, which is what a passed start means.
  */
-export function toUpdateScheduleInput(found: GetScheduleOutput, enabled: boolean, now_ms: number): UpdateScheduleInput {
-  const { Name, ScheduleExpression, Target, FlexibleTimeWindow } = found;
+export function toUpdateScheduleInput(
+  definition: GetScheduleOutput,
+  enabled: boolean,
+  now_ms: number,
+): UpdateScheduleInput {
+  const { Name, ScheduleExpression, Target, FlexibleTimeWindow } = definition;
   if (
     Name === undefined ||
     ScheduleExpression === undefined ||
@@ -141,10 +149,10 @@ export function toUpdateScheduleInput(found: GetScheduleOutput, enabled: boolean
     CreationDate: _created,
     LastModificationDate: _modified,
     StartDate,
-    ...rest
-  } = found as GetScheduleOutput & { $metadata?: unknown };
+    ...otherFields
+  } = definition as GetScheduleOutput & { $metadata?: unknown };
   return {
-    ...rest,
+    ...otherFields,
     Name,
     ScheduleExpression,
     Target,

@@ -63,10 +63,11 @@ export async function getCredentials(
   const entry = getCacheEntry(account.id);
   const now_ms = Date.now();
   const { credentials } = entry;
-  const left_ms = (credentials?.expiration?.getTime() ?? 0) - now_ms;
-  if (credentials === undefined || left_ms < EXPIRY_MARGIN_MS) return withCredentialTimeout(wait_ms, renew(), account);
+  const remaining_ms = (credentials?.expiration?.getTime() ?? 0) - now_ms;
+  if (credentials === undefined || remaining_ms < EXPIRY_MARGIN_MS)
+    return withCredentialTimeout(wait_ms, renew(), account);
   // The old credentials are still valid, so the calls continue and a failed renewal is ignored.
-  if (left_ms < RENEW_BEFORE_MS && now_ms >= entry.renewAt_ms) renew().catch(() => undefined);
+  if (remaining_ms < RENEW_BEFORE_MS && now_ms >= entry.renewAt_ms) renew().catch(() => undefined);
   return credentials;
 }
 

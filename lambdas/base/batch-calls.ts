@@ -5,24 +5,24 @@
  */
 export function batchCalls<Input, Output>(
   maxBatchSize: number,
-  callBatch: (questions: readonly Input[]) => Promise<readonly (Output | Error)[]>,
-): (question: Input) => Promise<Output> {
-  let waiting: { readonly question: Input; readonly answer: (result: Output | PromiseLike<Output>) => void }[] = [];
+  callBatch: (inputs: readonly Input[]) => Promise<readonly (Output | Error)[]>,
+): (input: Input) => Promise<Output> {
+  let queue: { readonly question: Input; readonly answer: (result: Output | PromiseLike<Output>) => void }[] = [];
   const send = (): void => {
-    const all = waiting;
-    waiting = [];
-    for (let at = 0; at < all.length; at += maxBatchSize) {
-      const batch = all.slice(at, at + maxBatchSize);
-      const answers = callBatch(batch.map(({ question }) => question));
+    const queued = queue;
+    queue = [];
+    for (let offset = 0; offset < queued.length; offset += maxBatchSize) {
+      const batch = queued.slice(offset, offset + maxBatchSize);
+      const outputs = callBatch(batch.map(({ question }) => question));
       for (const [index, pending] of batch.entries())
-        pending.answer(answers.then((result) => unwrapResult(result[index])));
+        pending.answer(outputs.then((result) => unwrapResult(result[index])));
     }
   };
-  return (question) =>
-    new Promise((answer) => {
+  return (input) =>
+    new Promise((resolve) => {
       // Waits a moment, because callers that also wait for credentials ask some steps later.
-      if (waiting.length === 0) setTimeout(send, BATCH_WINDOW_MS);
-      waiting.push({ question, answer });
+      if (queue.length === 0) setTimeout(send, BATCH_WINDOW_MS);
+      queue.push({ question: input, answer: resolve });
     });
 }
 

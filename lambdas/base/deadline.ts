@@ -15,20 +15,20 @@ const MIN_TIMER_MS = 5;
 
 export function startDeadline(limit_ms: number): Deadline {
   const stopwatch = startStopwatch();
-  const left_ms = (): number => Math.max(0, limit_ms - stopwatch.waited_ms());
+  const remaining_ms = (): number => Math.max(0, limit_ms - stopwatch.waited_ms());
   const onExpiry = (expire: () => void): (() => void) => {
     let timer: NodeJS.Timeout;
     const wait = (): void => {
-      const own_ms = stopwatch.own_ms();
+      const cpuAtStart_ms = stopwatch.own_ms();
       timer = setTimeout(
-        () => (Math.min(stopwatch.own_ms() - own_ms, left_ms()) < MIN_TIMER_MS ? expire() : wait()),
-        left_ms(),
+        () => (Math.min(stopwatch.own_ms() - cpuAtStart_ms, remaining_ms()) < MIN_TIMER_MS ? expire() : wait()),
+        remaining_ms(),
       );
     };
     wait();
     return () => clearTimeout(timer);
   };
-  return { limit_ms, left_ms, onExpiry };
+  return { limit_ms, left_ms: remaining_ms, onExpiry };
 }
 
 /** Returns the result of `part`, or `instead` if the deadline passes first. `part` continues in the background. */

@@ -54,20 +54,24 @@ export const getThrottleCount = (): number => throttleCount;
  * and not the SDK's name for it.
  */
 export function toCallFailure(error: unknown, after_ms = 0): Failure {
-  const sdk = (error ?? {}) as SdkError;
-  const name = sdk.name ?? 'Error';
-  const status = sdk.$metadata?.httpStatusCode;
-  const text = sdk.says ?? `${name}: ${sdk.message ?? ''}`.trim();
+  const sdkError = (error ?? {}) as SdkError;
+  const name = sdkError.name ?? 'Error';
+  const status = sdkError.$metadata?.httpStatusCode;
+  const text = sdkError.says ?? `${name}: ${sdkError.message ?? ''}`.trim();
   if (THROTTLE_PATTERN.test(name)) {
     throttleCount += 1;
     return { kind: 'throttled', code: name, text };
   }
   // An adapter threw this error for an answer that it cannot use.
-  if (status === undefined && name === 'Error' && sdk.code === undefined) {
-    return { kind: 'failing', ...(sdk.reason === undefined ? {} : { code: sdk.reason }), text: sdk.message ?? name };
+  if (status === undefined && name === 'Error' && sdkError.code === undefined) {
+    return {
+      kind: 'failing',
+      ...(sdkError.reason === undefined ? {} : { code: sdkError.reason }),
+      text: sdkError.message ?? name,
+    };
   }
   if (status === undefined || name === 'TimeoutError')
-    return { kind: 'silent', text: sdk.says ?? formatNoAnswer(after_ms) };
+    return { kind: 'silent', text: sdkError.says ?? formatNoAnswer(after_ms) };
   return status >= 500 ? { kind: 'failing', code: name, text } : { kind: 'refused', code: name, text };
 }
 

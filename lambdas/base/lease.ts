@@ -34,17 +34,17 @@ export function withLease<Event>(
     const lease = createLease(getDynamoClient(region, STANDARD_RETRY), table, context.functionName);
     const until_ms = Date.now() + context.getRemainingTimeInMillis() + CLOCK_MARGIN_MS;
     const deadline_ms = Date.now() + Number(wait_s) * 1000;
-    let taken = await lease.holdUntil(until_ms);
-    while (taken === undefined) {
+    let acquisition = await lease.holdUntil(until_ms);
+    while (acquisition === undefined) {
       if (Date.now() >= deadline_ms) {
         const text = `another ${context.functionName} still runs after ${wait_s} s`;
         if (whenBusy === 'fail') throw new Error(text);
         return logInfo(`${text}: this run is left out`);
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-      taken = await lease.holdUntil(until_ms);
+      acquisition = await lease.holdUntil(until_ms);
     }
-    if (taken.from !== lastHolder) forget?.();
+    if (acquisition.from !== lastHolder) forget?.();
     lastHolder = lease.holder;
     try {
       await run(event as Event);

@@ -18,11 +18,11 @@ const readEventLoopUsage = () => performance.eventLoopUtilization?.() ?? { activ
 
 export function startStopwatch(): Stopwatch {
   const began_ms = Date.now();
-  const began = readEventLoopUsage();
-  const own_ms = (): number => {
-    const now = readEventLoopUsage();
-    const [active_ms, idle_ms] = [now.active - began.active, now.idle - began.idle];
+  const startUsage = readEventLoopUsage();
+  const cpu_ms = (): number => {
+    const usage = readEventLoopUsage();
+    const [active_ms, idle_ms] = [usage.active - startUsage.active, usage.idle - startUsage.idle];
     return Date.now() - began_ms > active_ms + idle_ms + DRIFT_MS ? 0 : Math.min(MAX_CPU_MS, Math.round(active_ms));
   };
-  return { own_ms, waited_ms: () => Math.max(0, Date.now() - began_ms - own_ms()) };
+  return { own_ms: cpu_ms, waited_ms: () => Math.max(0, Date.now() - began_ms - cpu_ms()) };
 }

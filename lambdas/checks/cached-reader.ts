@@ -59,7 +59,7 @@ export function createCachedReader({
 }: ReaderOptions): CachedReader {
   const cache = new Map<string, Promise<unknown>>();
   const failuresByService = new Map<string, number>();
-  let calls = 0;
+  let callCount = 0;
 
   const call = async (request: ReadRequest<unknown>): Promise<unknown> => {
     const { action, region, endpoint, input } = request;
@@ -69,7 +69,7 @@ export function createCachedReader({
     if (Date.now() > until_ms) throw createOutOfTimeError();
     if ((failuresByService.get(key) ?? 0) >= MAX_CONSECUTIVE_TIMEOUTS)
       throw createSilentError(service, region, retry(region));
-    calls += 1;
+    callCount += 1;
     try {
       const answer = await send(request);
       failuresByService.delete(key);
@@ -99,15 +99,15 @@ export function createCachedReader({
     });
     const parsed = v.safeParse(answer, response);
     if (parsed.success) return parsed.output;
-    const what = `the answer of ${action} in ${region} lacks what it should have (${parsed.issues[0].message})`;
+    const problem = `the answer of ${action} in ${region} lacks what it should have (${parsed.issues[0].message})`;
     throw new ReadError(
       'nonsense',
       `${action}@${region}`,
-      what,
+      problem,
       `see what it answers: ${toCliCommand(action)} --region ${region}`,
     );
   };
-  return { read, calls: () => calls };
+  return { read, calls: () => callCount };
 }
 
 interface FailedRead {
@@ -119,15 +119,15 @@ interface FailedRead {
 
 function toReadError(error: unknown, failure: Failure, { action, region, input, fix }: FailedRead): ReadError {
   const [service = ''] = action.split(':');
-  const place = `${action}@${region}`;
-  if (isDenied(error)) return new ReadError('denied', place, `no permission for ${action} in ${region}`, fix);
+  const errorId = `${action}@${region}`;
+  if (isDenied(error)) return new ReadError('denied', errorId, `no permission for ${action} in ${region}`, fix);
   if (isNotFoundError(error)) {
     const resourceName = Object.values(input)
       .flat()
       .find((value) => typeof value === 'string');
     return new ReadError(
       'absent',
-      `${place} ${String(resourceName)}`,
+      `${errorId} ${String(resourceName)}`,
       `there is no ${String(resourceName)} in ${region} (${action})`,
       'correct its name in muster.yaml, or create it',
     );
@@ -135,7 +135,7 @@ function toReadError(error: unknown, failure: Failure, { action, region, input, 
   if (failure.kind !== 'refused') return createSilentError(service, region, fix);
   return new ReadError(
     'silent',
-    `${place} ${failure.code}`,
+    `${errorId} ${failure.code}`,
     `${action} in ${region} was refused: ${failure.code}`,
     fix,
   );

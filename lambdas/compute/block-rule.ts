@@ -68,10 +68,10 @@ export function blockRuleClient(
     const configuredGroups = listConfiguredGroups(app, region);
     const isAllKnown = rules.every(({ groups }) => groups.every((group) => configuredGroups.includes(group)));
     // Blue/green deployments lead users to groups that muster.yaml does not name.
-    const own = isAllKnown
+    const ownGroups = isAllKnown
       ? configuredGroups
       : [...configuredGroups, ...(await listDeployedGroups(app, region, clientOptions))];
-    return planBlockRules(listener, rules, own, neighbours);
+    return planBlockRules(listener, rules, ownGroups, neighbours);
   };
   return {
     observe: async (arn) => {
@@ -80,13 +80,13 @@ export function blockRuleClient(
     },
     close: async (listener) => {
       for (const { priority, conditions } of (await planRules(listener)).missing) {
-        const answer = { StatusCode: '503', ContentType: 'text/plain', MessageBody: formatBlockBody(record) };
+        const fixedResponse = { StatusCode: '503', ContentType: 'text/plain', MessageBody: formatBlockBody(record) };
         await elb.send(
           new CreateRuleCommand({
             ListenerArn: listener,
             Priority: priority,
             Conditions: [...conditions],
-            Actions: [{ Type: 'fixed-response', FixedResponseConfig: answer }],
+            Actions: [{ Type: 'fixed-response', FixedResponseConfig: fixedResponse }],
           }),
         );
       }
@@ -115,8 +115,8 @@ export const planBlocksFromConfig = (
 
 /** Rules of earlier versions name no application. They exist only on listeners with a single application. */
 const isOurRule = (rule: Rule, record: string): boolean =>
-  rule.Actions?.some(({ FixedResponseConfig: answer }) => {
-    const [, ownerHost] = new RegExp(`${FENCE_MARKER}(?: ([^)]+))?`).exec(answer?.MessageBody ?? '') ?? [
+  rule.Actions?.some(({ FixedResponseConfig: fixedResponse }) => {
+    const [, ownerHost] = new RegExp(`${FENCE_MARKER}(?: ([^)]+))?`).exec(fixedResponse?.MessageBody ?? '') ?? [
       undefined,
       null,
     ];

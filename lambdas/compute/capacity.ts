@@ -14,7 +14,7 @@ export interface CapacityClient {
    * balancer did not tell. `last` is an observation from a moment ago. It saves reading the bounds of scaling again, which only
    * Muster or a person changes.
    */
-  observeCount(service: ServiceConfig, last?: ServiceObserved): Promise<ServiceObserved>;
+  observeCount(service: ServiceConfig, previous?: ServiceObserved): Promise<ServiceObserved>;
   /**
    * Observes a service in a region that is left, where only some APIs may answer. Returns every task and instance that
    * still exists, and the scaling if it can be read. It does not ask the load balancer.
@@ -37,18 +37,21 @@ export function capacityClient(region: string, side: Side, clientOptions: Client
   const clientFor = (service: ServiceConfig) => getComputeClient(service, region, side, clientOptions);
   return {
     observe: (service) => clientFor(service).observe('all'),
-    observeCount: (service, last) => clientFor(service).observe('count', last),
+    observeCount: (service, previous) => clientFor(service).observe('count', previous),
     observeRemaining: (service) => clientFor(service).observe('left'),
     set: (service, capacity) => clientFor(service).set(capacity),
     setBounds: (service, bounds) => clientFor(service).setBounds(bounds),
     schedules: (service) => clientFor(service).schedules(),
     lastActivity: async (service, since_ms) => {
       const activities = await clientFor(service).activities(MAX_ACTIVITIES);
-      const found = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
+      const recent = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
       // Both services return the newest first. An activity that only carried out another's bounds explains less.
-      const explaining =
-        found.find((activity) => /scheduled action|alarm|policy|user request/i.test(activity.Cause ?? '')) ?? found[0];
-      return explaining === undefined ? undefined : shorten(`${explaining.Cause ?? explaining.Description ?? ''}`, 200);
+      const causingActivity =
+        recent.find((activity) => /scheduled action|alarm|policy|user request/i.test(activity.Cause ?? '')) ??
+        recent[0];
+      return causingActivity === undefined
+        ? undefined
+        : shorten(`${causingActivity.Cause ?? causingActivity.Description ?? ''}`, 200);
     },
   };
 }

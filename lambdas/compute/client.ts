@@ -6,7 +6,7 @@ import { tryCall } from '../base/errors.ts';
 
 /** What differs between the kinds of services: the calls for one of them, on one side of an application. */
 export interface ComputeClient {
-  observe(scope: ObservationScope, last?: ServiceObserved): Promise<ServiceObserved>;
+  observe(scope: ObservationScope, previous?: ServiceObserved): Promise<ServiceObserved>;
   /** Observes at least the counts, with one call for all services that share `batches`, if the API allows it. */
   observeInBatch(batches: Batches): Promise<ServiceObserved>;
   set(capacity: Capacity): Promise<void>;
@@ -18,7 +18,7 @@ export interface ComputeClient {
   readonly deployments: {
     listTargetGroups(): Promise<readonly string[]>;
     /** Returns the groups between which deployments move it, and whether they need each of them in the listener. */
-    findAlternates(configured: string): Promise<{ readonly groups: readonly string[]; readonly needsAll: boolean }>;
+    findAlternates(configuredArn: string): Promise<{ readonly groups: readonly string[]; readonly needsAll: boolean }>;
   } | null;
 }
 
@@ -63,11 +63,11 @@ export type ObservationScope = 'all' | 'count' | 'left';
 export function createOptionalReader(scope: ObservationScope) {
   const missing: { bounds?: string; health?: string } = {};
   return {
-    told: async <T>(what: keyof typeof missing, answer: Promise<T>): Promise<T | undefined> => {
+    told: async <T>(part: keyof typeof missing, answer: Promise<T>): Promise<T | undefined> => {
       if (scope === 'all') return answer;
       const result = await tryCall(answer);
       if (result.ok) return result.value;
-      missing[what] = result.failure.text;
+      missing[part] = result.failure.text;
       return undefined;
     },
     untold: () => (scope === 'count' && Object.keys(missing).length > 0 ? { untold: missing } : {}),

@@ -68,7 +68,7 @@ export interface DatabaseClient {
   readonly lagMetrics: readonly {
     readonly series: readonly SeriesSelector[];
     evaluate(
-      found: readonly Series[],
+      metricSeries: readonly Series[],
       clientOptions: ClientOptions,
     ): ReplicationFinding | undefined | Promise<ReplicationFinding | undefined>;
   }[];

@@ -36,11 +36,11 @@ export async function observeStores(
   const clientOptions = { from: getClientOptions(app, bestEffort(source_ms)), to: getClientOptions(app, targetRetry) };
   const { from } = direction;
   const read = (side: 'from' | 'to', getSelectors: (store: StoreConfig) => readonly SeriesSelector[]) => {
-    const all = tryCall(
+    const pendingSeries = tryCall(
       readSeriesGroups(getMetricsClient(direction[side], clientOptions[side]), stores.map(getSelectors), now_ms),
     );
     return (index: number) =>
-      all.then((result) => (result.ok ? known(result.value[index] ?? []) : toObserved<never>(result)));
+      pendingSeries.then((result) => (result.ok ? known(result.value[index] ?? []) : toObserved<never>(result)));
   };
   const failureSelector = (bucket: BucketConfig): SeriesSelector =>
     failureSeries(getBucketCopy(bucket, app, from), now_ms, since_ms);
@@ -56,8 +56,8 @@ export async function observeStores(
   const observeBucket = async (store: BucketConfig, index: number): Promise<StoreObserved> => {
     const copy = getBucketCopy(store, app, from);
     const sourceContext = { app, region: from, reach: clientOptions.from, now_ms };
-    const failed = sourceMetrics(index).then((found) =>
-      countFailedCopies(copy.source, failureSelector(store), found, sourceContext),
+    const failed = sourceMetrics(index).then((observedSeries) =>
+      countFailedCopies(copy.source, failureSelector(store), observedSeries, sourceContext),
     );
     const [source, lags] = await Promise.all([
       observeSourceBucket(copy, from, clientOptions.from, failed),

@@ -18,10 +18,10 @@ type Context = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>;
 
 /** Since when every check has passed, Unix milliseconds. A pause in which none was made ends the row. */
 function passingSince_ms({ operation, state }: Pick<Context, 'operation' | 'state'>): number | undefined {
-  const last = operation.notes.findLast(
+  const lastNote = operation.notes.findLast(
     ({ step, at }) => step === 'verify' && at >= getLastDecisionTime(operation, state),
   )?.note;
-  return last?.kind === 'checks-pass' ? Date.parse(last.since) : undefined;
+  return lastNote?.kind === 'checks-pass' ? Date.parse(lastNote.since) : undefined;
 }
 
 /** Returns how many checks in a row have passed, including the present one. */

@@ -11,6 +11,6 @@ export async function readKnownFaults(
   app: ApplicationConfig,
 ): Promise<readonly KnownFaults[]> {
   if (!app.watch || listStoresOfKind(app, 's3-bucket').length === 0) return [];
-  const [last] = await ledger.newest(ledger.watch(getFaultsStreamName(application)), 1);
-  return last?.event.type === 'copy-faults-observed' ? last.event.data.stores : [];
+  const [lastRecord] = await ledger.newest(ledger.watch(getFaultsStreamName(application)), 1);
+  return lastRecord?.event.type === 'copy-faults-observed' ? lastRecord.event.data.stores : [];
 }

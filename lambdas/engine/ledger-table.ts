@@ -22,9 +22,9 @@ interface StreamPosition {
 /** The ledger's table in one region. Every read is consistent. */
 export interface LedgerTable {
   /** Returns all records of a stream from this place on, in order. */
-  from(place: StreamPosition): Promise<readonly LedgerRecord[]>;
+  from(position: StreamPosition): Promise<readonly LedgerRecord[]>;
   /** Returns the newest records of a stream, at most `count`, oldest first. With `before`, only those ahead of it. */
-  newest(stream: Stream, count: number, before?: number): Promise<readonly LedgerRecord[]>;
+  newest(stream: Stream, count: number, beforeSeq?: number): Promise<readonly LedgerRecord[]>;
   /** Returns the items at these places, in no order, and the streams of which DynamoDB did not read all places. */
   at(
     positions: readonly StreamPosition[],
@@ -62,17 +62,17 @@ export function ledgerTable({ region, table: TableName }: Pick<Environment, 'reg
       } while (start !== undefined);
       return records;
     },
-    newest: async (stream, count, before) => {
+    newest: async (stream, count, beforeSeq) => {
       const values = { ':stream': { S: stream } };
-      const where =
-        before === undefined
+      const keyCondition =
+        beforeSeq === undefined
           ? { ...streamQuery, KeyConditionExpression: '#stream = :stream', ExpressionAttributeValues: values }
           : {
               ...positionQuery,
               KeyConditionExpression: '#stream = :stream AND #seq < :before',
-              ExpressionAttributeValues: { ...values, ':before': { N: String(before) } },
+              ExpressionAttributeValues: { ...values, ':before': { N: String(beforeSeq) } },
             };
-      const page = await dynamo.send(new QueryCommand({ ...where, ScanIndexForward: false, Limit: count }));
+      const page = await dynamo.send(new QueryCommand({ ...keyCondition, ScanIndexForward: false, Limit: count }));
       return (page.Items ?? []).map((item) => parseRecord(stream, item)).toReversed();
     },
     at: async (positions) => {
@@ -80,8 +80,8 @@ export function ledgerTable({ region, table: TableName }: Pick<Environment, 'reg
       const { Responses, UnprocessedKeys } = await dynamo.send(
         new BatchGetItemCommand({ RequestItems: { [TableName]: { Keys, ConsistentRead: true } } }),
       );
-      const unread = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
-      return { items: Responses?.[TableName] ?? [], unread: new Set(unread) };
+      const unprocessed = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
+      return { items: Responses?.[TableName] ?? [], unread: new Set(unprocessed) };
     },
     put: async ({ event, body, mac }) => {
       try {

@@ -40,7 +40,7 @@ export interface Ledger extends StreamNames {
   append(
     stream: Stream,
     decide: (records: readonly LedgerRecord[]) => NewEvent | undefined | Promise<NewEvent | undefined>,
-    reads?: 'newest-only',
+    readMode?: 'newest-only',
   ): Promise<{ readonly records: readonly LedgerRecord[]; readonly appended: LedgerRecord | undefined }>;
 }
 
@@ -67,21 +67,22 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
     ...createStreamNames(environment.region),
     read,
     readAll: async (streams, newer) => {
-      const all = await reader.readAll(streams);
-      return newer === undefined ? all.map(requireSupportedVersion) : all;
+      const recordsByStream = await reader.readAll(streams);
+      return newer === undefined ? recordsByStream.map(requireSupportedVersion) : recordsByStream;
     },
     newest: async (stream, count, before, newer) => {
       const records = await table.newest(stream, count, before);
       return newer === undefined ? requireSupportedVersion(records) : records;
     },
     isGenuine: (record) => verifyMac(kms, environment.macKeyId, record),
-    append: async (stream, decide, reads) => {
-      const keep = (records: readonly LedgerRecord[]) => (reads === undefined ? remember(stream, records) : records);
+    append: async (stream, decide, readMode) => {
+      const cacheRecords = (records: readonly LedgerRecord[]) =>
+        readMode === undefined ? remember(stream, records) : records;
       let before = cache.get(stream);
       for (let round = 0; round < MAX_APPEND_ATTEMPTS; round += 1) {
         // The condition on the place proves of what is appended that nothing came between. Nothing proves it of what is not.
         let records = requireSupportedVersion(
-          before ?? (await (reads === undefined ? read(stream) : table.newest(stream, 1))),
+          before ?? (await (readMode === undefined ? read(stream) : table.newest(stream, 1))),
         );
         let newEvent = await decide(records);
         if (newEvent === undefined && before !== undefined) {
@@ -95,12 +96,12 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
         const appended = { event, body, mac };
         const winner = await table.put(appended);
         if (winner === undefined) {
-          return { records: keep([...records, appended]), appended };
+          return { records: cacheRecords([...records, appended]), appended };
         }
         // After its first lost race, a writer goes on from the record that won. After more, it reads to the end of the
         // stream, which is faster than meeting each winner.
         const hasWinnerBody = round === 0 && winner['body'] !== undefined;
-        before = hasWinnerBody ? keep([...records, parseRecord(stream, winner)]) : undefined;
+        before = hasWinnerBody ? cacheRecords([...records, parseRecord(stream, winner)]) : undefined;
         // Without a random pause, all losers would return at the same instant, and all but one would lose again.
         await sleep(Math.random() * Math.min(MAX_BACKOFF_MS, 20 * 2 ** round));
       }
@@ -143,9 +144,9 @@ export async function tryLoadOperations(
   ids: readonly string[],
 ): Promise<readonly (Operation | undefined | Error)[]> {
   const streams = ids.flatMap((id) => [ledger.op(id), ledger.vote(id), ledger.abort(id)]);
-  const all = await ledger.readAll(streams, 'newer-too');
+  const recordsByStream = await ledger.readAll(streams, 'newer-too');
   return ids.map((id, index) => {
-    const [events = [], votes = [], aborts = []] = all.slice(3 * index, 3 * index + 3).map(toEvents);
+    const [events = [], votes = [], aborts = []] = recordsByStream.slice(3 * index, 3 * index + 3).map(toEvents);
     return foldIfSupported(id, events, votes, aborts);
   });
 }

@@ -53,16 +53,16 @@ export function findDuePage(
   const armed = planArmedPages(operation, round, rule);
   const stageMinutes = armed?.minutes ?? (isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes);
   const elapsed_minutes = (now_ms - Date.parse(round.askedAt)) / 60_000;
-  const stage = stageMinutes.filter((after) => elapsed_minutes >= after).length;
+  const stage = stageMinutes.filter((after_minutes) => elapsed_minutes >= after_minutes).length;
   if (stage <= round.paged) return undefined;
-  const after = stageMinutes[stage - 1] ?? 0;
+  const after_minutes = stageMinutes[stage - 1] ?? 0;
   const why =
-    after === 0
+    after_minutes === 0
       ? (postingProblem ??
         (isApprovedByMuster(operation)
           ? 'Muster cannot go on by itself'
           : 'the request before this one was not answered at all'))
-      : `the approval was not completed for ${after} ${after === 1 ? 'minute' : 'minutes'}`;
+      : `the approval was not completed for ${after_minutes} ${after_minutes === 1 ? 'minute' : 'minutes'}`;
   return { round: round.round, stage, stages: stageMinutes.length, why: armed?.why ?? why };
 }
 

@@ -28,8 +28,8 @@ export async function readPlacement(ledger: Ledger, application: string): Promis
 
 /** Returns what the watch knows of the start of an outage, for a plan. A plan does without it if the ledger fails. */
 export async function readOutageStart(ledger: Ledger, application: string, home: string): Promise<Topology['since']> {
-  const read = await tryCall(readPlacement(ledger, application));
-  const recorded = read.ok ? read.value : undefined;
+  const result = await tryCall(readPlacement(ledger, application));
+  const recorded = result.ok ? result.value : undefined;
   // Without an outage the watch records only changes, so a gap in its observations would not show.
   return recorded?.outage && { outage: recorded.outage.since, homeLost: recorded.lostSince[home] };
 }
@@ -48,11 +48,12 @@ export async function recordPlacement(
   await ledger.append(
     ledger.placement(application),
     (records) => {
-      const last = listPlacements(toEvents(records)).at(-1);
-      data = continueHistory(last, placement);
-      if (isArmed) data = { ...data, routedWhileUp: listRoutedWhileUp(last, placement) };
-      const isEvidence = isArmed && Object.keys(data.lostSince).length > 0 && placement.at > (last?.placement.at ?? '');
-      return isEvidence || isWorthRecording(last, placement)
+      const previous = listPlacements(toEvents(records)).at(-1);
+      data = continueHistory(previous, placement);
+      if (isArmed) data = { ...data, routedWhileUp: listRoutedWhileUp(previous, placement) };
+      const isEvidence =
+        isArmed && Object.keys(data.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
+      return isEvidence || isWorthRecording(previous, placement)
         ? { type: 'placement-observed', by: 'muster', data }
         : undefined;
     },

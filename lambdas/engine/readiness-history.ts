@@ -25,16 +25,16 @@ export const getLatestReadiness = (states: readonly ReadinessSnapshot[]): Readin
 
 /** Returns when the last check of all applications ended, UTC, ISO 8601. Undefined if there was none. */
 export async function readLastCheckTime(ledger: Ledger): Promise<string | undefined> {
-  const [last] = await ledger.newest(ledger.ready(READINESS_RUNS_STREAM), 1);
-  return last?.event.at;
+  const [lastRecord] = await ledger.newest(ledger.ready(READINESS_RUNS_STREAM), 1);
+  return lastRecord?.event.at;
 }
 
 /** Returns when the last check ended, and what it noted of an application. */
 export async function readLastRun(ledger: Ledger, application: string) {
-  const [last] = await ledger.newest(ledger.ready(READINESS_RUNS_STREAM), 1);
-  const data = last?.event.type === 'readiness-looked' ? last.event.data : undefined;
+  const [lastRecord] = await ledger.newest(ledger.ready(READINESS_RUNS_STREAM), 1);
+  const data = lastRecord?.event.type === 'readiness-looked' ? lastRecord.event.data : undefined;
   return {
-    at: last?.event.at,
+    at: lastRecord?.event.at,
     tables: (data?.tables ?? []).filter((table) => table.application === application),
     samples: data?.load?.find((load) => load.application === application)?.services ?? [],
     homeInstance: data?.homeInstances?.[application],

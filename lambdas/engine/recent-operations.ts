@@ -49,19 +49,19 @@ async function readLockEntries(
   ledger: Ledger,
   application: string,
   max: number,
-  before?: number,
+  beforeSeq?: number,
 ): Promise<LockEntry[]> {
   // The lock's stream holds nothing else, so the newest of it are the newest operations.
-  const found = (await ledger.newest(ledger.app(application), max, before)).flatMap(({ event }) =>
+  const entries = (await ledger.newest(ledger.app(application), max, beforeSeq)).flatMap(({ event }) =>
     event.type === 'operation-started' ? [{ id: event.data.operation, at: event.at, seq: event.seq }] : [],
   );
-  return found.toReversed();
+  return entries.toReversed();
 }
 
 /** Newest first. An operation that cannot be read does not matter if a newer one decided where the application runs. */
-async function loadStartedOperations(ledger: Ledger, started: readonly LockEntry[]): Promise<readonly Operation[]> {
+async function loadStartedOperations(ledger: Ledger, lockEntries: readonly LockEntry[]): Promise<readonly Operation[]> {
   const loaded: Operation[] = [];
-  const ids = started.map(({ id }) => id);
+  const ids = lockEntries.map(({ id }) => id);
   for (const operation of await tryLoadOperations(ledger, ids)) {
     if (operation instanceof Error) {
       if (!loaded.some(isDecisive)) throw operation;
@@ -76,8 +76,8 @@ export async function loadRecentOperations(
   application: string,
   max = MAX_RECENT,
 ): Promise<RecentOperations> {
-  const started = await readLockEntries(ledger, application, max);
-  return { recent: await loadStartedOperations(ledger, started), lockedAt: started[0]?.at };
+  const lockEntries = await readLockEntries(ledger, application, max);
+  return { recent: await loadStartedOperations(ledger, lockEntries), lockedAt: lockEntries[0]?.at };
 }
 
 /** So many ids are read at once further back, and so many operations. */
@@ -100,13 +100,13 @@ export async function loadOperationsBackTo(
 ): Promise<RecentOperations> {
   const newest = await readLockEntries(ledger, application, first);
   const recent = [...(await loadStartedOperations(ledger, newest))];
-  let from = newest.at(-1)?.seq ?? 1;
-  while (from > 1 && !recent.some(isLast)) {
-    const older = await readLockEntries(ledger, application, IDS_PER_READ, from);
-    from = older.at(-1)?.seq ?? 1;
-    const counted = older.filter(({ id }) => counts(id));
-    for (let at = 0; at < counted.length && !recent.some(isLast); at += OPERATIONS_PER_READ)
-      recent.push(...(await loadStartedOperations(ledger, counted.slice(at, at + OPERATIONS_PER_READ))));
+  let oldestSeq = newest.at(-1)?.seq ?? 1;
+  while (oldestSeq > 1 && !recent.some(isLast)) {
+    const older = await readLockEntries(ledger, application, IDS_PER_READ, oldestSeq);
+    oldestSeq = older.at(-1)?.seq ?? 1;
+    const relevant = older.filter(({ id }) => counts(id));
+    for (let offset = 0; offset < relevant.length && !recent.some(isLast); offset += OPERATIONS_PER_READ)
+      recent.push(...(await loadStartedOperations(ledger, relevant.slice(offset, offset + OPERATIONS_PER_READ))));
   }
   return { recent, lockedAt: newest[0]?.at };
 }
@@ -122,6 +122,6 @@ export async function isStillNewest(ledger: Ledger, history: ApplicationHistory)
 
 /** Returns the operation that took the application's lock last, or undefined if none ever did. */
 export async function readNewestOperationId(ledger: Ledger, application: string): Promise<string | undefined> {
-  const [last] = toEvents(await ledger.newest(ledger.app(application), 1));
-  return last?.type === 'operation-started' ? last.data.operation : undefined;
+  const [lastEvent] = toEvents(await ledger.newest(ledger.app(application), 1));
+  return lastEvent?.type === 'operation-started' ? lastEvent.data.operation : undefined;
 }

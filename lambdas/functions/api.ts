@@ -58,8 +58,8 @@ const jsonResponse = (statusCode: number, value: object): UrlResponse => ({
 function parseSignedRequest({ body = '', isBase64Encoded = false }: UrlEvent): SignedRequest | undefined {
   const text = isBase64Encoded ? Buffer.from(body, 'base64').toString('utf8') : body;
   try {
-    const given = JSON.parse(text) as Partial<SignedRequest> | null;
-    const { body: signedBody, timestamp, signature, sessionToken } = given ?? {};
+    const parsedBody = JSON.parse(text) as Partial<SignedRequest> | null;
+    const { body: signedBody, timestamp, signature, sessionToken } = parsedBody ?? {};
     if (typeof signedBody !== 'string' || typeof timestamp !== 'string' || typeof signature !== 'string')
       return undefined;
     return {

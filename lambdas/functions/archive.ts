@@ -64,11 +64,11 @@ export function toArchiveObject(record: DynamoDBRecord): { readonly key: string;
   const { Keys, NewImage, OldImage } = record.dynamodb ?? {};
   const stream = Keys?.['stream']?.S ?? 'unknown';
   const seq = padSequence(Keys?.['seq']?.N ?? '0');
-  const what = (record.eventName ?? 'unknown').toLowerCase();
-  const mark = what === 'insert' ? '' : `-${record.eventID ?? ''}`;
+  const eventType = (record.eventName ?? 'unknown').toLowerCase();
+  const idSuffix = eventType === 'insert' ? '' : `-${record.eventID ?? ''}`;
   return {
-    key: `${archiveFolder(stream)}${seq}-${what}${mark}.json`,
-    body: JSON.stringify({ event: what, new: NewImage ?? null, old: OldImage ?? null }),
+    key: `${archiveFolder(stream)}${seq}-${eventType}${idSuffix}.json`,
+    body: JSON.stringify({ event: eventType, new: NewImage ?? null, old: OldImage ?? null }),
   };
 }
 
@@ -84,9 +84,9 @@ interface Archive {
  */
 async function archiveRecord({ s3, bucket }: Archive, record: DynamoDBRecord): Promise<string | undefined> {
   const { key, body } = toArchiveObject(record);
-  const put = (Key: string) => ({ Bucket: bucket, Key, Body: body, ContentType: 'application/json' });
+  const toPutInput = (Key: string) => ({ Bucket: bucket, Key, Body: body, ContentType: 'application/json' });
   try {
-    await s3.send(new PutObjectCommand({ ...put(key), IfNoneMatch: '*' }));
+    await s3.send(new PutObjectCommand({ ...toPutInput(key), IfNoneMatch: '*' }));
     return undefined;
   } catch (error) {
     // S3 identifies this error by its code (User Guide, "Conditional requests").
@@ -97,10 +97,11 @@ async function archiveRecord({ s3, bucket }: Archive, record: DynamoDBRecord): P
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: key, MaxKeys: 1 }));
   const tag = createHash('md5').update(body).digest('hex');
   if (Contents[0]?.ETag?.replaceAll('"', '') === tag) return undefined;
-  await s3.send(new PutObjectCommand(put(key.replace('.json', `-again-${record.eventID ?? ''}.json`))));
+  await s3.send(new PutObjectCommand(toPutInput(key.replace('.json', `-again-${record.eventID ?? ''}.json`))));
   return `INSERT at a place that was taken: ${key}`;
 }
 
-function reportTampering(where: readonly string[]): void {
-  if (where.length > 0) emitMetric(requireVariable('MUSTER_PREFIX'), 'LedgerChanged', where.length, { where });
+function reportTampering(locations: readonly string[]): void {
+  if (locations.length > 0)
+    emitMetric(requireVariable('MUSTER_PREFIX'), 'LedgerChanged', locations.length, { where: locations });
 }

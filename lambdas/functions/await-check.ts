@@ -2,7 +2,7 @@ import { Route53Client } from '@aws-sdk/client-route-53';
 import type { CloudFormationCustomResourceEvent } from 'aws-lambda';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import { respondToCloudFormation } from '../aws/custom-resource.ts';
-import { readHealthCheck, SETTLES_WITHIN_MINUTES, waitForStableStatus } from '../aws/health-check.ts';
+import { readHealthCheck, SETTLE_TIMEOUT_MINUTES, waitForStableStatus } from '../aws/health-check.ts';
 import { createClientConfig, STANDARD_RETRY, setUserAgentTag } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 
@@ -14,11 +14,11 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
   setUserAgentTag('await-check');
   const { RequestType, RequestId, StackId, LogicalResourceId, ResourceProperties } = event;
   const id = String(ResourceProperties['HealthCheckId']);
-  const found = await tryCall(RequestType === 'Delete' ? Promise.resolve(true) : hasData(id));
-  const isReady = found.ok && found.value;
-  const why = found.ok
-    ? `Route 53's checkers gave no steady result within ${SETTLES_WITHIN_MINUTES} minutes`
-    : found.failure.text.slice(0, 500);
+  const result = await tryCall(RequestType === 'Delete' ? Promise.resolve(true) : hasData(id));
+  const isReady = result.ok && result.value;
+  const why = result.ok
+    ? `Route 53's checkers gave no steady result within ${SETTLE_TIMEOUT_MINUTES} minutes`
+    : result.failure.text.slice(0, 500);
   await respondToCloudFormation(event.ResponseURL, {
     Status: isReady ? 'SUCCESS' : 'FAILED',
     ...(isReady

@@ -160,14 +160,14 @@ async function handleMoveBack(
   operation: string,
   inbound: InboundRequest,
 ): Promise<void> {
-  const found = await loadOperation(context.ledger, operation);
-  await runAsCommand(context, payload, found === undefined ? '/dr help' : formatReturnCommand(found), inbound);
+  const loaded = await loadOperation(context.ledger, operation);
+  await runAsCommand(context, payload, loaded === undefined ? '/dr help' : formatReturnCommand(loaded), inbound);
 }
 
 /** An old message may still show the button of an operation that is over. */
 function renderStopModal(kind: ReasonKind, operation: Operation, round: number): ModalView {
-  const tooLate = checkCanStop(operation, kind);
-  return tooLate === undefined ? renderReasonModal(kind, operation, round) : renderRefusalModal(tooLate);
+  const stopRefusal = checkCanStop(operation, kind);
+  return stopRefusal === undefined ? renderReasonModal(kind, operation, round) : renderRefusalModal(stopRefusal);
 }
 
 /** Gives a button that needs words its dialog. */

@@ -28,7 +28,7 @@ interface FlagRequest {
 /** An execution environment that was not asked for so long may have missed a failback. */
 const FLAG_CACHE_MS = 120_000;
 /** Until when a doubt counts as "the flag still exists". */
-let heldUntil_ms = 0;
+let flagCachedUntil_ms = 0;
 
 /**
  * Returns 200 while the flag exists, 404 if it is certainly absent, and 503 in doubt. The check is inverted: 200 sends
@@ -43,13 +43,13 @@ export async function handler({ rawPath }: FlagRequest): Promise<FlagResponse> {
     await s3.send(new HeadObjectCommand({ Bucket: requireVariable('FLAG_BUCKET'), Key: key }));
   } catch (error) {
     if (isNotFound(error)) {
-      heldUntil_ms = 0;
+      flagCachedUntil_ms = 0;
       return respond(404, 'home is active');
     }
     logError(`in doubt: ${String(error)}`);
-    if (Date.now() > heldUntil_ms) return respond(503, 'in doubt');
+    if (Date.now() > flagCachedUntil_ms) return respond(503, 'in doubt');
   }
-  heldUntil_ms = Date.now() + FLAG_CACHE_MS;
+  flagCachedUntil_ms = Date.now() + FLAG_CACHE_MS;
   return respond(200, 'the standby is active');
 }
 

@@ -23,18 +23,18 @@ export async function handler(): Promise<void> {
   const env = readEnvironment();
   const ledger = createLedger(env);
   const names = Object.keys(config.applications);
-  const { done: observation, failures } = await settleAll(
+  const { done: rehearsalHistory, failures } = await settleAll(
     names.map((name) => loadRehearsalHistory({ config, ledger }, name, today)),
   );
-  const due = observation.flatMap((history) => findDueReminder(config, history, today) ?? []);
+  const due = rehearsalHistory.flatMap((history) => findDueReminder(config, history, today) ?? []);
   if (due.length > 0) {
     const slack = createSlack(await readBotToken(env), config.slack.command, { retries: 0 });
     const deps: ReminderDependencies = { config, ledger, slack, today };
     const now = new Date(now_ms).toISOString();
-    const assignments = await assignPeople(deps, takeMostUrgent(due, MAX_REMINDERS_PER_MESSAGE), observation, now);
+    const assignments = await assignPeople(deps, takeMostUrgent(due, MAX_REMINDERS_PER_MESSAGE), rehearsalHistory, now);
     const reserved = await settleAll(
       assignments.flatMap((entry) => {
-        const history = observation.find(({ application }) => application === entry.application);
+        const history = rehearsalHistory.find(({ application }) => application === entry.application);
         return history === undefined ? [] : [reserveReminder(deps, history, toReminderEntry(entry, history))];
       }),
     );
@@ -49,16 +49,16 @@ export async function handler(): Promise<void> {
 
 const toReminderEntry = (
   entry: Omit<ReminderContent, 'passed' | 'measured' | 'openFindings'>,
-  observation: RehearsalHistory,
+  rehearsalHistory: RehearsalHistory,
 ): ReminderContent => {
-  const { passed, measured, openFindings } = observation;
+  const { passed, measured, openFindings } = rehearsalHistory;
   return { ...entry, passed, measured, openFindings };
 };
 
 async function settleAll<T>(
-  all: readonly Promise<T>[],
+  promises: readonly Promise<T>[],
 ): Promise<{ readonly done: readonly T[]; readonly failures: unknown[] }> {
-  const results = await Promise.allSettled(all);
+  const results = await Promise.allSettled(promises);
   return {
     done: results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : [])),
     failures: results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : [])),

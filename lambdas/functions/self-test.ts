@@ -56,20 +56,20 @@ interface SelfTestRun {
 
 /** Returns undefined if the whole operation worked, or else what failed. */
 async function runSelfTest(test: SelfTestRun): Promise<string | undefined> {
-  let refused: string | undefined;
+  let lastRefusal: string | undefined;
   const sent_ms = { request: Number.NEGATIVE_INFINITY, vote: Number.NEGATIVE_INFINITY };
-  const isDue = (what: keyof typeof sent_ms): boolean => Date.now() - sent_ms[what] >= RESEND_INTERVAL_MS;
+  const isDue = (sendKind: keyof typeof sent_ms): boolean => Date.now() - sent_ms[sendKind] >= RESEND_INTERVAL_MS;
   for (;;) {
     const current = await loadOperation(test.ledger, test.operation);
     if (current?.ended !== undefined) return current.ended.outcome === 'succeeded' ? undefined : current.ended.why;
     const elapsed_ms = Date.now() - test.began_ms;
     if (current === undefined && elapsed_ms > REQUEST_LIMIT_MS) {
-      return `the request never reached the ledger: ${refused ?? 'the receiver took it, and command did nothing'}`;
+      return `the request never reached the ledger: ${lastRefusal ?? 'the receiver took it, and command did nothing'}`;
     }
     if (elapsed_ms > LIMIT_MS) return `it did not end within ${LIMIT_MS / 60_000} minutes`;
     if (current === undefined && isDue('request')) {
       sent_ms.request = Date.now();
-      refused = await sendSelfTestCommand(test.receiver, test.at_s, test.triggerId);
+      lastRefusal = await sendSelfTestCommand(test.receiver, test.at_s, test.triggerId);
     }
     if (current !== undefined && needsApproval(current) && isDue('vote')) {
       sent_ms.vote = Date.now();

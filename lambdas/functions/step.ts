@@ -56,7 +56,7 @@ import { verify } from '../steps/verify/step.ts';
 type StepFunction = (input: StepInput, deps: PollDependencies & PagingDependencies) => Promise<StepResult>;
 
 const toStepFunction =
-  <Seen, Action, Data>(step: Step<Seen, Action, Data>): StepFunction =>
+  <Observation, Action, Data>(step: Step<Observation, Action, Data>): StepFunction =>
   (input, deps) =>
     pollStep(step, input, deps);
 

@@ -30,19 +30,19 @@ export async function handler(record: FailureRecord): Promise<void> {
   setUserAgentTag('undelivered');
   const inbound = record.requestPayload;
   const env = readEnvironment();
-  const lost = parseUndelivered(record, await readSigningSecret(env));
-  if (lost === undefined) {
+  const undelivered = parseUndelivered(record, await readSigningSecret(env));
+  if (undelivered === undefined) {
     logInfo('not reported: it is not a recent request of our Slack app');
     return;
   }
   const slack = createSlack(await readBotToken(env), config.slack.command);
   if (inbound.kind !== 'submission' && inbound.viewId !== undefined) {
-    const why = lost.ran ? 'Muster failed while it worked on it' : 'it waited too long';
+    const why = undelivered.ran ? 'Muster failed while it worked on it' : 'it waited too long';
     const view = renderRefusalModal(refuse('not-delivered', { why }));
     // The dialog may be closed by now, so the message in the channel is the one that counts.
     await slack.viewsUpdate(inbound.viewId, view);
   }
-  const posted = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(lost));
+  const posted = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(undelivered));
   if (!posted.ok) throw new Error(`Slack did not take the message: ${JSON.stringify(posted.failure)}`);
 }
 

@@ -31,12 +31,12 @@ export function planChoices(
   if (isRefusal(proposed)) return proposed;
   const { method } = proposed.plan.database;
   if (getMoveRules(proposed.plan).call === null) return [proposed];
-  const others = getPlanner(kind)
+  const alternatives = getPlanner(kind)
     .methods.filter((choice) => choice !== method)
     .map(plan);
   return [
     proposed,
-    ...others.flatMap((other) => (isRefusal(other) || other.plan.database.method === method ? [] : [other])),
+    ...alternatives.flatMap((other) => (isRefusal(other) || other.plan.database.method === method ? [] : [other])),
   ];
 }
 

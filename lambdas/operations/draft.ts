@@ -85,11 +85,12 @@ async function planDraft(
       planChoices(kind, application, app, { ...observedTopology, ...history }, terms, isLiveDrill),
       holder,
     );
-  const first = planFrom(topology);
+  const firstChoices = planFrom(topology);
   // One time-out is no reason to refuse a failback.
-  const shouldResample = isRefusal(first) && first.code === 'home-unreachable' && topology.noAccess === undefined;
+  const shouldResample =
+    isRefusal(firstChoices) && firstChoices.code === 'home-unreachable' && topology.noAccess === undefined;
   if (shouldResample) for await (const later of resampleHome(application, app, topology, observe)) topology = later;
-  const choices = shouldResample ? planFrom(topology) : first;
+  const choices = shouldResample ? planFrom(topology) : firstChoices;
   if (isRefusal(choices)) return choices;
   const recheck: PlannedDraft['recheck'] = async (onChange) => {
     let [shownChoice] = choices;
@@ -128,11 +129,11 @@ export async function recordDraft(
  * without it.
  */
 async function readReadiness({ ledger }: Dependencies, application: string): Promise<ReadinessNotice | undefined> {
-  const known = await tryCall(
+  const readResult = await tryCall(
     Promise.all([readReadinessHistory(ledger, application, 1), readLastRun(ledger, application)]),
   );
-  if (!known.ok) return undefined;
-  const [states, { at: lookedAt, tables }] = known.value;
+  if (!readResult.ok) return undefined;
+  const [states, { at: lookedAt, tables }] = readResult.value;
   return {
     ...toReadinessNotice(getLatestReadiness(states), lookedAt ?? null),
     ...(tables.length === 0 ? {} : { tables }),
@@ -172,10 +173,10 @@ function withHolderWarning(choices: PlanChoices | Refusal, holder: Operation | u
   const notice = isMove(holder.plan)
     ? `This request ends the paused ${holder.plan.kind}. Its changes stay (${holder.id}).`
     : `This ends the rehearsal that runs now. The move does not wait for its clean-up (${holder.id}).`;
-  const [first, ...rest] = choices.map((choice): PlanChoice => {
+  const [firstChoices, ...otherChoices] = choices.map((choice): PlanChoice => {
     const { facts } = choice;
     const warnings = [notice, ...(facts.warnings ?? [])];
     return { ...choice, facts: { ...facts, notices: [notice, ...facts.notices], warnings } };
   });
-  return first === undefined ? choices : [first, ...rest];
+  return firstChoices === undefined ? choices : [firstChoices, ...otherChoices];
 }

@@ -14,7 +14,7 @@ import { observeFlag } from '../plan/observe-flag.ts';
 
 /** Returns what a plan needs from the ledger, beside the observation of both regions. */
 export async function readHistory(ledger: Ledger, application: string, app: ApplicationConfig, kind: OperationKind) {
-  const [moved, since, knownFaults, lastRun] = await Promise.all([
+  const [lastMove, since, knownFaults, lastRun] = await Promise.all([
     readLastMove(ledger, application, app, kind),
     readOutageStart(ledger, application, app.home),
     readKnownFaults(ledger, application, app),
@@ -23,7 +23,7 @@ export async function readHistory(ledger: Ledger, application: string, app: Appl
   ]);
   const samples = lastRun.known ? known(lastRun.value.samples) : lastRun;
   return {
-    ...moved,
+    ...lastMove,
     since,
     knownFaults,
     samples,

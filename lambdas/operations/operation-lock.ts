@@ -57,10 +57,10 @@ export async function acquireLock(
   let holder: Operation | undefined;
   await deps.ledger.append(deps.ledger.app(application), async (records) => {
     holder = undefined;
-    const last = records.findLast((record) => record.event.type === 'operation-started')?.event;
-    if (last?.type === 'operation-started') {
-      if (last.data.operation === operation) return undefined;
-      const running = await loadOperation(deps.ledger, last.data.operation);
+    const lastStart = records.findLast((record) => record.event.type === 'operation-started')?.event;
+    if (lastStart?.type === 'operation-started') {
+      if (lastStart.data.operation === operation) return undefined;
+      const running = await loadOperation(deps.ledger, lastStart.data.operation);
       if (running !== undefined && running.ended === undefined) {
         if (!yieldsLock(running, parseOperationKind(operation))) {
           holder = running;

@@ -31,9 +31,9 @@ export async function passLocks(
   let result: LockPassResult = { how: 'passed', override: null };
   await ledger.append(ledger.lock(application), (records) => {
     const events = toEvents(records);
-    const before = events.find((event) => event.type === 'lock-passed' && event.data.operation === id);
-    if (before?.type === 'lock-passed') {
-      result = { how: 'passed', override: before.data.override };
+    const earlierPass = events.find((event) => event.type === 'lock-passed' && event.data.operation === id);
+    if (earlierPass?.type === 'lock-passed') {
+      result = { how: 'passed', override: earlierPass.data.override };
       return undefined;
     }
     result = checkOverride(listActiveLocks(events), input);

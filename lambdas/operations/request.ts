@@ -22,7 +22,7 @@ const DRAFT_TTL_S = 15 * 60;
 /** The second check begins 5 s after the first, and gives home 3 s. */
 const SECOND_SAMPLE_WITHIN_S = 20;
 /** The function that checks home has ended by then (core/operations/functions.ts). */
-const CHECKS_WITHIN_S = 60;
+const CHECKS_TIMEOUT_S = 60;
 
 export interface RequestInput {
   /** The caller has proved this identity and its role. */
@@ -77,22 +77,22 @@ export async function requestOperation(
   const { id, application, plan, request } = operation;
   const { requester: by, notCounted } = input;
   const age_s = (now_ms - Date.parse(request.draftedAt)) / 1000;
-  const stale = checkDraft(deps.config, operation, input, age_s);
-  if (stale !== undefined) return stale;
+  const draftRefusal = checkDraft(deps.config, operation, input, age_s);
+  if (draftRefusal !== undefined) return draftRefusal;
   if (request.requestedAt === undefined && input.shown !== request.replaced) {
     return { how: 'unread', locks: await loadActiveLocks(ledger, application) };
   }
-  const checked = checkInput(operation, input, age_s);
-  if ('refusal' in checked) return checked;
-  const passed =
+  const checkedInput = checkInput(operation, input, age_s);
+  if ('refusal' in checkedInput) return checkedInput;
+  const lockPass =
     KIND_TRAITS[plan.kind].changes === 'none' ? undefined : await passLocks(ledger, operation, by, input.override);
-  if (passed?.how === 'unread') return passed;
-  if (passed?.how === 'no-reason') return reject(refuse('reason-missing'), 'override');
+  if (lockPass?.how === 'unread') return lockPass;
+  if (lockPass?.how === 'no-reason') return reject(refuse('reason-missing'), 'override');
   const holder = await acquireLock(deps, application, id, by);
   if (holder !== undefined) return { ...reject(refuseAlreadyRunning(deps, holder)), holder: holder.id };
   const data = {
-    ...checked,
-    ...(passed?.override && { override: passed.override }),
+    ...checkedInput,
+    ...(lockPass?.override && { override: lockPass.override }),
     ...(notCounted && { notCounted }),
     ...(input.group && { group: input.group }),
   };
@@ -106,8 +106,8 @@ export async function requestOperation(
 /** Returns what `requestOperation` would refuse in the draft or the input. It changes nothing. */
 export function checkRequest(config: Config, operation: Operation, input: RequestInput, now_ms: number) {
   const age_s = (now_ms - Date.parse(operation.request.draftedAt)) / 1000;
-  const checked = checkDraft(config, operation, input, age_s) ?? checkInput(operation, input, age_s);
-  return 'refusal' in checked ? checked : undefined;
+  const checkedInput = checkDraft(config, operation, input, age_s) ?? checkInput(operation, input, age_s);
+  return 'refusal' in checkedInput ? checkedInput : undefined;
 }
 
 /** Returns why this requester cannot request this draft now, or undefined if they can. */
@@ -136,7 +136,7 @@ function checkDraft(
     if (age_s > DRAFT_TTL_S) return rejectStaleDraft(operation, `its plan is ${Math.round(age_s / 60)} minutes old`);
   }
   if (input.shown !== null || !isAwaitingRecheck(operation)) return undefined;
-  return age_s > CHECKS_WITHIN_S
+  return age_s > CHECKS_TIMEOUT_S
     ? rejectStaleDraft(operation, 'its checks of home did not finish')
     : reject(refuse('seen-once'));
 }

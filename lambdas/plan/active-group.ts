@@ -17,15 +17,15 @@ export interface ActiveGroup {
  */
 export async function observeActiveGroup(
   { services }: Pick<ApplicationConfig, 'services'>,
-  { activeTargetGroupArn: configured }: ListenerConfig,
+  { activeTargetGroupArn: configuredArn }: ListenerConfig,
   region: string,
   clientOptions: ClientOptions,
 ): Promise<ActiveGroup> {
-  const service = services.find((candidate) => candidate.standby.targetGroupArn === configured);
+  const service = services.find((candidate) => candidate.standby.targetGroupArn === configuredArn);
   const deployments = service && getComputeClient(service, region, 'standby', clientOptions).deployments;
-  if (!deployments) return { arn: configured, others: [] };
-  const { groups, needsAll } = await deployments.findAlternates(configured);
-  if (groups.length === 1) return { arn: groups[0] ?? configured, others: [] };
-  const arn = findFullestGroup(await observeTargets(region, clientOptions, groups)) ?? configured;
+  if (!deployments) return { arn: configuredArn, others: [] };
+  const { groups, needsAll } = await deployments.findAlternates(configuredArn);
+  if (groups.length === 1) return { arn: groups[0] ?? configuredArn, others: [] };
+  const arn = findFullestGroup(await observeTargets(region, clientOptions, groups)) ?? configuredArn;
   return { arn, others: needsAll ? groups.filter((group) => group !== arn) : [] };
 }

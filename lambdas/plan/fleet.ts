@@ -24,10 +24,10 @@ export interface ObservationClients {
 export function createFleetClients(): ObservationClients {
   const databases = new Map<string, unknown>();
   const services = new Map<string, Batches>();
-  const getOrCreate = <T>(all: Map<string, T>, key: string, make: () => T): T => {
-    const found = all.get(key) ?? make();
-    all.set(key, found);
-    return found;
+  const getOrCreate = <T>(cache: Map<string, T>, key: string, make: () => T): T => {
+    const value = cache.get(key) ?? make();
+    cache.set(key, value);
+    return value;
   };
   const batchKey = (region: string, { account, timeout_ms }: ClientOptions): string =>
     `${region} ${account?.id ?? 'own'} ${timeout_ms}`;

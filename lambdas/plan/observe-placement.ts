@@ -110,11 +110,11 @@ async function observeRunning(
 ): Promise<Pick<RegionPlacement, 'cluster' | 'services' | 'workers'>> {
   const clientOptions = getClientOptions(app, bestEffort(CALL_TIMEOUT_MS));
   const observeByName = async <Resource extends { readonly name: string }, T>(
-    all: readonly Resource[],
+    resources: readonly Resource[],
     call: (resource: Resource) => Promise<T>,
   ) =>
     Object.fromEntries(
-      await Promise.all(all.map(async (resource) => [resource.name, await read(() => call(resource))] as const)),
+      await Promise.all(resources.map(async (resource) => [resource.name, await read(() => call(resource))] as const)),
     );
   const [cluster, services, workers] = await Promise.all([
     clusterRead,

@@ -49,14 +49,14 @@ export async function sampleHome(
   const assumeResult = needsAwsAccess(app) ? await tryCall(assumeRole(app)) : undefined;
   if (assumeResult?.ok === false)
     return evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, assumeResult.failure.text) }]);
-  const atHome = (limits.clients ?? UNBATCHED_CLIENTS).capacity(
+  const homeClient = (limits.clients ?? UNBATCHED_CLIENTS).capacity(
     app.home,
     'home',
     getClientOptions(app, bestEffort(limits.home_ms)),
   );
   const [probes, services] = await Promise.all([
     probeHome(app, limits),
-    Promise.all(app.services.map(async (service) => toServiceReadResult(await tryCall(atHome.observe(service))))),
+    Promise.all(app.services.map(async (service) => toServiceReadResult(await tryCall(homeClient.observe(service))))),
   ]);
   return evaluateHomeSamples([
     { at, probes: [...markIdleHomeFenced(probes, services, routing), ...toServiceProbes(app, services)] },
@@ -95,8 +95,8 @@ export async function* resampleHome(
 /** Observes everything that a plan relies on. */
 type ObserveTopology = (name: string, app: ApplicationConfig, limits?: ObservationLimits) => Promise<Topology>;
 
-const mergeHomeSamples = (before: Topology, { looks }: HomeObservation): HomeObservation =>
-  evaluateHomeSamples([...before.home.looks, ...looks]);
+const mergeHomeSamples = (earlier: Topology, { looks }: HomeObservation): HomeObservation =>
+  evaluateHomeSamples([...earlier.home.looks, ...looks]);
 
 /**
  * Observes both regions for people who are asked again. If home is as it was when they were asked, one check is enough.
@@ -110,9 +110,9 @@ export async function observeForNewRound(
 ): Promise<Topology> {
   let topology = await observeAll(name, app);
   const { home, noAccess } = topology;
-  const isAsBefore = home.verdict === previous.verdict && findChangedPart(previous.home, home) === undefined;
+  const isUnchanged = home.verdict === previous.verdict && findChangedPart(previous.home, home) === undefined;
   if (noAccess !== undefined) return topology;
-  if (isAsBefore) {
+  if (isUnchanged) {
     const isLagLate = topology.database?.known === true && isUnanswered(getLag(topology.database));
     return isLagLate ? fillUnknown(topology, await observeAll(name, app, RECHECK_LIMITS)) : topology;
   }
@@ -128,7 +128,7 @@ export async function observeTopology(
 ): Promise<Topology> {
   const deadline = startDeadline(limits.all_ms);
   const timeoutText = formatNoAnswer(limits.all_ms);
-  const beforeDeadline = <T>(part: Promise<T>, fallback: T): Promise<T> => withDeadline(deadline, part, fallback);
+  const beforeDeadline = <T>(promise: Promise<T>, fallback: T): Promise<T> => withDeadline(deadline, promise, fallback);
   // Gets the credentials before home's time limit starts, because late credentials must not look like a silent home.
   const assumed = needsAwsAccess(app)
     ? await beforeDeadline(tryCall(assumeRole(app)), { ok: false, failure: { kind: 'silent', text: timeoutText } })
@@ -140,12 +140,14 @@ export async function observeTopology(
   if (assumed?.ok === false)
     return { ...createNoAccessTopology(name, app, assumed.failure.text, now_ms), traffic: await observeRouting() };
   const { capacity } = limits.clients ?? UNBATCHED_CLIENTS;
-  const atHome = capacity(app.home, 'home', getClientOptions(app, bestEffort(limits.home_ms)));
-  const atStandby = capacity(app.standby, 'standby', getClientOptions(app, limits.standby));
-  const silent = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
+  const homeClient = capacity(app.home, 'home', getClientOptions(app, bestEffort(limits.home_ms)));
+  const standbyClient = capacity(app.standby, 'standby', getClientOptions(app, limits.standby));
+  const timedOut = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const observeServicesWith = (observe: CapacityClient['observe']): Promise<readonly ServiceReadResult[]> =>
     Promise.all(
-      app.services.map(async (service) => toServiceReadResult(await beforeDeadline(tryCall(observe(service)), silent))),
+      app.services.map(async (service) =>
+        toServiceReadResult(await beforeDeadline(tryCall(observe(service)), timedOut)),
+      ),
     );
   const [probes, database, stores, standbyServices, homeServices, routing, fronts, schedules, records] =
     await Promise.all([
@@ -156,22 +158,22 @@ export async function observeTopology(
         targetRetry: limits.standby,
         until_ms: now_ms + deadline.left_ms(),
       }),
-      observeServicesWith(atStandby.observeCount),
-      observeServicesWith(atHome.observe),
+      observeServicesWith(standbyClient.observeCount),
+      observeServicesWith(homeClient.observe),
       observeRouting(),
       beforeDeadline(observeFronts(app, limits.home_ms), undefined),
-      beforeDeadline(tryCall(Promise.all(app.services.map((service) => atStandby.schedules(service)))), silent),
+      beforeDeadline(tryCall(Promise.all(app.services.map((service) => standbyClient.schedules(service)))), timedOut),
       limits.records === 'every' || (limits.records === 'moved' && getTrafficRules(app.traffic).leadsHome !== null)
-        ? beforeDeadline(tryCall(observeRecordSets(app, bestEffort(limits.home_ms))), silent)
+        ? beforeDeadline(tryCall(observeRecordSets(app, bestEffort(limits.home_ms))), timedOut)
         : undefined,
     ]);
-  const all = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
+  const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
   // On a slow CPU the requests left later, and home may have written until then.
   const at = new Date(now_ms + stopwatch.own_ms()).toISOString();
   return {
     application: name,
     at,
-    home: evaluateHomeSamples([{ at, probes: all }]),
+    home: evaluateHomeSamples([{ at, probes: homeProbes }]),
     database: rebaseLagAge(database, new Date(now_ms).toISOString(), at),
     stores,
     standbyServices: standbyServices.map(withoutFailure),

@@ -35,8 +35,12 @@ export function markIdleHomeFenced(
   services: readonly ServiceReadResult[],
   routing: Topology['traffic'] | undefined,
 ): readonly Probe[] {
-  const hasLeft = routing?.known === true && routing.value.answer === 'standby';
-  if (!hasLeft || services.length === 0 || !services.every((service) => service.known && service.value.desired === 0))
+  const hasUsersInStandby = routing?.known === true && routing.value.answer === 'standby';
+  if (
+    !hasUsersInStandby ||
+    services.length === 0 ||
+    !services.every((service) => service.known && service.value.desired === 0)
+  )
     return probes;
   return probes.map((probe) =>
     probe.part === 'frontDoor' && probe.result === 'failing'
@@ -66,12 +70,12 @@ export function toServiceProbes(app: ApplicationConfig, services: readonly Servi
 }
 
 function toCapacityProbe(app: ApplicationConfig, { name, running, desired, healthy }: ServiceObserved): Probe {
-  const up = healthy ?? running;
-  const isEnough = up >= getMinimumHealthy(desired, app.enough_percent);
+  const upCount = healthy ?? running;
+  const isEnough = upCount >= getMinimumHealthy(desired, app.enough_percent);
   return {
     part: 'capacity',
     what: `service ${name}`,
-    result: isEnough ? 'ok' : up === 0 ? 'stopped' : 'failing',
+    result: isEnough ? 'ok' : upCount === 0 ? 'stopped' : 'failing',
     detail: `${running} of ${desired} running${healthy === undefined ? '' : `, ${healthy} healthy`}`,
   };
 }
@@ -97,13 +101,13 @@ async function retryServerErrors<T>(
   call: () => Promise<Result<T, Failure>>,
 ): Promise<Result<T, Failure>> {
   const deadline = startDeadline(within_ms);
-  let last: Result<T, Failure> = { ok: false, failure: { kind: 'silent', text: formatNoAnswer(within_ms) } };
+  let lastResult: Result<T, Failure> = { ok: false, failure: { kind: 'silent', text: formatNoAnswer(within_ms) } };
   for (let attemptNumber = 1; attemptNumber <= MAX_ATTEMPTS; attemptNumber += 1) {
     // A failure with an answer says more than a later try without one.
-    last = await withDeadline(deadline, call(), last);
-    if (last.ok || last.failure.kind !== 'failing' || deadline.left_ms() === 0) break;
+    lastResult = await withDeadline(deadline, call(), lastResult);
+    if (lastResult.ok || lastResult.failure.kind !== 'failing' || deadline.left_ms() === 0) break;
   }
-  return last;
+  return lastResult;
 }
 
 /** Checks RDS and the database. Only RDS can report the database's own state. */

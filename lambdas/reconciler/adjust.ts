@@ -21,7 +21,7 @@ import type { Guard } from '../steps/guard.ts';
 import { applySettings, type DeleteInstance } from '../steps/rollback.ts';
 import { isRecorded, recordRollback } from './rollback-log.ts';
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 const by = 'muster:reconciler';
 
 /**
@@ -39,8 +39,8 @@ export async function rollBackEnded(
   const app = getApprovedAppOr(history.app, operation);
   const { undone } = operation;
   const settings = listPendingSettings(planRollback(operation, app), undone);
-  const now = await applySettings(settings, app, guard, deps.now_ms, deleteInstance);
-  const data = mergeProgress(undone, now);
+  const current = await applySettings(settings, app, guard, deps.now_ms, deleteInstance);
+  const data = mergeProgress(undone, current);
   if (data !== undefined) await recordRollback(deps.ledger, operation.id, data);
 }
 
@@ -67,19 +67,19 @@ export async function restoreHomeAfter(
   const isLast = (entry: Operation): boolean =>
     entry.request.draftedAt < operation.request.draftedAt && isHomeBackToNormal(entry);
   const { recent } = await loadOperationsBackTo(ledger, history.name, isLast);
-  const since = recent.slice(recent.findIndex(({ id }) => id === operation.id));
+  const operationsSince = recent.slice(recent.findIndex(({ id }) => id === operation.id));
   const { restored } = operation.home;
   const { done, left } = await applySettings(
-    listPendingSettings(planHomeRestore(since, app), restored),
+    listPendingSettings(planHomeRestore(operationsSince, app), restored),
     app,
     guard,
     deps.now_ms,
   );
   // A worker that the standby has taken over stays there.
-  const now = { done, left: left.filter(({ why }) => why.code !== 'runs-elsewhere') };
+  const current = { done, left: left.filter(({ why }) => why.code !== 'runs-elsewhere') };
   // If people have pressed Retry meanwhile, the step waits for this record before it fences home again.
   const data =
-    mergeProgress(restored, now) ?? (restored === undefined && operation.ended === undefined ? now : undefined);
+    mergeProgress(restored, current) ?? (restored === undefined && operation.ended === undefined ? current : undefined);
   if (data !== undefined) await ledger.append(ledger.op(operation.id), () => ({ type: 'home-restored', by, data }));
 }
 
@@ -91,10 +91,13 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
   const { ledger } = deps;
   const { scaledIn } = operation.home;
   const region = operation.plan.from;
-  const client = capacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_MS)));
+  const client = capacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
   const results = await Promise.all(app.services.map((service) => tryCall(client.observe(service))));
-  const page = region === app.standby ? await findStandbyPageSetting(history, deps, guard) : [];
-  const settings = listPendingSettings([...page, ...planScaleIn(operation, app, results.map(toObserved))], scaledIn);
+  const pageSettings = region === app.standby ? await findStandbyPageSetting(history, deps, guard) : [];
+  const settings = listPendingSettings(
+    [...pageSettings, ...planScaleIn(operation, app, results.map(toObserved))],
+    scaledIn,
+  );
   const { done, left } = await applySettings(settings, app, guard, deps.now_ms);
   const unobserved = app.services.flatMap(({ kind, name }, index): FailedAdjustment[] => {
     const result = results[index];
@@ -123,25 +126,31 @@ async function findStandbyPageSetting(
 /** What was set once is not set again, because people may have changed it since. */
 const listPendingSettings = (
   settings: readonly DesiredSetting[],
-  last: Adjustments | undefined,
+  recorded: Adjustments | undefined,
 ): readonly DesiredSetting[] =>
   settings.filter(
-    ({ change }) => last?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(change)) !== true,
+    ({ change }) => recorded?.done.some((adjustment) => getResourceKey(adjustment) === getResourceKey(change)) !== true,
   );
 
 /** A refusal of the guard stands while Muster cannot observe the resource. */
-function preserveGuardRefusal(now: FailedAdjustment, last: Adjustments | undefined): FailedAdjustment {
-  const isUnobserved = now.value === undefined || now.why.code === 'unobserved';
-  const before = last?.left.find((entry) => getResourceKey(entry) === getResourceKey(now) && isRefusedByGuard(entry));
-  return isUnobserved && before !== undefined ? before : now;
+function preserveGuardRefusal(current: FailedAdjustment, recorded: Adjustments | undefined): FailedAdjustment {
+  const isUnobserved = current.value === undefined || current.why.code === 'unobserved';
+  const earlierRefusal = recorded?.left.find(
+    (entry) => getResourceKey(entry) === getResourceKey(current) && isRefusedByGuard(entry),
+  );
+  return isUnobserved && earlierRefusal !== undefined ? earlierRefusal : current;
 }
 
 /** Returns all that is done and left, or undefined if that is no news. To wait for a newer operation is none. */
-function mergeProgress(last: Adjustments | undefined, { done, left: now }: Adjustments): Adjustments | undefined {
-  const left = now.map((entry) => preserveGuardRefusal(entry, last));
+function mergeProgress(
+  recorded: Adjustments | undefined,
+  { done, left: current }: Adjustments,
+): Adjustments | undefined {
+  const left = current.map((entry) => preserveGuardRefusal(entry, recorded));
   const isWaiting = left.some(({ why }) => why.code === 'in-use');
-  const isKnown =
-    last?.left.length === left.length && left.every((entry) => last.left.some((old) => isRecorded([old], [entry])));
-  if (done.length === 0 && (isWaiting || isKnown)) return undefined;
-  return { done: [...(last?.done ?? []), ...done], left };
+  const isUnchanged =
+    recorded?.left.length === left.length &&
+    left.every((entry) => recorded.left.some((old) => isRecorded([old], [entry])));
+  if (done.length === 0 && (isWaiting || isUnchanged)) return undefined;
+  return { done: [...(recorded?.done ?? []), ...done], left };
 }

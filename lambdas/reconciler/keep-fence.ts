@@ -29,7 +29,7 @@ import { restoreHome, restoreHomeAfter } from './adjust.ts';
 import { isWriterDisputed } from './disputed-writer.ts';
 
 /** Time limit for each check and each change at home. */
-const HOME_CALL_MS = 3_000;
+const HOME_TIMEOUT_MS = 3_000;
 
 /**
  * Keeps home stopped after a forced move. Home's tasks, crons and consumers wake up when the region does, and scaling
@@ -50,7 +50,7 @@ export async function enforceFence(
   // After the operation has ended, today's muster.yaml describes what runs at home.
   const app = operation.ended === undefined ? getApprovedAppOr(history.app, operation) : history.app;
   const scope: FenceScope = { plan: operation.plan, app, parts: ALL_FENCE_PARTS };
-  const decision = decideFence(await observeFence(scope, deps.config, HOME_CALL_MS), scope);
+  const decision = decideFence(await observeFence(scope, deps.config, HOME_TIMEOUT_MS), scope);
   // Muster's own forced move may still run against the old writer.
   const canEnd = operation.ended !== undefined || isNeeded;
   const fenceLift = canEnd ? await findLift(operation, app, decision.fence, guard) : undefined;
@@ -87,7 +87,7 @@ async function findLift(
   const isFenced = fence === 'fenced';
   if (writer !== plan.from && !(writer === plan.to && isFenced)) return undefined;
   const writerRegionView = await tryCall(
-    getDatabaseClient(app).observeMembers(writer, getClientOptions(app, bestEffort(HOME_CALL_MS))),
+    getDatabaseClient(app).observeMembers(writer, getClientOptions(app, bestEffort(HOME_TIMEOUT_MS))),
   );
   return findLiftByWriter(plan, writer, writerRegionView.ok ? writerRegionView.value : undefined, isFenced);
 }
@@ -107,21 +107,22 @@ async function recordLiftAndRestore(
   const { appended } = await ledger.append(ledger.op(operation.id), (records) => {
     // Votes and aborts are in streams of their own. A step does not act on a decision before it is in this stream.
     const events = toEvents(records);
-    const now = foldOperation(operation.id, events, [], []);
-    const isOver = operation.ended === undefined && (now === undefined || !isHomeNeeded(now));
-    return isOver || isFenceLifted(events, operation)
+    const current = foldOperation(operation.id, events, [], []);
+    const isNoLongerNeeded = operation.ended === undefined && (current === undefined || !isHomeNeeded(current));
+    return isNoLongerNeeded || isFenceLifted(events, operation)
       ? undefined
       : { type: 'fence-lifted', by: 'muster:reconciler', data: { cause, why, restores } };
   });
   if (appended === undefined || !restores) return;
-  const lifted = await loadOperation(ledger, operation.id);
+  const liftedOperation = await loadOperation(ledger, operation.id);
   const recent = history.recent.map((candidate) =>
-    candidate.id === operation.id && lifted !== undefined ? lifted : candidate,
+    candidate.id === operation.id && liftedOperation !== undefined ? liftedOperation : candidate,
   );
-  const now = { ...history, recent };
+  const current = { ...history, recent };
   // People may have pressed Retry since the lift. Their step waits for the record of this restore.
-  if (lifted !== undefined && lifted.ended === undefined) await restoreHomeAfter(lifted, now, deps, guard);
-  else await restoreHome(now, deps, guard);
+  if (liftedOperation !== undefined && liftedOperation.ended === undefined)
+    await restoreHomeAfter(liftedOperation, current, deps, guard);
+  else await restoreHome(current, deps, guard);
 }
 
 /** Records each change and makes it, unless the guard refuses. Returns its refusal. */
@@ -136,14 +137,14 @@ export async function applyFenceChanges(
   if (changes.length === 0 || refusal !== undefined) return refusal;
   for (const { action: _, ...data } of changes) {
     // The act is recorded before the change, with the old state. A second try of the same change needs no second entry.
-    if (operation.home.fenceActed.some((done) => isSameAct(done.act, data.act))) continue;
+    if (operation.home.fenceActed.some((entry) => isSameAct(entry.act, data.act))) continue;
     await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-acting', by: 'muster:reconciler', data }));
   }
   // A request may have taken the lock while that was written.
   const lateRefusal = await check();
   if (lateRefusal !== undefined) return lateRefusal;
   await Promise.all(
-    changes.map(({ action }) => tryCall(applyFenceAction(action, scope, config, HOME_CALL_MS, now_ms))),
+    changes.map(({ action }) => tryCall(applyFenceAction(action, scope, config, HOME_TIMEOUT_MS, now_ms))),
   );
   return undefined;
 }
@@ -162,8 +163,12 @@ async function recordFenceState(
   }));
 }
 
-function isFenceStateRecorded(before: FenceVerdict | undefined, fence: FenceState, atWork: readonly string[]): boolean {
+function isFenceStateRecorded(
+  previous: FenceVerdict | undefined,
+  fence: FenceState,
+  atWork: readonly string[],
+): boolean {
   // The reported loss relies on this verdict, so a result of a step does not count as a check by the reconciler.
-  if (before?.fence !== fence || !before.later) return false;
-  return fence === 'fenced' || fence === 'unreachable' || isSameData(before.atWork ?? [], atWork);
+  if (previous?.fence !== fence || !previous.later) return false;
+  return fence === 'fenced' || fence === 'unreachable' || isSameData(previous.atWork ?? [], atWork);
 }

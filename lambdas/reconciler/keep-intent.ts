@@ -20,7 +20,7 @@ import type { Guard } from '../steps/guard.ts';
 import { isWriterDisputed } from './disputed-writer.ts';
 import { applyFenceChanges } from './keep-fence.ts';
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 const by = 'muster:reconciler';
 
 /**
@@ -41,15 +41,15 @@ export async function reconcileIntent(
   const operation =
     running !== undefined && isMoving(running) ? running : (holder ?? recent.find(({ plan }) => isMove(plan)));
   if (operation === undefined) return;
-  const first = await (guard.peek() ?? readPlacement(ledger, name).then((candidate) => candidate?.placement));
-  if (first === undefined) return;
+  const lastPlacement = await (guard.peek() ?? readPlacement(ledger, name).then((candidate) => candidate?.placement));
+  if (lastPlacement === undefined) return;
   const record = async ({ id }: Operation, event: NewEvent | undefined): Promise<void> => {
     if (event !== undefined) await ledger.append(ledger.op(id), () => event);
   };
   const toGuardFacts = (placement: Placement): GuardFacts => ({ app, placement, holder, running });
   if (
-    findWorkersToStop(toGuardFacts(first)) !== undefined ||
-    findEventToRecord(name, toGuardFacts(first)) !== undefined
+    findWorkersToStop(toGuardFacts(lastPlacement)) !== undefined ||
+    findEventToRecord(name, toGuardFacts(lastPlacement)) !== undefined
   ) {
     const facts = toGuardFacts(await guard.observeAgain());
     if (await isWriterDisputed(app, facts.placement)) return;
@@ -58,9 +58,10 @@ export async function reconcileIntent(
       await record(operation, findEventToRecord(name, facts, stopped));
   }
   // Only a duty that has just tried again knows that the guard still refuses.
-  const describeRefusal = (candidate: Operation) => describeGuardRefusal(candidate, toGuardFacts(first), deps.now_ms);
-  const waiting = running === undefined && guard.peek() ? recent.find(describeRefusal) : undefined;
-  const reloaded = waiting && (await loadOperation(ledger, waiting.id));
+  const describeRefusal = (candidate: Operation) =>
+    describeGuardRefusal(candidate, toGuardFacts(lastPlacement), deps.now_ms);
+  const blockedOperation = running === undefined && guard.peek() ? recent.find(describeRefusal) : undefined;
+  const reloaded = blockedOperation && (await loadOperation(ledger, blockedOperation.id));
   const data = reloaded && describeRefusal(reloaded);
   if (reloaded !== undefined && data !== undefined) await record(reloaded, { type: 'intent-blocked', by, data });
 }
@@ -94,9 +95,9 @@ async function stopWorkers(
   const { region, ...workers } = toStop;
   const plan = { ...operation.plan, from: region };
   const scope: FenceScope = { plan, app: { ...history.app, ...workers }, parts: ['services', 'workers'] };
-  const { changes } = decideFence(await observeFence(scope, deps.config, CALL_MS), scope);
-  const marked = changes.map((change) => ({ ...change, runsTwice: true }) as const);
-  await applyFenceChanges(marked, operation, scope, () => guard.check({ kind: 'stop-worker', region }), deps);
+  const { changes } = decideFence(await observeFence(scope, deps.config, CALL_TIMEOUT_MS), scope);
+  const duplicateChanges = changes.map((change) => ({ ...change, runsTwice: true }) as const);
+  await applyFenceChanges(duplicateChanges, operation, scope, () => guard.check({ kind: 'stop-worker', region }), deps);
   const left = findWorkersToStop({ ...facts, placement: await guard.observe() });
   if (left === undefined) return toStop;
   // Lambda needs some seconds to disable a mapping.

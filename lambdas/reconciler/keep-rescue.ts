@@ -14,7 +14,7 @@ import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recen
 
 /** The snapshot exists for days, so frequent checks are not needed. */
 const POLL_INTERVAL_MINUTES = 10;
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 
 type RescueEvent = EventData['rescue-observed'];
 
@@ -30,7 +30,7 @@ export async function preserveRescueSnapshot(
   const operation = findOperationAwaitingRescue(recent);
   if (operation === undefined || !isPollDue(deps.now_ms)) return;
   const { from } = operation.plan;
-  const client = getRebuildClient(app, getClientOptions(app, bestEffort(CALL_MS)))?.rescue?.(
+  const client = getRebuildClient(app, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)))?.rescue?.(
     from === app.home ? 'home' : 'standby',
   );
   if (client === undefined) return;
@@ -50,9 +50,9 @@ export async function preserveRescueSnapshot(
     rescue.state === 'to-copy'
       ? await tryCall(client.keep(rescue.id, rescueCopyName(rescue.id, digest), operation.id))
       : undefined;
-  const refused = copyResult !== undefined && !copyResult.ok ? findPermanentRefusal(copyResult.failure) : undefined;
-  if (rescue.state === 'to-copy' && refused !== undefined) {
-    const says = `AWS refuses to copy Aurora’s snapshot ${rescue.id}, which expires: ${refused}. Remove the cause. Muster tries again every ${POLL_INTERVAL_MINUTES} minutes. Or: aws rds copy-db-cluster-snapshot --region ${from} --source-db-cluster-snapshot-identifier ${rescue.id} --target-db-cluster-snapshot-identifier ${rescueCopyName(rescue.id, digest)}`;
+  const refusalText = copyResult !== undefined && !copyResult.ok ? findPermanentRefusal(copyResult.failure) : undefined;
+  if (rescue.state === 'to-copy' && refusalText !== undefined) {
+    const says = `AWS refuses to copy Aurora’s snapshot ${rescue.id}, which expires: ${refusalText}. Remove the cause. Muster tries again every ${POLL_INTERVAL_MINUTES} minutes. Or: aws rds copy-db-cluster-snapshot --region ${from} --source-db-cluster-snapshot-identifier ${rescue.id} --target-db-cluster-snapshot-identifier ${rescueCopyName(rescue.id, digest)}`;
     if (operation.home.rescue?.state !== 'refused')
       await recordRescue(deps, operation.id, { state: 'refused', snapshot: rescue.id, says });
     return;
@@ -76,12 +76,12 @@ const isPollDue = (now_ms: number): boolean => Math.floor(now_ms / 60_000) % POL
 /** Returns the newest operation whose old writer may have unreplicated writes, until their copy is deleted or cannot come. Pure. */
 function findOperationAwaitingRescue(newestFirst: readonly Operation[]): Operation | undefined {
   const operation = newestFirst.find(({ ended, plan, steps }) => {
-    const moved = steps.get('promote-database')?.outcome;
-    return ended !== undefined && plan.forced && (moved === 'done' || moved === 'adopted');
+    const promoteOutcome = steps.get('promote-database')?.outcome;
+    return ended !== undefined && plan.forced && (promoteOutcome === 'done' || promoteOutcome === 'adopted');
   });
   // Aurora takes this snapshot only in a managed failover. A detached cluster keeps its volume.
-  const by = operation === undefined ? undefined : getStepData(operation, promoteDatabase)?.by;
-  if (by === 'detach' || by === 'switchover') return undefined;
+  const method = operation === undefined ? undefined : getStepData(operation, promoteDatabase)?.by;
+  if (method === 'detach' || method === 'switchover') return undefined;
   const state = operation?.home.rescue?.state;
   return state === undefined || state === 'copying' || state === 'refused' || state === 'kept' ? operation : undefined;
 }
@@ -110,9 +110,9 @@ function toRescueEvent(
     case 'none': {
       const since_ms = homeReachableSince_ms(operation);
       if (since_ms === undefined || now_ms - since_ms < within_days * 24 * 3_600_000) return undefined;
-      const found =
+      const outcomeText =
         rescue.state === 'none' ? 'has taken no snapshot' : `left the snapshot ${rescue.id} ${rescue.status}`;
-      const says = `Aurora ${found} of ${cluster} in ${formatCount(within_days, 'day')}, and Muster no longer looks for one`;
+      const says = `Aurora ${outcomeText} of ${cluster} in ${formatCount(within_days, 'day')}, and Muster no longer looks for one`;
       return { state: 'never-came', snapshot: null, says };
     }
   }

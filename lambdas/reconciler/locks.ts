@@ -14,7 +14,7 @@ import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-
  */
 const DEAD_AFTER_S = 120;
 /** An operation must not start long after its request. */
-const REVIVED_WITHIN_S = 15 * 60;
+const MAX_REVIVE_AGE_S = 15 * 60;
 
 export type LockDecision =
   | { readonly do: 'nothing' }
@@ -71,7 +71,7 @@ export function decideLockAction(
     case 'RUNNING':
       return NO_ACTION;
     case 'MISSING':
-      return age_s <= REVIVED_WITHIN_S
+      return age_s <= MAX_REVIVE_AGE_S
         ? { do: 'revive' }
         : { do: 'end', why: 'it never ran, and is too old to begin now' };
     default:
@@ -81,12 +81,12 @@ export function decideLockAction(
 
 /** Returns what a dead execution means for people, with the next command. */
 export function formatDeadExecution(operation: Operation, status: string, cause: string | undefined): string {
-  const how = `Muster stopped half way: the execution in AWS ended as ${status}${cause === undefined || cause === '' ? '' : ` (${shorten(cause, 200)})`}`;
+  const endText = `Muster stopped half way: the execution in AWS ended as ${status}${cause === undefined || cause === '' ? '' : ` (${shorten(cause, 200)})`}`;
   const consequence =
     operation.noReturn === undefined
       ? 'Muster restores the capacity that it changed'
       : `Nothing is rolled back, because it is past the point of no return (${formatNoReturn(operation.noReturn)})`;
-  return `${how}. ${consequence}. \`${formatRepeatCommand(operation.plan)}\` continues with the steps that are not done`;
+  return `${endText}. ${consequence}. \`${formatRepeatCommand(operation.plan)}\` continues with the steps that are not done`;
 }
 
 /** The end, once: it releases the lock, and an alarm rings. */

@@ -20,17 +20,17 @@ export async function retryRecordMove(
   const operation = findIntentHolder(history.recent);
   const { observeLeft } = getTrafficClient(history.app);
   if (operation === undefined || observeLeft === null || !hasRecordsLeft(operation)) return;
-  const left = await observeLeft();
-  if (left === undefined) return;
+  const pendingChanges = await observeLeft();
+  if (pendingChanges === undefined) return;
   const { ledger } = deps;
-  const [next] = left;
+  const [next] = pendingChanges;
   if (next === undefined) return recordNoteOnce(ledger, operation.id, 'switch-traffic', RECORDS_MOVED_NOTE);
   const { act, change } = next;
   const isAllowed = async (): Promise<boolean> =>
     (await guard.check({ kind: 'route-users', region: getIntent(operation).users })) === undefined;
   if (!(await isAllowed())) return;
   // The old sets are recorded before the change. A second try of the same change needs no second entry.
-  if (!operation.home.fenceActed.some((done) => isSameAct(done.act, act))) {
+  if (!operation.home.fenceActed.some((entry) => isSameAct(entry.act, act))) {
     await ledger.append(ledger.op(operation.id), () => ({
       type: 'fence-acting',
       by: 'muster:reconciler',

@@ -21,7 +21,7 @@ import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recen
 import type { Guard } from '../steps/guard.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 const BOUNDS_SET_NOTE: Note = { kind: 'scaling-bounds-set' };
 
 /**
@@ -38,26 +38,26 @@ export async function retryScalingBounds(
   const { plan } = operation;
   const configured = getApprovedAppOr(history.app, operation);
   const app = applyPlanToApp(plan, configured);
-  const client = capacityClient(plan.to, 'standby', getClientOptions(app, bestEffort(CALL_MS)));
+  const client = capacityClient(plan.to, 'standby', getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
   const services = app.services.filter(
     (service) => getComputeRules(service).hasSeparateBounds && plan.without?.includes(service.name) !== true,
   );
-  const found = await Promise.all(
+  const observations = await Promise.all(
     services.map(async (service) => ({ service, seen: await tryCall(client.observe(service)) })),
   );
-  const wanted = found.flatMap(({ service, seen }) => {
+  const raises = observations.flatMap(({ service, seen }) => {
     // Not the plan's minimum: the time to give that back may be over.
     const { min } = (configured.services.find(({ name }) => name === service.name) ?? service).active;
     // The count as well: the old bounds may have held it down.
     const capacity = seen.ok ? planRaise(seen.value, { ...service.active, min }) : undefined;
     return capacity === undefined ? [] : [{ service, capacity }];
   });
-  if (wanted.length === 0) {
-    if (found.every(({ seen }) => seen.ok))
+  if (raises.length === 0) {
+    if (observations.every(({ seen }) => seen.ok))
       await recordNoteOnce(deps.ledger, operation.id, 'scale-out', BOUNDS_SET_NOTE);
     return;
   }
-  for (const { service, capacity } of wanted) {
+  for (const { service, capacity } of raises) {
     const change = isWorker(service)
       ? ({ kind: 'start-worker', of: 'services', name: service.name } as const)
       : ({ kind: 'keep-capacity' } as const);
@@ -84,7 +84,7 @@ export async function releaseMinimums(
   const { app } = history;
   const { region } = getIntent(operation).capacity;
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
-  const client = capacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_MS)));
+  const client = capacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
   const release = async ({ service: name, held, min }: HeldMinimum): Promise<void> => {
     const service = app.services.find((candidate) => candidate.name === name);
     const observation = service && (await client.observe(service));

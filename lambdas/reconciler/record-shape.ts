@@ -7,7 +7,7 @@ import { isInFlight } from './in-flight.ts';
 
 /** Once an hour, away from the full hour, when many other schedules run. */
 const AT_MINUTE = 55;
-const HOME_CALL_MS = 3_000;
+const HOME_TIMEOUT_MS = 3_000;
 
 /**
  * Records how home's database is set up while it exists. A failback that finds no database recreates it from this
@@ -19,14 +19,15 @@ export async function recordDatabaseShape(
 ): Promise<void> {
   const isDue = new Date(now_ms).getUTCMinutes() === AT_MINUTE;
   if (!isDue || isInFlight(recent[0])) return;
-  const client = getRebuildClient(app, getClientOptions(app, bestEffort(HOME_CALL_MS)));
+  const client = getRebuildClient(app, getClientOptions(app, bestEffort(HOME_TIMEOUT_MS)));
   const cluster = await client?.observeHome().catch(() => undefined);
   // A cluster that is being created or deleted does not have home's normal setup.
   if (cluster?.status !== 'available' || cluster.instances.length === 0) return;
   const { shape } = cluster;
   await ledger.append(ledger.shape(name), (records) => {
-    const last = records.at(-1)?.event;
-    const isSame = last?.type === 'database-shaped' && canonicalJson(last.data.shape) === canonicalJson(shape);
+    const lastEvent = records.at(-1)?.event;
+    const isSame =
+      lastEvent?.type === 'database-shaped' && canonicalJson(lastEvent.data.shape) === canonicalJson(shape);
     return isSame ? undefined : { type: 'database-shaped', by: 'muster:reconciler', data: { shape } };
   });
 }

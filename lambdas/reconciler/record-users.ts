@@ -23,12 +23,12 @@ export async function recordUsers(
   { ledger }: ReconcilerDependencies,
 ): Promise<void> {
   if (operation === undefined || operation.ended !== undefined || !isMove(operation.plan)) return;
-  const approved = getApprovedAppOr(app, operation);
-  let changes = listPlacementEvents(operation, approved, await observePlacement(approved));
+  const approvedApp = getApprovedAppOr(app, operation);
+  let changes = listPlacementEvents(operation, approvedApp, await observePlacement(approvedApp));
   // A failure of some seconds is no news.
   if (changes.some((change) => isFailure(change, operation))) {
     await sleep(SAMPLE_INTERVAL_S * 1000);
-    changes = listPlacementEvents(operation, approved, await observePlacement(approved));
+    changes = listPlacementEvents(operation, approvedApp, await observePlacement(approvedApp));
   }
   for (const change of changes) {
     await ledger.append(ledger.op(operation.id), (records) =>
@@ -50,18 +50,19 @@ export function listPlacementEvents(
 ): readonly NewEvent[] {
   const by = 'muster:reconciler';
   const users = summarizeUsers(placement);
-  const isSame = canonicalJson({ ...getCurrentUsers(operation), at: '' }) === canonicalJson({ ...users, at: '' });
+  const areUsersUnchanged =
+    canonicalJson({ ...getCurrentUsers(operation), at: '' }) === canonicalJson({ ...users, at: '' });
   const probes = listProbes(placement, app, app.home).filter(({ result }) => result !== 'untold');
   const verdict = operation.plan.forced && probes.length > 0 ? evaluateHomeProbes(probes) : getLastVerdict(operation);
   const summary = probes.map(({ what, result, detail }) => `${what}: ${result} (${detail})`).join('; ');
   const home = { region: app.home, isLost: isRegionLost(placement, app.home) };
-  const isKnown = operation.plan.forced || home.isLost === (operation.lostRegion !== undefined);
+  const isRegionRecorded = operation.plan.forced || home.isLost === (operation.lostRegion !== undefined);
   return [
-    ...(isKnown ? [] : [{ type: 'region-observed', by, data: home } as const]),
+    ...(isRegionRecorded ? [] : [{ type: 'region-observed', by, data: home } as const]),
     ...(verdict === getLastVerdict(operation)
       ? []
       : [{ type: 'home-observed', by, data: { verdict, says: summary } } as const]),
-    ...(isSame ? [] : [{ type: 'users-observed', by, data: users } as const]),
+    ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: users } as const]),
   ];
 }
 

@@ -11,8 +11,8 @@ import type { Ledger } from '../engine/ledger.ts';
  */
 export const isRecorded = (
   recorded: readonly FailedAdjustment[] | undefined,
-  left: readonly FailedAdjustment[],
-): boolean => recorded !== undefined && isSameData(recorded.map(toFailureKey), left.map(toFailureKey));
+  failures: readonly FailedAdjustment[],
+): boolean => recorded !== undefined && isSameData(recorded.map(toFailureKey), failures.map(toFailureKey));
 
 const toFailureKey = ({ resource, region, why }: FailedAdjustment): unknown => ({ resource, region, why });
 

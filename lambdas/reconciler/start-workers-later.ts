@@ -13,7 +13,7 @@ import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recen
 import type { Guard } from '../steps/guard.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 
 /**
  * Starts the workers that a move went on without, because users wait for none. It ends once all were seen switched on,
@@ -28,7 +28,7 @@ export async function retryWorkerStart(
   if (operation === undefined || !hasUnstartedWorkers(operation, deps.now_ms)) return;
   const region = getIntent(operation).workers;
   const regionPlacement = getRegion(await guard.observe(), region);
-  const clientArguments = [region, getSide(app, region), getClientOptions(app, bestEffort(CALL_MS))] as const;
+  const clientArguments = [region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS))] as const;
   const workers = app.workers.filter(({ name }) => {
     const observation = regionPlacement.workers[name];
     return observation?.known !== true || !observation.value.isEnabled;
@@ -40,8 +40,8 @@ export async function retryWorkerStart(
   if (workers.length + services.length === 0) {
     return recordNoteOnce(deps.ledger, operation.id, 'switch-workers', { kind: 'workers-started' });
   }
-  const canStart = async (of: 'services' | 'workers', name: string): Promise<boolean> =>
-    (await guard.check({ kind: 'start-worker', region, of, name })) === undefined;
+  const canStart = async (section: 'services' | 'workers', name: string): Promise<boolean> =>
+    (await guard.check({ kind: 'start-worker', region, of: section, name })) === undefined;
   for (const worker of workers) {
     if (await canStart('workers', worker.name))
       await tryCall(workerClient(...clientArguments).set(worker, true, deps.now_ms));
@@ -49,12 +49,13 @@ export async function retryWorkerStart(
   for (const service of services) {
     const observation = await tryCall(capacityClient(...clientArguments).observeCount(service));
     // The count may have followed the load. No one would give back a minimum that is raised now.
-    const desired = getIntent(operation).capacity.services.find((one) => one.service === service.name)?.desired ?? 0;
-    const wanted = {
+    const desired =
+      getIntent(operation).capacity.services.find((entry) => entry.service === service.name)?.desired ?? 0;
+    const targetCapacity = {
       ...service.active,
       desired: Math.min(service.active.max, Math.max(service.active.desired, desired)),
     };
-    const capacity = observation.ok ? planRaise(observation.value, wanted) : undefined;
+    const capacity = observation.ok ? planRaise(observation.value, targetCapacity) : undefined;
     if (capacity !== undefined && (await canStart('services', service.name)))
       await tryCall(capacityClient(...clientArguments).set(service, capacity));
   }

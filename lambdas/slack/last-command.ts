@@ -11,8 +11,8 @@ const MIN_INTERVAL_MS = 5 * 60_000;
  */
 export async function recordCommandArrival(ledger: Ledger, now_ms: number): Promise<void> {
   try {
-    const at = await readLastCommandTime(ledger);
-    if (at !== null && now_ms - Date.parse(at) < MIN_INTERVAL_MS) return;
+    const lastCommandAt = await readLastCommandTime(ledger);
+    if (lastCommandAt !== null && now_ms - Date.parse(lastCommandAt) < MIN_INTERVAL_MS) return;
     await ledger.append(ledger.drill(SELF_TEST), () => ({ type: 'command-arrived', by: 'muster', data: {} }));
   } catch (error) {
     logError('the ledger did not take the note that a command came', { why: String(error) });
@@ -21,6 +21,6 @@ export async function recordCommandArrival(ledger: Ledger, now_ms: number): Prom
 
 /** Returns null if no command has arrived yet. */
 export async function readLastCommandTime(ledger: Ledger): Promise<string | null> {
-  const [last] = await ledger.newest(ledger.drill(SELF_TEST), 1);
-  return last?.event.at ?? null;
+  const [lastRecord] = await ledger.newest(ledger.drill(SELF_TEST), 1);
+  return lastRecord?.event.at ?? null;
 }

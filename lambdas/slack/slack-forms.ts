@@ -20,8 +20,8 @@ interface CommandFields {
 
 export function encodeCommandForm({ text, channel = '', triggerId }: CommandFields, sender?: Sender): string {
   const form = { command: '/dr', text: escapeEntities(text), channel_id: channel, trigger_id: triggerId };
-  const from = sender && { user_id: sender.user, team_id: sender.team, api_app_id: sender.appId };
-  return new URLSearchParams({ ...form, ...from }).toString();
+  const senderFields = sender && { user_id: sender.user, team_id: sender.team, api_app_id: sender.appId };
+  return new URLSearchParams({ ...form, ...senderFields }).toString();
 }
 
 interface SubmissionFields {
@@ -37,7 +37,7 @@ export function encodeSubmissionForm(
   { viewId, callbackId, metadata, values }: SubmissionFields,
   sender?: Sender,
 ): string {
-  const entered = Object.entries(values).map(([block, value]) => [block, { value: { value } }]);
+  const inputStates = Object.entries(values).map(([block, value]) => [block, { value: { value } }]);
   const payload = {
     type: 'view_submission',
     ...(sender && {
@@ -51,7 +51,7 @@ export function encodeSubmissionForm(
       callback_id: callbackId,
       private_metadata: metadata,
       blocks: [],
-      state: { values: Object.fromEntries(entered) },
+      state: { values: Object.fromEntries(inputStates) },
     },
   };
   return new URLSearchParams({ payload: JSON.stringify(payload) }).toString();

@@ -145,8 +145,8 @@ function parseSubmissionPayload(data: JsonObject): SubmissionPayload | undefined
 function getInputValue(actions: unknown): string {
   const [first] = Object.values(asObject(actions) ?? {});
   const element = asObject(first);
-  const chosen = asString(asObject(element?.['selected_option'])?.['value']) || asString(element?.['selected_date']);
-  return asString(element?.['value']) || chosen;
+  const selected = asString(asObject(element?.['selected_option'])?.['value']) || asString(element?.['selected_date']);
+  return asString(element?.['value']) || selected;
 }
 
 const parseSender = (data: JsonObject): Sender => ({
@@ -164,11 +164,11 @@ export function parseIds(json: string): PayloadIds | undefined {
   const operation = asString(data?.['operation']);
   if (data === undefined || !isOperationId(operation)) return undefined;
   const { round, rounds, shown } = data;
-  const kind = VOTE_KINDS.find((known) => known === data['kind']);
-  const named = asString(data['step']);
-  const step = isStepId(named) ? named : undefined;
-  const given = asString(data['nonce']);
-  const nonce = NONCE_PATTERN.test(given) ? given : undefined;
+  const kind = VOTE_KINDS.find((voteKind) => voteKind === data['kind']);
+  const rawStep = asString(data['step']);
+  const step = isStepId(rawStep) ? rawStep : undefined;
+  const rawNonce = asString(data['nonce']);
+  const nonce = NONCE_PATTERN.test(rawNonce) ? rawNonce : undefined;
   const finding = asString(data['finding']);
   if (data['finding'] !== undefined && !isOperationId(finding)) return undefined;
   const isCount = (value: unknown): boolean =>

@@ -49,7 +49,7 @@ interface TextFile {
 /** The calls that Muster makes to Slack. They never throw for an answer or a missing one. */
 export interface Slack {
   postMessage(channel: string, message: Message, options?: PostOptions): Promise<SlackResult<MessageRef>>;
-  update(at: MessageRef, message: Message): Promise<SlackResult<MessageRef>>;
+  update(messageRef: MessageRef, message: Message): Promise<SlackResult<MessageRef>>;
   postEphemeral(channel: string, user: string, text: string): Promise<SlackResult<null>>;
   viewsOpen(triggerId: string, view: ModalView): Promise<SlackResult<{ readonly viewId: string }>>;
   viewsUpdate(viewId: string, view: ModalView): Promise<SlackResult<null>>;
@@ -59,7 +59,7 @@ export interface Slack {
   /** `team` is required if the app is installed in a whole organisation. */
   usergroupMembers(group: string, team: string): Promise<SlackResult<readonly string[]>>;
   /** Into the thread of a message, all of them at once. */
-  attach(to: MessageRef, files: readonly TextFile[]): Promise<SlackResult<null>>;
+  attach(threadRoot: MessageRef, files: readonly TextFile[]): Promise<SlackResult<null>>;
   /** Five uses within 30 minutes, so never for progress. Only the person who asked sees it. */
   respond(responseUrl: string, text: string): Promise<SlackResult<null>>;
 }
@@ -101,18 +101,23 @@ export function createSlack(
         unfurl_media: false,
       };
       const client_msg_id = once === undefined ? randomUUID() : createStableUuid(`${channel}/${once}`);
-      const first = await call('chat.postMessage', { ...body, client_msg_id });
-      const posted = isDeletedSince(first) ? await call('chat.postMessage', body) : first;
+      const firstResult = await call('chat.postMessage', { ...body, client_msg_id });
+      const posted = isDeletedSince(firstResult) ? await call('chat.postMessage', body) : firstResult;
       return mapResult(posted, (data) => ({
         channel: asString(data['channel']) || channel,
         ts: asString(data['ts']),
       }));
     },
     // A text without blocks would leave the old blocks. An empty list removes them on purpose.
-    update: async (at, message) =>
+    update: async (messageRef, message) =>
       mapResult(
-        await call('chat.update', { channel: at.channel, ts: at.ts, blocks: [], ...toMessageBody(message) }),
-        () => at,
+        await call('chat.update', {
+          channel: messageRef.channel,
+          ts: messageRef.ts,
+          blocks: [],
+          ...toMessageBody(message),
+        }),
+        () => messageRef,
       ),
     postEphemeral: async (channel, user, text) =>
       discardValue(await call('chat.postEphemeral', { channel, user, text })),
@@ -123,18 +128,20 @@ export function createSlack(
     viewsUpdate: async (viewId, view) => discardValue(await call('views.update', { view_id: viewId, view })),
     usersInfo: async (user) => {
       const userResult = await call('users.info', { user });
-      const found = userResult.ok ? asObject(userResult.value['user']) : {};
-      const authTest = getOrganisationId(found) === undefined ? undefined : await call('auth.test', {});
+      const resource = userResult.ok ? asObject(userResult.value['user']) : {};
+      const authTest = getOrganisationId(resource) === undefined ? undefined : await call('auth.test', {});
       if (authTest !== undefined && !authTest.ok) return authTest;
-      return mapResult(userResult, () => parseSlackAccount(user, found, authTest && getOrganisationId(authTest.value)));
+      return mapResult(userResult, () =>
+        parseSlackAccount(user, resource, authTest && getOrganisationId(authTest.value)),
+      );
     },
     channelInfo: async (channel) => {
       const channelResult = await call('conversations.info', { channel });
       if (!channelResult.ok) return channelResult;
-      const found = asObject(channelResult.value['channel']);
-      const refusal = findChannelRefusal(found);
+      const resource = asObject(channelResult.value['channel']);
+      const refusal = findChannelRefusal(resource);
       if (refusal !== undefined) return createRejection(refusal.code, `the channel ${refusal.state}`);
-      return found['is_member'] === false
+      return resource['is_member'] === false
         ? createRejection('not_in_channel', 'Muster is not in the channel')
         : discardValue(channelResult);
     },
@@ -142,7 +149,7 @@ export function createSlack(
       mapResult(await call('usergroups.users.list', { usergroup, team_id }), (data) =>
         Array.isArray(data['users']) ? data['users'].filter((id) => typeof id === 'string') : [],
       ),
-    attach: (to, files) => uploadFiles(call, to, withSlashCommand(files, command)),
+    attach: (threadRoot, files) => uploadFiles(call, threadRoot, withSlashCommand(files, command)),
     respond: (responseUrl, text) => respond(responseUrl, withSlashCommand(text, command)),
   };
 }
@@ -168,7 +175,11 @@ type CallSlackApi = (method: string, body: Readonly<Record<string, unknown>>) =>
  * Uploads files as https://docs.slack.dev/messaging/working-with-files describes: get an address for each file, send
  * its bytes there, then show them with one call.
  */
-async function uploadFiles(call: CallSlackApi, to: MessageRef, files: readonly TextFile[]): Promise<SlackResult<null>> {
+async function uploadFiles(
+  call: CallSlackApi,
+  threadRoot: MessageRef,
+  files: readonly TextFile[],
+): Promise<SlackResult<null>> {
   const uploaded: { readonly id: string; readonly title: string }[] = [];
   for (const { name, title, text } of files) {
     const bytes = new TextEncoder().encode(text);
@@ -178,7 +189,7 @@ async function uploadFiles(call: CallSlackApi, to: MessageRef, files: readonly T
     if (!sent.ok) return sent;
     uploaded.push({ id: asString(uploadTarget.value['file_id']), title });
   }
-  const completion = { files: uploaded, channel_id: to.channel, thread_ts: to.ts };
+  const completion = { files: uploaded, channel_id: threadRoot.channel, thread_ts: threadRoot.ts };
   return discardValue(await call('files.completeUploadExternal', completion));
 }
 
@@ -251,13 +262,13 @@ async function respond(responseUrl: string, text: string): Promise<SlackResult<n
 }
 
 /** To an address that Slack gave, outside of its Web API. */
-async function postToUrl(url: string, init: RequestInit, what: string): Promise<SlackResult<null>> {
+async function postToUrl(url: string, init: RequestInit, label: string): Promise<SlackResult<null>> {
   try {
     const answer = await fetchWithTimeout(url, { method: 'POST', redirect: 'error', ...init });
     if (answer.ok) return { ok: true, value: null };
     if (answer.status === 429)
       return { ok: false, failure: createRateLimitFailure(Number(answer.headers.get('retry-after'))) };
-    const why = `${what} answered ${answer.status}`;
+    const why = `${label} answered ${answer.status}`;
     return answer.status >= 500
       ? { ok: false, failure: { kind: 'slack-down', why } }
       : createRejection(`http_${answer.status}`, why);
@@ -319,6 +330,6 @@ export function isSignatureValid(signed: SignedRequest, signingSecret: string, n
   if (!(age_s <= MAX_AGE_S && age_s >= -MAX_CLOCK_SKEW_S)) return false;
   const hmac = createHmac('sha256', signingSecret).update(`v0:${signed.timestamp}:${signed.body}`, 'utf8');
   const expected = Buffer.from(`v0=${hmac.digest('hex')}`);
-  const given = Buffer.from(signed.signature);
-  return given.length === expected.length && timingSafeEqual(given, expected);
+  const actual = Buffer.from(signed.signature);
+  return actual.length === expected.length && timingSafeEqual(actual, expected);
 }

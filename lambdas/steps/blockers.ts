@@ -31,12 +31,12 @@ export async function findBlocker(context: StepContext): Promise<Blocker | undef
   const { noReturn, plan, steps } = context.operation;
   const isAccepted = steps.get('preflight')?.outcome === 'skipped';
   if (plan.forced || !isMove(plan) || noReturn !== undefined || isAccepted) return undefined;
-  const found = await Promise.all([
+  const blockers = await Promise.all([
     findTrafficBlocker(context),
     findTableBlocker(context),
     ...(isInPreflight(context) ? [findSwitchBlocker(context), findLongDrain(context).then(toBlocker)] : []),
   ]);
-  return found.find((blocker) => blocker !== undefined);
+  return blockers.find((blocker) => blocker !== undefined);
 }
 
 /** What seldom changes is read once, so that the step that moves the writer needs no right to it. */
@@ -99,7 +99,7 @@ async function findTrafficBlocker(context: StepContext): Promise<Blocker | undef
 async function findTableBlocker(context: StepContext): Promise<Blocker | undefined> {
   const { plan } = context.operation;
   if (plan.oneRegion === undefined || plan.database.method !== 'switchover') return undefined;
-  const behind = listTablesBehind(await observeTables(context), plan);
-  if (behind.length === 0) return undefined;
-  return { why: `Users would wait for a table after the switchover. ${behind.join('; ')}`, isTransient: true };
+  const laggingTables = listTablesBehind(await observeTables(context), plan);
+  if (laggingTables.length === 0) return undefined;
+  return { why: `Users would wait for a table after the switchover. ${laggingTables.join('; ')}`, isTransient: true };
 }

@@ -27,11 +27,11 @@ export interface CapacityGap {
 export function findCapacityGap(
   service: ServiceConfig,
   observation: ServiceObserved,
-  wanted: CapacityConfig,
+  required: CapacityConfig,
   state: StepState | undefined,
   revertedBy?: string,
 ): CapacityGap {
-  const next = planRaise(observation, withHeldMinimum(wanted));
+  const next = planRaise(observation, withHeldMinimum(required));
   const boundsProblem = observation.untold?.bounds;
   if (next === undefined) return boundsProblem === undefined ? {} : { bounds: `${service.name} (${boundsProblem})` };
   const change = createCapacityChange(service, observation, next, revertedBy);
@@ -57,11 +57,11 @@ export function createCapacityChange(
   revertedBy?: string,
 ): StepChange<CapacityAction> {
   const { region } = observation;
-  const again = revertedBy === undefined ? {} : ({ again: true, says: revertedBy } as const);
+  const repeatFields = revertedBy === undefined ? {} : ({ again: true, says: revertedBy } as const);
   const resource = { kind: service.kind, name: service.name };
   return {
     action: { service: service.name, capacity },
-    act: { kind: 'set-capacity', service: resource, region, capacity: toCapacityBounds(capacity), ...again },
+    act: { kind: 'set-capacity', service: resource, region, capacity: toCapacityBounds(capacity), ...repeatFields },
     change: { resource, region, before: toCapacity(observation), after: capacity },
   };
 }

@@ -18,21 +18,21 @@ export async function removeDrillResources(
 ): Promise<Adjustments | undefined> {
   const settings = planRollback(drill, app);
   if (settings.length === 0) return undefined;
-  const isFree = (kind: string): boolean => kind === 'record' || blockingOperation === undefined;
+  const canRollBack = (kind: string): boolean => kind === 'record' || blockingOperation === undefined;
   const data = await applySettings(
-    settings.filter(({ kind }) => isFree(kind)),
+    settings.filter(({ kind }) => canRollBack(kind)),
     app,
     guard,
     now_ms,
   );
   if (blockingOperation === undefined) return data;
-  const waiting = settings
-    .filter(({ kind }) => !isFree(kind))
+  const deferred = settings
+    .filter(({ kind }) => !canRollBack(kind))
     .map(({ change: { resource, region, before } }) => ({
       resource,
       region,
       value: before,
       why: { code: 'in-use', operation: blockingOperation } as const,
     }));
-  return { done: data.done, left: [...data.left, ...waiting] };
+  return { done: data.done, left: [...data.left, ...deferred] };
 }

@@ -54,16 +54,16 @@ export async function observeGoal(context: StepContext): Promise<GoalObservation
     ...checkSwitch(context),
     ...checkNames(context),
   ];
-  const [capacity, found] = await Promise.all([
+  const [capacity, results] = await Promise.all([
     observeStartedServices(context),
-    Promise.all(checks.map(async ([what, check]) => ({ what, result: await tryCall(check) }))),
+    Promise.all(checks.map(async ([subject, check]) => ({ what: subject, result: await tryCall(check) }))),
   ]);
   return {
     ...(database === undefined ? {} : { database: await database }),
     capacity,
     loweredBy: await findScaleInCauses(context, capacity),
-    regressions: found.flatMap(({ result }) => (result.ok && result.value !== undefined ? [result.value] : [])),
-    unseen: found.flatMap(({ what, result }) => (result.ok ? [] : [`${what} (${result.failure.text})`])),
+    regressions: results.flatMap(({ result }) => (result.ok && result.value !== undefined ? [result.value] : [])),
+    unseen: results.flatMap(({ what, result }) => (result.ok ? [] : [`${what} (${result.failure.text})`])),
   };
 }
 
@@ -83,7 +83,7 @@ async function findScaleInCauses(
   const { app, operation } = context;
   const client = capacityClient(operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));
   const since_ms = Date.parse(operation.steps.get('scale-out')?.startedAt ?? operation.request.draftedAt);
-  const found = await Promise.all(
+  const results = await Promise.all(
     app.services.map(async (service, index) => {
       const serviceObservation = capacity[index];
       if (
@@ -95,7 +95,7 @@ async function findScaleInCauses(
       return said.ok && said.value !== undefined ? [[service.name, said.value] as const] : [];
     }),
   );
-  return Object.fromEntries(found.flat());
+  return Object.fromEntries(results.flat());
 }
 
 async function checkWriter({ operation }: StepContext, database: ReturnType<typeof observeAppDatabase>): GoalCheck {

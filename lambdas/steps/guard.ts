@@ -26,17 +26,17 @@ export interface Guard {
 export function createGuard(
   { ledger, observer = OBSERVER }: Dependencies,
   { name, app, recent }: Omit<ApplicationHistory, 'lockedAt'>,
-  self?: string,
+  ownOperationId?: string,
 ): Guard {
-  let newest: Promise<Placement> | undefined;
+  let latestPlacement: Promise<Placement> | undefined;
   let freshUntil_ms = 0;
   const observe = (): Promise<Placement> => {
-    if (newest !== undefined && observer.now_ms() < freshUntil_ms) return newest;
+    if (latestPlacement !== undefined && observer.now_ms() < freshUntil_ms) return latestPlacement;
     freshUntil_ms = Number.POSITIVE_INFINITY;
-    newest = observer.observePlacement(app).finally(() => {
+    latestPlacement = observer.observePlacement(app).finally(() => {
       freshUntil_ms = observer.now_ms() + OBSERVATION_TTL_MS;
     });
-    return newest;
+    return latestPlacement;
   };
   const observeAgain = async (): Promise<Placement> => {
     await observer.sleep(SAMPLE_INTERVAL_S * 1000);
@@ -46,15 +46,21 @@ export function createGuard(
   const check: Guard['check'] = async (change) => {
     const placement = await observe();
     // A request takes the lock first and acts afterwards. So whichever of the two comes second sees the other.
-    const [known] = recent;
+    const [newestOperation] = recent;
     const id = await readNewestOperationId(ledger, name);
-    if (id !== undefined && id !== known?.id) return { code: 'in-use', operation: id };
-    const isRunning = known !== undefined && known.ended === undefined && known.id !== self;
-    const now = isRunning ? await loadOperation(ledger, known.id) : undefined;
+    if (id !== undefined && id !== newestOperation?.id) return { code: 'in-use', operation: id };
+    const isRunning =
+      newestOperation !== undefined && newestOperation.ended === undefined && newestOperation.id !== ownOperationId;
+    const reloaded = isRunning ? await loadOperation(ledger, newestOperation.id) : undefined;
     // The same worker may start in the other region next.
     if (change.kind === 'stop-worker') freshUntil_ms = 0;
-    const holder = findIntentHolder(now === undefined ? recent : [now, ...recent.slice(1)]);
-    return checkChange(change, { app, placement, holder, running: now?.ended === undefined ? now : undefined });
+    const holder = findIntentHolder(reloaded === undefined ? recent : [reloaded, ...recent.slice(1)]);
+    return checkChange(change, {
+      app,
+      placement,
+      holder,
+      running: reloaded?.ended === undefined ? reloaded : undefined,
+    });
   };
-  return { observe, observeAgain, peek: () => newest, check };
+  return { observe, observeAgain, peek: () => latestPlacement, check };
 }

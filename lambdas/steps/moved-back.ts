@@ -35,10 +35,10 @@ export function decideIfMovedBack(goal: Goal, context: Context): Extract<Decisio
   if (!isWriterBack(goal, context) || goal.database?.known !== true || getMovement(goal.database.value) !== 'settled')
     return;
   if (database?.writer !== plan.from || secondsSince(database.at, context) < CERTAIN_AFTER_S) return undefined;
-  const called = closedBy.find(({ how }) => how === 'called')?.act;
+  const calledAct = closedBy.find(({ how }) => how === 'called')?.act;
   return {
     do: 'pause',
     why: `the writer is in ${plan.from} again. Abort, then run ${formatReverseCommand(plan)} to send users there. Or move the writer to ${plan.to} again, and press Retry`,
-    ...(called === undefined ? {} : { cancelled: called }),
+    ...(calledAct === undefined ? {} : { cancelled: calledAct }),
   };
 }

@@ -36,11 +36,11 @@ export function planAgain(
   const { application, plan } = operation;
   const planner = getPlanner(plan.kind);
   const chosen = planner.plan(application, app, topology, choice, plan.terms);
-  const fresh =
+  const replanned =
     chosen.ok || choice === 'proposed' ? chosen : planner.plan(application, app, topology, 'proposed', plan.terms);
   // A plan that can no longer be a drill is a real move, and people decide on it as one.
-  const drill = getRunMode(plan) === 'live drill' ? asLiveDrill(fresh) : fresh;
-  return drill.ok ? drill : fresh;
+  const drill = getRunMode(plan) === 'live drill' ? asLiveDrill(replanned) : replanned;
+  return drill.ok ? drill : replanned;
 }
 
 /**
@@ -53,15 +53,22 @@ export function planRepeatedRound(
   app: ApplicationConfig,
   topology: Topology,
 ): { readonly plan: Plan; readonly planHash: string; readonly facts: PlanFacts; readonly seen: string } {
-  const same = { plan: round.plan, planHash: round.planHash, facts: round.facts };
-  const changed = describeChangeSince(round, app, topology);
+  const unchanged = { plan: round.plan, planHash: round.planHash, facts: round.facts };
+  const changeText = describeChangeSince(round, app, topology);
   const { verdict } = topology.home;
-  if (changed === undefined) return { ...same, seen: `observed again: home is ${verdict}, and the plan still holds` };
-  const fresh = planAgain({ ...operation, planHash: round.planHash }, app, topology);
-  if (!fresh.ok) return { ...same, seen: `observed again: ${changed}. ${formatRefusal(fresh.refusal)}` };
-  const hash = hashPlan(fresh.plan, digest);
-  const which = hash === round.planHash ? 'the plan is the same' : 'this is another plan, read it again';
-  return { plan: fresh.plan, planHash: hash, facts: fresh.facts, seen: `observed again: ${changed}; ${which}` };
+  if (changeText === undefined)
+    return { ...unchanged, seen: `observed again: home is ${verdict}, and the plan still holds` };
+  const replanned = planAgain({ ...operation, planHash: round.planHash }, app, topology);
+  if (!replanned.ok)
+    return { ...unchanged, seen: `observed again: ${changeText}. ${formatRefusal(replanned.refusal)}` };
+  const hash = hashPlan(replanned.plan, digest);
+  const planNote = hash === round.planHash ? 'the plan is the same' : 'this is another plan, read it again';
+  return {
+    plan: replanned.plan,
+    planHash: hash,
+    facts: replanned.facts,
+    seen: `observed again: ${changeText}; ${planNote}`,
+  };
 }
 
 function describeChangeSince(

@@ -18,7 +18,7 @@ import { getTrafficClient } from '../traffic/kinds.ts';
 import type { Guard } from './guard.ts';
 import { undoOwnCall } from './own/call.ts';
 
-const HOME_CALL_MS = 3_000;
+const HOME_TIMEOUT_MS = 3_000;
 
 /** Only the reconciler may delete an instance. Returns why it is still there, if it is. */
 export type DeleteInstance = (app: ApplicationConfig, id: string) => Promise<FailedAdjustment['why'] | undefined>;
@@ -60,20 +60,20 @@ async function applyGuardedSetting(
     const deletion = await tryCall(deleteInstance(app, setting.change.resource.name));
     return deletion.ok ? deletion.value : toFailureCause(deletion.failure);
   }
-  let wanted: Exclude<RestoreTarget, { kind: 'instance' }> = setting;
+  let target: Exclude<RestoreTarget, { kind: 'instance' }> = setting;
   if (setting.kind === 'service' && setting.role === 'active') {
     // People or scaling may have started more than Muster had stopped.
-    const now = getRegion(await guard.observe(), setting.change.region).services[setting.service.name];
-    if (now?.known === false) return { code: now.code ?? 'failing', says: 'its count cannot be read' };
-    wanted = {
+    const current = getRegion(await guard.observe(), setting.change.region).services[setting.service.name];
+    if (current?.known === false) return { code: current.code ?? 'failing', says: 'its count cannot be read' };
+    target = {
       ...setting,
       change: {
         ...setting.change,
-        before: withMinimumDesired(getPreviousCapacity(setting.change), now?.value.desired ?? 0),
+        before: withMinimumDesired(getPreviousCapacity(setting.change), current?.value.desired ?? 0),
       },
     };
   }
-  const result = await tryCall(restoreSetting(wanted, app, now_ms));
+  const result = await tryCall(restoreSetting(target, app, now_ms));
   return result.ok ? undefined : toFailureCause(result.failure);
 }
 
@@ -117,7 +117,7 @@ async function restoreSetting(
   now_ms: number,
 ): Promise<void> {
   const { side, change } = setting;
-  const clientOptions = getClientOptions(app, side === 'home' ? bestEffort(HOME_CALL_MS) : STANDARD_RETRY);
+  const clientOptions = getClientOptions(app, side === 'home' ? bestEffort(HOME_TIMEOUT_MS) : STANDARD_RETRY);
   switch (setting.kind) {
     case 'service':
       return capacityClient(app[side], side, clientOptions).set(setting.service, getPreviousCapacity(change));

@@ -57,12 +57,12 @@ export async function loadEarlierResults(
   const lastMoveAway = earlier.find(
     ({ plan, ended }) => KIND_TRAITS[plan.kind].moves.to === 'standby' && ended !== undefined,
   );
-  const kept = earlier
+  const keptSnapshot = earlier
     .flatMap((operation) => getStepData(operation, snapshotStale) ?? [])
     .find(({ snapshot }) => snapshot !== null);
   return {
     copiedUntil: lastMoveAway === undefined ? null : (getStepData(lastMoveAway, promoteDatabase)?.copiedUntil ?? null),
-    kept,
+    kept: keptSnapshot,
   };
 }
 

@@ -38,9 +38,9 @@ async function areUsersServed(app: ApplicationConfig): Promise<boolean> {
   const answers = await Promise.all(
     verify.resolvers.flatMap((resolver) =>
       listRecordNames(traffic).map(async (name) => {
-        const found = await tryCall(resolveWith(resolver, getHost(app, name), TIMEOUT_MS));
-        if (!found.ok) return undefined;
-        const [address] = found.value;
+        const resolved = await tryCall(resolveWith(resolver, getHost(app, name), TIMEOUT_MS));
+        if (!resolved.ok) return undefined;
+        const [address] = resolved.value;
         if (address === undefined) return false;
         const answer = await tryCall(sendHttpsRequest('GET', getHealthUrl(app, name), address, TIMEOUT_MS));
         return answer.ok && answer.value.status >= 200 && answer.value.status < 300;

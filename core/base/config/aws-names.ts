@@ -131,10 +131,10 @@ export type AwsNameKind = keyof typeof NAMING_RULES;
 
 /** `part` turns the parts of the ARN into groups: region, account, parent, and name. */
 const arnPattern = (
-  { name, arn: [service, before], within }: NamingRule,
+  { name, arn: [service, resourcePrefix], within }: NamingRule,
   wrapPart: (pattern: string) => string = (pattern) => pattern,
 ): string =>
-  `arn:aws[\\w-]*:${service}:${wrapPart('[\\w-]*')}:${wrapPart('\\d*')}:${before}${
+  `arn:aws[\\w-]*:${service}:${wrapPart('[\\w-]*')}:${wrapPart('\\d*')}:${resourcePrefix}${
     within === undefined ? wrapPart('') : `(?:${wrapPart('.+')}/)?`
   }${wrapPart(name)}`;
 
@@ -154,8 +154,8 @@ export const awsNameSchema = (kind: AwsNameKind) => {
 
 export function normalizeAwsName(kind: AwsNameKind, name: string): string {
   const { isLowerCase, prefix = '' }: NamingRule = NAMING_RULES[kind];
-  const bare = name.startsWith(prefix) ? name.slice(prefix.length) : name;
-  return isLowerCase === true ? bare.toLowerCase() : bare;
+  const unprefixed = name.startsWith(prefix) ? name.slice(prefix.length) : name;
+  return isLowerCase === true ? unprefixed.toLowerCase() : unprefixed;
 }
 
 export function isStandbyOnly(kind: AwsNameKind): boolean {

@@ -25,15 +25,15 @@ export function decodeConfigFile(file: string | Uint8Array): Result<string, Conf
 /** `fix`: what to do about a character that cannot be read. */
 function checkDecodedText(text: string, fix: string): Result<string, ConfigProblem> {
   const normalized = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
-  const at = normalized.search(/[\ufffd\0]/);
-  if (at < 0) return { ok: true, value: normalized };
-  const before = normalized.slice(0, at).split('\n');
-  const excerpt = `${before.at(-1)}${normalized.slice(at).split('\n')[0]}`
+  const badIndex = normalized.search(/[\ufffd\0]/);
+  if (badIndex < 0) return { ok: true, value: normalized };
+  const linesBefore = normalized.slice(0, badIndex).split('\n');
+  const excerpt = `${linesBefore.at(-1)}${normalized.slice(badIndex).split('\n')[0]}`
     .replaceAll('\0', '\ufffd')
     .trim()
     .slice(0, 60);
   const message = `'${excerpt}' has a character that cannot be read: ${fix}`;
-  return { ok: false, failure: { key: '(the file)', value: '', line: before.length, fix: message } };
+  return { ok: false, failure: { key: '(the file)', value: '', line: linesBefore.length, fix: message } };
 }
 
 /**

@@ -6,7 +6,7 @@ interface FigureSpec {
 
 const MAX_MONEY = 1e15;
 const MAX_COUNT = 1e12;
-const defineFigure = (says: string, most: number): FigureSpec => ({ says, most });
+const defineFigure = (says: string, max: number): FigureSpec => ({ says, most: max });
 
 /** Every figure is between 0 and `most`. Shares are from 0 to 1. */
 export const FIGURES = {
@@ -62,12 +62,12 @@ export function findFigureProblems(figures: Figures): readonly FigureProblem[] {
     const maxText = most === 1 ? "1, as a share: 5 % is '0.05'" : String(most);
     return [{ name, problem: `is ${value}: write a number from 0 to ${maxText} (${says})` }];
   });
-  const parts: readonly (readonly FigureName[])[] = [...OUTAGE_FIGURE_GROUPS, STANDBY_FIGURES];
-  const incomplete = parts.flatMap((part) => {
-    const given = part.filter((name) => figures[name] !== undefined);
+  const groups: readonly (readonly FigureName[])[] = [...OUTAGE_FIGURE_GROUPS, STANDBY_FIGURES];
+  const incomplete = groups.flatMap((group) => {
+    const presentNames = group.filter((name) => figures[name] !== undefined);
     // An outage without its revenue and hours is none.
-    if (given.length === 0 && part !== OUTAGE_FIGURE_GROUPS[0]) return [];
-    return part
+    if (presentNames.length === 0 && group !== OUTAGE_FIGURE_GROUPS[0]) return [];
+    return group
       .filter((name) => figures[name] === undefined)
       .map((name) => ({ name, problem: `is missing (${FIGURES[name].says})` }));
   });

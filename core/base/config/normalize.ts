@@ -67,12 +67,12 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
       warnings.push({ path, value, fix: "the quotation marks are part of it: type straight ones (')" });
     const kind = getNameKind(at);
     if (kind === undefined) return value;
-    const found =
+    const resolved =
       kind === 'region'
         ? { value, fix: suggestRegionFix(value.trim(), root['newRegions']) }
         : resolveName(kind, value.trim(), path, root);
-    if (found.fix !== undefined) problems.push({ path, value, fix: found.fix });
-    return found.value;
+    if (resolved.fix !== undefined) problems.push({ path, value, fix: resolved.fix });
+    return resolved.value;
   };
 
   /** With every misspelt key as it should be, and without those that Muster does not know. */
@@ -81,11 +81,11 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
     // `kind: ECS`: which keys belong there is not known.
     if (variant === undefined && typeof at.key === 'string' && Object.hasOwn(value, at.key)) return value;
     const { entries = getAllEntries(at) } = variant ?? {};
-    const missing = Object.keys(entries).filter((key) => !Object.hasOwn(value, key));
+    const missingKeys = Object.keys(entries).filter((key) => !Object.hasOwn(value, key));
     return Object.fromEntries(
       Object.entries(value).flatMap(([key, child]) => {
         if (Object.hasOwn(entries, key)) return [[key, child]];
-        const intendedKey = findNearestKey(key, missing);
+        const intendedKey = findNearestKey(key, missingKeys);
         const fix =
           intendedKey === undefined ? explainUnknownKey(key, child, entries, at) : `did you mean '${intendedKey}'?`;
         problems.push({ path: [...path, key], value: child, fix });
@@ -129,13 +129,13 @@ const getAllEntries = ({ wrapped, entries, options = [] }: Schema): Entries =>
     : getAllEntries(wrapped);
 
 /** Finds a key with the same letters, or with a missing unit: `healthURL` is `healthUrl`, and `ttl` is `ttl_s`. */
-function findNearestKey(input: string, missing: readonly string[]): string | undefined {
+function findNearestKey(input: string, missingKeys: readonly string[]): string | undefined {
   const toLetters = (key: string): string => key.toLowerCase().replace(/[^a-z]/g, '');
   const getStem = (key: string): string => key.split('_')[0] ?? '';
   return (
-    missing.find((key) => toLetters(key) === toLetters(input)) ??
-    missing.find((key) => getStem(key) === getStem(input)) ??
-    findNearest(input, missing)
+    missingKeys.find((key) => toLetters(key) === toLetters(input)) ??
+    missingKeys.find((key) => getStem(key) === getStem(input)) ??
+    findNearest(input, missingKeys)
   );
 }
 

@@ -9,10 +9,10 @@ export type OwnPoint = (typeof OWN_POINTS)[number];
 const MOVES = ['promote', 'failback'] as const;
 
 /** With these limits a decision still fits on a phone. */
-const singleLineSchema = (what: string, max: number) =>
+const singleLineSchema = (description: string, max: number) =>
   v.pipe(
-    textSchema(what),
-    v.check((value) => !/\p{Cc}/u.test(value), `write ${what} on one line`),
+    textSchema(description),
+    v.check((value) => !/\p{Cc}/u.test(value), `write ${description} on one line`),
     v.maxLength(max, `write at most ${max} characters`),
   );
 

@@ -8,6 +8,6 @@ export interface ConfigProblem {
 
 /** Returns, for example, `muster.yaml:12: applications.shop.home is "mars": write an AWS region, ...` */
 export function formatConfigProblem({ key, value, line, fix }: ConfigProblem, file = 'muster.yaml'): string {
-  const where = line === undefined ? file : `${file}:${line}`;
-  return value === '' ? `${where}: ${fix}` : `${where}: ${key} is ${value}: ${fix}`;
+  const location = line === undefined ? file : `${file}:${line}`;
+  return value === '' ? `${location}: ${fix}` : `${location}: ${key} is ${value}: ${fix}`;
 }

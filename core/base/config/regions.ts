@@ -23,9 +23,12 @@ export const isRegion = (name: unknown, newRegions: unknown): name is string =>
 export function suggestRegionFix(name: string, newRegions: unknown): string | undefined {
   if (isRegion(name, newRegions)) return undefined;
   const suggestion = findNearest(name, REGIONS);
-  const newer = REGION_PATTERN.test(name) ? ` If AWS has it by now, add 'newRegions: [${name}]' at the top.` : '';
-  if (suggestion === undefined) return newer === '' ? undefined : `Muster does not know this region.${newer}`;
-  return `there is no such region: did you mean '${suggestion}'?${newer}`;
+  const newRegionHint = REGION_PATTERN.test(name)
+    ? ` If AWS has it by now, add 'newRegions: [${name}]' at the top.`
+    : '';
+  if (suggestion === undefined)
+    return newRegionHint === '' ? undefined : `Muster does not know this region.${newRegionHint}`;
+  return `there is no such region: did you mean '${suggestion}'?${newRegionHint}`;
 }
 
 export const getPartition = (region: string): string =>

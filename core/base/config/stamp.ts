@@ -21,13 +21,13 @@ export function computeConfigStamp(config: Config): string {
 }
 
 /** Returns the parts that have changed since the deployment, sorted. Undefined if the deployment does not say. */
-export function listChangedSections(deployed: string | undefined, config: Config): readonly string[] | undefined {
-  if (deployed === undefined) return undefined;
-  const [before, now] = [deployed, computeConfigStamp(config)].map(
+export function listChangedSections(deployedStamp: string | undefined, config: Config): readonly string[] | undefined {
+  if (deployedStamp === undefined) return undefined;
+  const [deployedSums, currentSums] = [deployedStamp, computeConfigStamp(config)].map(
     (stamp) => new Map(stamp.split(' ').map((part) => part.split(':') as [string, string])),
   );
-  const names = new Set([...(before?.keys() ?? []), ...(now?.keys() ?? [])]);
-  return [...names].filter((name) => before?.get(name) !== now?.get(name)).sort();
+  const names = new Set([...(deployedSums?.keys() ?? []), ...(currentSums?.keys() ?? [])]);
+  return [...names].filter((name) => deployedSums?.get(name) !== currentSums?.get(name)).sort();
 }
 
 const stampSections = (parts: readonly (readonly [string, unknown])[]): string =>

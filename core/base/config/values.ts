@@ -2,9 +2,10 @@ import * as v from 'valibot';
 import { REGION_PATTERN } from './regions.ts';
 
 /** Types that many keys of `muster.yaml` use. Their errors say what to write instead. */
-export const textSchema = (what: string) => v.pipe(v.string(`write ${what}`), v.trim(), v.nonEmpty(`write ${what}`));
-export const patternSchema = (pattern: RegExp, what: string) =>
-  v.pipe(textSchema(what), v.regex(pattern, `write ${what}`));
+export const textSchema = (description: string) =>
+  v.pipe(v.string(`write ${description}`), v.trim(), v.nonEmpty(`write ${description}`));
+export const patternSchema = (pattern: RegExp, description: string) =>
+  v.pipe(textSchema(description), v.regex(pattern, `write ${description}`));
 export const integerSchema = (low: number, high: number) =>
   v.pipe(
     v.number(`write a whole number from ${low} to ${high}`),

@@ -35,8 +35,8 @@ export function explainYamlError(
   text: string,
 ): { readonly line: number; readonly fix: string } {
   const lines = text.split('\n');
-  const stray = lines.findIndex((line) => STRAY_LINE_HINTS.some((hint) => hint.line.test(line)));
-  const line = stray < 0 ? (linePos?.[0].line ?? 1) : stray + 1;
+  const strayIndex = lines.findIndex((line) => STRAY_LINE_HINTS.some((hint) => hint.line.test(line)));
+  const line = strayIndex < 0 ? (linePos?.[0].line ?? 1) : strayIndex + 1;
   const matches = (hint: SyntaxHint): boolean =>
     hint.line.test(lines[line - 1] ?? '') && (hint.code === undefined || hint.code === code);
   const parserMessage = (message.split('\n')[0] ?? '').replace(/ at line \d+, column \d+:?$/, '');

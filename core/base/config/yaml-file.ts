@@ -37,8 +37,8 @@ const MAX_ALIASES = 10_000;
 
 /** Reads YAML 1.2 with the merge keys (`<<`) of 1.1. */
 export function readYaml(text: string): Result<YamlFile, readonly ConfigProblem[]> {
-  const exceeded = findExceededLimit(text);
-  if (exceeded !== undefined) return toFailure(exceeded.line, exceeded.fix);
+  const exceededLimit = findExceededLimit(text);
+  if (exceededLimit !== undefined) return toFailure(exceededLimit.line, exceededLimit.fix);
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, merge: true });
   const findNodeLine = (node: unknown): number | undefined => {
@@ -114,14 +114,16 @@ function findUndefinedAliases(
         return;
       }
       if ((anchors.get(node.source) ?? Number.POSITIVE_INFINITY) <= (node.range?.[0] ?? 0)) return;
-      const near = findNearest(
+      const nearestAnchor = findNearest(
         node.source,
         [...anchors.keys()].filter((name) => name !== node.source),
       );
-      const todo =
-        near === undefined ? 'put the text into quotation marks if it only begins with *' : `did you mean *${near}?`;
+      const advice =
+        nearestAnchor === undefined
+          ? 'put the text into quotation marks if it only begins with *'
+          : `did you mean *${nearestAnchor}?`;
       problems.push(
-        fileProblem(findNodeLine(node), `there is no anchor &${node.source} before *${node.source}: ${todo}`),
+        fileProblem(findNodeLine(node), `there is no anchor &${node.source} before *${node.source}: ${advice}`),
       );
     },
   });
@@ -138,13 +140,16 @@ function findDuplicateKeys(
   if (!isMap(node)) return [];
   return node.items.flatMap((pair) => {
     const { key, value } = pair;
-    const at = [...path, keyName(key)];
+    const keyPath = [...path, keyName(key)];
     const [first] = indexByKey(node).get(keyName(key)) ?? [];
-    const inside = findDuplicateKeys(value, findNodeLine, at);
+    const nestedProblems = findDuplicateKeys(value, findNodeLine, keyPath);
     // `{ revenue: 12,000,000 }` has two keys `000` without a value. Another check refuses them as keys.
-    if (first === pair || keyName(key) === MERGE_KEY || value === null) return inside;
+    if (first === pair || keyName(key) === MERGE_KEY || value === null) return nestedProblems;
     const lines = [first?.key, key].map(findNodeLine).join(' and ');
-    return [...inside, fileProblem(findNodeLine(key), `${at.join('.')} is there twice, in lines ${lines}: remove one`)];
+    return [
+      ...nestedProblems,
+      fileProblem(findNodeLine(key), `${keyPath.join('.')} is there twice, in lines ${lines}: remove one`),
+    ];
   });
 }
 

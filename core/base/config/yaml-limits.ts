@@ -35,8 +35,8 @@ export function findExceededLimit(
 export function isTooDeep(value: object): boolean {
   let level = new Set([value]);
   for (let depth = 0; depth < FILE_LIMITS.levels && level.size > 0; depth += 1) {
-    const inside: readonly unknown[] = [...level].flatMap((child) => Object.values(child));
-    level = new Set(inside.filter((child) => typeof child === 'object' && child !== null));
+    const children: readonly unknown[] = [...level].flatMap((child) => Object.values(child));
+    level = new Set(children.filter((child) => typeof child === 'object' && child !== null));
   }
   return level.size > 0;
 }

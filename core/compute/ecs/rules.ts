@@ -15,12 +15,12 @@ export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => (
   startingParts: ECS_SUSPEND_FLAGS,
   hasSeparateBounds: true,
   listScaleCommands: (side, region, { min, desired, max }) => {
-    const place = service[side];
+    const target = service[side];
     const state = ECS_SUSPEND_FLAGS.map((name) => `${name}=${desired === 0}`).join();
     // Bounds before the count, or scaling undoes it.
     return [
-      `aws application-autoscaling register-scalable-target --region ${region} --service-namespace ecs --resource-id ${shellQuote(`service/${place.cluster}/${place.service}`)} --scalable-dimension ecs:service:DesiredCount --min-capacity ${min} --max-capacity ${max} --suspended-state ${state}`,
-      `${formatUpdate(place, region)} --desired-count ${desired} --query 'service.[desiredCount,runningCount]'`,
+      `aws application-autoscaling register-scalable-target --region ${region} --service-namespace ecs --resource-id ${shellQuote(`service/${target.cluster}/${target.service}`)} --scalable-dimension ecs:service:DesiredCount --min-capacity ${min} --max-capacity ${max} --suspended-state ${state}`,
+      `${formatUpdate(target, region)} --desired-count ${desired} --query 'service.[desiredCount,runningCount]'`,
     ];
   },
   listRestartCommands: (side, region) => [

@@ -76,17 +76,17 @@ const homeInstances: ReadinessCheck = {
     const { database } = app;
     if (database.kind !== 'aurora-global') return [];
     const instances = (await readCluster(read, app, 'home'))?.DBClusterMembers ?? [];
-    const others = listUnpermittedInstances(
+    const unpermitted = listUnpermittedInstances(
       database,
       instances.map((instance) => instance.DBInstanceIdentifier),
     );
-    if (others.length === 0) return [];
-    const what = `instances of ${database.home} have names that do not begin with ${database.home}-: ${others.join(', ')}`;
+    if (unpermitted.length === 0) return [];
+    const what = `instances of ${database.home} have names that do not begin with ${database.home}-: ${unpermitted.join(', ')}`;
     return [
       warn(
         'out-of-reach',
         what,
-        `write "${formatHomeInstancesSetting(database, others)}" under database in muster.yaml, and deploy Muster`,
+        `write "${formatHomeInstancesSetting(database, unpermitted)}" under database in muster.yaml, and deploy Muster`,
       ),
     ];
   },

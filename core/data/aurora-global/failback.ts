@@ -78,9 +78,9 @@ function planRebuild(
   rebuild: Rebuild,
 ): DatabasePlan | Refusal {
   const observed = topology.database?.known === true ? topology.database.value.standbyCluster : undefined;
-  const active = observed ?? unknown('it was not seen');
-  if (!active.known) return refuse('database-unobservable', { region: standby, why: active.why });
-  const writerArn = active.value.arn;
+  const activeCluster = observed ?? unknown('it was not seen');
+  if (!activeCluster.known) return refuse('database-unobservable', { region: standby, why: activeCluster.why });
+  const writerArn = activeCluster.value.arn;
   return {
     method: 'switchover',
     fallback: null,

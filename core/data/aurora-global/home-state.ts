@@ -25,7 +25,7 @@ export type HomeDatabaseState =
 /** Returns how home's database relates to the active writer. Pure. */
 export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): HomeDatabaseState {
   const { database } = app;
-  const active = topology.database?.known === true ? topology.database.value : undefined;
+  const activeDatabase = topology.database?.known === true ? topology.database.value : undefined;
   const { wayHome } = topology;
   if (wayHome?.known !== true) {
     return { state: 'unreachable', why: wayHome?.why ?? `RDS in ${app.home} was not asked` };
@@ -33,41 +33,45 @@ export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): H
   const cluster = wayHome.value.standbyCluster;
   if (!cluster.known && !isNotFound(cluster)) return { state: 'unreachable', why: cluster.why };
   const home = cluster.known ? cluster.value : undefined;
-  const gone: HomeDatabaseState = { state: 'gone', why: `RDS in ${app.home} has no cluster ${database.home}` };
-  if (active === undefined) {
+  const goneState: HomeDatabaseState = { state: 'gone', why: `RDS in ${app.home} has no cluster ${database.home}` };
+  if (activeDatabase === undefined) {
     return { state: 'unreachable', why: `the database cannot be seen from ${app.standby}` };
   }
   // The old global cluster names home as its writer then, and that is not the one that counts.
-  if (isStandalone(active)) return home === undefined ? gone : evaluateDetachedHome(app, topology, home);
+  if (isStandalone(activeDatabase)) return home === undefined ? goneState : evaluateDetachedHome(app, topology, home);
   // Both regions' control planes must say so, because one alone may show an old state.
   if (
     home !== undefined &&
     getWriterKind(wayHome.value, home.arn) !== undefined &&
-    findWriter(active)?.region === app.home
+    findWriter(activeDatabase)?.region === app.home
   ) {
     return { state: 'home-writes', home, why: `the writer is ${home.arn}` };
   }
-  const standby = active.standbyCluster.known ? active.standbyCluster.value : undefined;
-  if (standby === undefined || getWriterKind(active, standby.arn) === undefined) {
-    const writer = findWriter(active)?.clusterArn ?? 'no cluster that AWS names';
+  const standby = activeDatabase.standbyCluster.known ? activeDatabase.standbyCluster.value : undefined;
+  if (standby === undefined || getWriterKind(activeDatabase, standby.arn) === undefined) {
+    const writer = findWriter(activeDatabase)?.clusterArn ?? 'no cluster that AWS names';
     return { state: 'elsewhere', why: `the writer is ${writer}, not ${database.standby} in ${app.standby}` };
   }
-  if (home === undefined) return gone;
-  const member = findMember(active, home.arn);
+  if (home === undefined) return goneState;
+  const member = findMember(activeDatabase, home.arn);
   if (member === undefined) return evaluateDetachedHome(app, topology, home);
   if (isHeadless(home)) {
-    return { state: 'unfinished', home, why: `${home.arn} is a member of ${active.globalCluster} without an instance` };
+    return {
+      state: 'unfinished',
+      home,
+      why: `${home.arn} is a member of ${activeDatabase.globalCluster} without an instance`,
+    };
   }
   return evaluateReplication(home, member.synchronization, wayHome.value);
 }
 
 /** Judges a home cluster that does not follow the active writer. The data of the two has diverged. */
 function evaluateDetachedHome(app: AuroraApp, topology: FailbackFacts, home: ClusterObserved): HomeDatabaseState {
-  const old = home.memberOf === undefined ? 'a cluster of its own' : 'the writer of the old global cluster';
-  const stale = `${home.arn} is ${old}, and does not follow the active writer in ${app.standby}`;
-  const users = describeHomeUse(topology);
-  if (users === undefined) return { state: 'stale', home, why: stale };
-  return { state: 'two-writers', why: `${stale}; ${users}, so that both may be taking writes` };
+  const homeRole = home.memberOf === undefined ? 'a cluster of its own' : 'the writer of the old global cluster';
+  const staleReason = `${home.arn} is ${homeRole}, and does not follow the active writer in ${app.standby}`;
+  const usageText = describeHomeUse(topology);
+  if (usageText === undefined) return { state: 'stale', home, why: staleReason };
+  return { state: 'two-writers', why: `${staleReason}; ${usageText}, so that both may be taking writes` };
 }
 
 function evaluateReplication(

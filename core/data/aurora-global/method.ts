@@ -50,12 +50,12 @@ function findVersionMismatch({ seen, target }: MethodInput): VersionMismatch {
   const { homeVersion, globalVersion } = seen;
   const standbyVersion = target.engineVersion;
   if (homeVersion.known) {
-    const documented = compareEngineVersions(homeVersion.value, standbyVersion) === 'refused';
-    return { documented, guessed: false, says: `home ${homeVersion.value}, standby ${standbyVersion}` };
+    const isDocumented = compareEngineVersions(homeVersion.value, standbyVersion) === 'refused';
+    return { documented: isDocumented, guessed: false, says: `home ${homeVersion.value}, standby ${standbyVersion}` };
   }
-  const guessed = globalVersion !== undefined && compareEngineVersions(globalVersion, standbyVersion) === 'refused';
+  const isGuessed = globalVersion !== undefined && compareEngineVersions(globalVersion, standbyVersion) === 'refused';
   const says = `the global cluster has ${globalVersion}, the standby ${standbyVersion}; home's own version is not known`;
-  return { documented: false, guessed, says };
+  return { documented: false, guessed: isGuessed, says };
 }
 
 /** AWS refuses both a switchover and a failover. If home's database works, people have to patch it before a move. */

@@ -62,10 +62,10 @@ function describeCall({ method, fallback, globalCluster, targetArn: target }: Da
   return { action, note, act, resource: { kind: 'global-cluster', name: globalCluster } };
 }
 
-const describeFallback = (method: 'failover' | 'detach', stuck: string): Fallback => ({
+const describeFallback = (method: 'failover' | 'detach', stuckReason: string): Fallback => ({
   method,
   fallback: FALLBACKS[method],
-  why: `${stuck}, so the standby is ${method === 'detach' ? 'detached' : 'promoted by force'}.`,
+  why: `${stuckReason}, so the standby is ${method === 'detach' ? 'detached' : 'promoted by force'}.`,
   warnings: method === 'detach' ? [ENDPOINT_CHANGE_NOTICE, DETACH_REFUSAL_NOTICE] : [],
   formatQuestion: (cause, minutes) =>
     method === 'detach'

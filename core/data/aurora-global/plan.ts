@@ -45,8 +45,8 @@ export function planAuroraPromote(
   }
   const target = observed.standbyCluster.value;
   const writerArn = findWriter(observed)?.clusterArn ?? null;
-  const base = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
-  const context: PlanningContext = { app, database: app.database, topology, seen: observed, target, base };
+  const basePlan = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
+  const context: PlanningContext = { app, database: app.database, topology, seen: observed, target, base: basePlan };
   const decision = planAdoption(context) ?? checkStandbyPromotable(context) ?? planWriterMove(context, choice);
   if ('code' in decision || decision.plan.method === 'none') return decision;
   const { plan, notices } = planInstance(app.database, target, topology.homeInstance, decision.plan.method === 'adopt');
@@ -68,13 +68,13 @@ function planAdoption(context: PlanningContext): DatabaseDecision | Refusal | un
     loss: { unknown: loss },
     notices: [...notices, ...listDatabaseNotices(context)],
   });
-  const moved = 'the database was moved before this operation';
+  const alreadyMovedReason = 'the database was moved before this operation';
   switch (getWriterKind(seen, target.arn)) {
     case 'global-writer':
       return adopt(
         wasForced(context),
         `The database’s writer is already in ${standby}: only what remains is done.`,
-        moved,
+        alreadyMovedReason,
       );
     case 'standalone': {
       const refusal = checkDetachedStandby(context);
@@ -108,7 +108,7 @@ function planAdoption(context: PlanningContext): DatabaseDecision | Refusal | un
   return adopt(
     forced,
     `The writer is already being moved (${failover?.status ?? seen.status}): Muster waits for it and does what remains.`,
-    moved,
+    alreadyMovedReason,
   );
 }
 
@@ -119,9 +119,10 @@ export function checkMoveTarget(
   targetArn: string,
 ): Refusal | undefined {
   const { failover } = observed;
-  const to = failover?.toArn;
-  if (getMovement(observed) !== 'moving' || to === undefined || to === targetArn) return undefined;
-  const why = `AWS is already moving the writer to ${to} (${failover?.status})`;
+  const destinationArn = failover?.toArn;
+  if (getMovement(observed) !== 'moving' || destinationArn === undefined || destinationArn === targetArn)
+    return undefined;
+  const why = `AWS is already moving the writer to ${destinationArn} (${failover?.status})`;
   const next = `Wait until that has ended (/dr status ${application}), then try again.`;
   return refuse('database-not-ready', { why, next });
 }
@@ -132,8 +133,8 @@ export function checkMoveTarget(
  * move was forced.
  */
 function wasForced({ app, seen, target }: PlanningContext): boolean {
-  const others = seen.members.filter((member) => member.clusterArn !== target.arn && member.region === app.home);
-  return others.length === 0 || others.some((member) => member.synchronization !== 'connected');
+  const homeMembers = seen.members.filter((member) => member.clusterArn !== target.arn && member.region === app.home);
+  return homeMembers.length === 0 || homeMembers.some((member) => member.synchronization !== 'connected');
 }
 
 /**
@@ -203,7 +204,7 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Databas
   if ('code' in chosen) return chosen;
   const { method, why } = chosen;
   const writer = findWriter(seen);
-  const resyncing = findMember(seen, target.arn)?.synchronization === 'pending-resync';
+  const isResyncing = findMember(seen, target.arn)?.synchronization === 'pending-resync';
   return {
     plan: {
       ...base,
@@ -214,7 +215,7 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Databas
     },
     why,
     forced: method !== 'switchover',
-    loss: method === 'switchover' ? 'none' : resyncing ? { unknown: RESYNCING_REASON } : 'lag',
+    loss: method === 'switchover' ? 'none' : isResyncing ? { unknown: RESYNCING_REASON } : 'lag',
     notices: [
       ...chosen.notices,
       ...listDatabaseNotices(context),
@@ -234,8 +235,8 @@ function listDatabaseNotices({ app, database, seen, target }: PlanningContext): 
     notices.push(`The standby does not have all data yet. AWS may refuse the move (pending-resync).`);
   }
   if (writer !== undefined && writer.clusterArn !== target.arn && !isStandalone(seen)) {
-    const expected = writer.region === app.home && parseClusterName(writer.clusterArn) === database.home;
-    if (!expected)
+    const isExpectedWriter = writer.region === app.home && parseClusterName(writer.clusterArn) === database.home;
+    if (!isExpectedWriter)
       notices.push(`The writer is ${writer.clusterArn}, not ${database.home} in ${app.home} as muster.yaml says.`);
   }
   const unusualStates = [

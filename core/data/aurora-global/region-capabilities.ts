@@ -35,7 +35,7 @@ export function listRequiredGroups({ cluster, instances }: DatabaseShape): reado
     ),
   ];
   return found.filter(
-    ({ kind, name }, at) => found.findIndex((group) => group.kind === kind && group.name === name) === at,
+    ({ kind, name }, index) => found.findIndex((group) => group.kind === kind && group.name === name) === index,
   );
 }
 

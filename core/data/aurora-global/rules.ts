@@ -44,9 +44,9 @@ export function createAuroraRules(database: Aurora, { home, standby }: Regions):
     describe: (task) => describeTasks(database)[task],
     // In a planned move of tasks that write to the writer in any region, it gains nothing (`npm run -s bench -- orders`).
     findEarlyObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),
-    findEarlyRemedy: (page, hasListener) => {
-      const own = 'let each region’s tasks write to their own cluster (database.writesThrough: cluster)';
-      return hasListener ? page : hasGlobalEndpoint ? `${page}, or ${own}` : undefined;
+    findEarlyRemedy: (pageRemedy, hasListener) => {
+      const ownClusterRemedy = 'let each region’s tasks write to their own cluster (database.writesThrough: cluster)';
+      return hasListener ? pageRemedy : hasGlobalEndpoint ? `${pageRemedy}, or ${ownClusterRemedy}` : undefined;
     },
     checkStandby: (observed) => checkStandby(database, observed),
   };
@@ -95,7 +95,7 @@ function describeTasks({
   syncedBelow_ms,
   syncedFor_minutes,
 }: Aurora): Readonly<Record<DatabaseTask, TaskWork>> {
-  const global = 'rds:CreateGlobalCluster';
+  const createGlobalCall = 'rds:CreateGlobalCluster';
   const inSync = `less than ${formatMilliseconds(syncedBelow_ms)} behind for ${formatCount(syncedFor_minutes, 'minute')}`;
   const deletions = [
     'rds:RemoveFromGlobalCluster',
@@ -116,12 +116,16 @@ function describeTasks({
     delete: createWork('for good; people are asked about it once more, when the snapshot is there', ...deletions),
     create:
       typeof recreate === 'object'
-        ? createWork(`${recreate.terraform.project} applies the infrastructure code`, global, 'codebuild:StartBuild')
+        ? createWork(
+            `${recreate.terraform.project} applies the infrastructure code`,
+            createGlobalCall,
+            'codebuild:StartBuild',
+          )
         : recreate === 'by-hand'
-          ? createWork('asks people to make home’s cluster', global)
+          ? createWork('asks people to make home’s cluster', createGlobalCall)
           : createWork(
               'under the same names, as it was set up before',
-              global,
+              createGlobalCall,
               'rds:CreateDBCluster',
               'rds:CreateDBInstance',
             ),

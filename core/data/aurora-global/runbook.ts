@@ -29,14 +29,14 @@ export const createAuroraRunbook = (database: Aurora, app: Regions): DatabaseRun
     callRegion: isForced ? app.standby : app.home,
   }),
   listCommands: (isForced) => {
-    const global = `--global-cluster-identifier ${shellQuote(database.globalCluster)}`;
-    const describeCommand = `aws rds describe-global-clusters --region ${app.standby} ${global} --query 'GlobalClusters[0].[Status,FailoverState,GlobalClusterMembers[].[DBClusterArn,IsWriter]]'`;
+    const globalArgument = `--global-cluster-identifier ${shellQuote(database.globalCluster)}`;
+    const describeCommand = `aws rds describe-global-clusters --region ${app.standby} ${globalArgument} --query 'GlobalClusters[0].[Status,FailoverState,GlobalClusterMembers[].[DBClusterArn,IsWriter]]'`;
     const call = isForced
       ? `aws rds failover-global-cluster --region ${app.standby} --allow-data-loss`
       : `aws rds switchover-global-cluster --region ${app.home}`;
     const target = `--target-db-cluster-identifier ${formatArnQuery(app.standby, database.standby)}`;
     return {
-      lines: [describeCommand, `${call} ${global} ${target}`, describeCommand],
+      lines: [describeCommand, `${call} ${globalArgument} ${target}`, describeCommand],
       expect: `after a few minutes \`IsWriter\` is true for the cluster in ${app.standby}. Call it once; then only look.`,
       otherwise: `after ${database.stuckAfter_minutes} minutes, or where AWS refuses it: \`bash promote-dr.sh ${isForced ? 'detach' : 'failover'}\`.`,
     };
@@ -53,7 +53,7 @@ const formatArnQuery = (region: string, cluster: string): string =>
  * subnets and keys, so there is no script for them.
  */
 function formatRebuild(name: string, database: Aurora, { home, standby }: Regions): readonly string[] {
-  const [global, homeCluster] = [database.globalCluster, database.home].map(shellQuote);
+  const [globalArgument, homeCluster] = [database.globalCluster, database.home].map(shellQuote);
   const snapshotName = shellQuote(`${name}-home-diverged`);
   return [
     "## Home's database is stale or gone",
@@ -67,9 +67,9 @@ function formatRebuild(name: string, database: Aurora, { home, standby }: Region
       '# 2. How it was set up: write it down, step 4 needs it',
       `aws rds describe-db-clusters --region ${home} --db-cluster-identifier ${homeCluster} --query 'DBClusters[0].[Engine,DBSubnetGroup,VpcSecurityGroups[].VpcSecurityGroupId,KmsKeyId,DBClusterMembers[].DBInstanceIdentifier]'`,
       '# 3. Take it out, then delete it in the RDS console: its instances, then the cluster, then the empty global cluster',
-      `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${global} --db-cluster-identifier ${formatArnQuery(home, database.home)}`,
+      `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${globalArgument} --db-cluster-identifier ${formatArnQuery(home, database.home)}`,
       '# 4. Make the global cluster again from the database that users write to, and in the console add a region to it, with the old name',
-      `aws rds create-global-cluster --region ${standby} --global-cluster-identifier ${global} --source-db-cluster-identifier ${formatArnQuery(standby, database.standby)}`,
+      `aws rds create-global-cluster --region ${standby} --global-cluster-identifier ${globalArgument} --source-db-cluster-identifier ${formatArnQuery(standby, database.standby)}`,
       '```',
     ].join('\n'),
     'Then `bash failback.sh`: it waits until home has everything.',

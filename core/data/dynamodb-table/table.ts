@@ -22,13 +22,13 @@ export const isTableServing = (status: string | undefined): boolean => status ==
 
 /** Returns why the table cannot take over, or undefined if it can. */
 function findReplicaProblem({ name, seen }: TableObserved, { from, to }: Direction): ReplicationVerdict | undefined {
-  const create = formatCreateReplicaCommand(name, { from, to });
+  const createCommand = formatCreateReplicaCommand(name, { from, to });
   if (isNotFound(seen)) {
-    return { follows: 'no', says: `it has no replica in ${to}: all of its data stays in ${from}`, fix: create };
+    return { follows: 'no', says: `it has no replica in ${to}: all of its data stays in ${from}`, fix: createCommand };
   }
   if (!seen.known) return { follows: 'unknown', says: seen.why, fix: 'try again' };
   if (!seen.value.replicas.some(({ region }) => region === from)) {
-    return { follows: 'no', says: `the table in ${to} is no replica of the one in ${from}`, fix: create };
+    return { follows: 'no', says: `the table in ${to} is no replica of the one in ${from}`, fix: createCommand };
   }
   if (isTableServing(seen.value.status)) return undefined;
   return {
@@ -49,8 +49,8 @@ export const formatDescribeReplicasCommand = (name: string, region: string): str
  * written (Developer Guide, "Monitoring global tables"). So a missing data point is a fault only beside writes.
  */
 export function evaluateTableReplication(table: TableObserved, direction: Direction): ReplicationVerdict {
-  const fault = findReplicaProblem(table, direction);
-  if (fault !== undefined) return fault;
+  const problem = findReplicaProblem(table, direction);
+  if (problem !== undefined) return problem;
   const { from, to } = direction;
   const fix = formatDescribeReplicasCommand(table.name, to);
   const sourceReplica = table.seen.known ? table.seen.value.replicas.find(({ region }) => region === from) : undefined;
@@ -80,8 +80,8 @@ export function evaluateTableReplication(table: TableObserved, direction: Direct
 /** Returns what a move loses. Without the region that wrote, only strong consistency proves anything. */
 export function estimateTableLoss(table: TableObserved, move: StoreMove): Loss {
   if (!move.isForced) return plannedLoss(evaluateTableReplication(table, move));
-  const fault = findReplicaProblem(table, move);
-  if (fault !== undefined) return unmeasuredLoss(fault.says);
+  const problem = findReplicaProblem(table, move);
+  if (problem !== undefined) return unmeasuredLoss(problem.says);
   // DynamoDB Developer Guide, "Multi-Region strong consistency (MRSC)": the recovery point objective is zero.
   return table.seen.known && table.seen.value.isStrong
     ? noLoss('it is strongly consistent: its recovery point is zero')

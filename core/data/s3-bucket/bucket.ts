@@ -48,7 +48,7 @@ const hasUnmeasuredRule = (bucket: BucketObserved): boolean =>
 export function evaluateBucketReplication(
   bucket: BucketObserved,
   direction: Direction,
-  isComplete = false,
+  mustBeComplete = false,
 ): ReplicationVerdict {
   const faults = listCopyFaults(bucket).filter(lacksObjects);
   const [first] = faults;
@@ -58,26 +58,29 @@ export function evaluateBucketReplication(
   if (metrics.value.length === 0 || hasUnmeasuredRule(bucket)) {
     return { follows: 'unknown', says: NO_METRICS_REASON, fix: formatMetricsFix(bucket, direction) };
   }
-  const status = isComplete
+  const verdict = mustBeComplete
     ? evaluatePendingObjects(bucket, metrics.value)
     : evaluateReplicationLag(bucket, metrics.value);
   const blindSpot = findBlindSpot(bucket);
-  return status.follows === 'yes' && blindSpot !== undefined
+  return verdict.follows === 'yes' && blindSpot !== undefined
     ? { follows: 'unknown', says: blindSpot, fix: 'try again' }
-    : status;
+    : verdict;
 }
 
 function evaluatePendingObjects({ destination }: BucketObserved, rules: readonly RuleMetrics[]): ReplicationVerdict {
-  const newest = rules.map(({ pending }) => pending.slice(0, 2));
-  if (newest.some((points) => points.length < 2) || newest.flat().every(({ age_s }) => age_s > MAX_METRIC_AGE_S)) {
+  const newestPoints = rules.map(({ pending }) => pending.slice(0, 2));
+  if (
+    newestPoints.some((points) => points.length < 2) ||
+    newestPoints.flat().every(({ age_s }) => age_s > MAX_METRIC_AGE_S)
+  ) {
     return { follows: 'unknown', says: 'S3 has not published two recent data points yet', fix: 'wait some minutes' };
   }
-  const waiting = Math.max(...newest.flat().map(({ value }) => value));
-  return waiting === 0
+  const pendingObjects = Math.max(...newestPoints.flat().map(({ value }) => value));
+  return pendingObjects === 0
     ? { follows: 'yes', says: `no object waits for its copy in ${destination}` }
     : {
         follows: 'no',
-        says: `${formatObjectCount(waiting)} not copied to ${destination} yet`,
+        says: `${formatObjectCount(pendingObjects)} not copied to ${destination} yet`,
         fix: 'wait until S3 has copied them',
       };
 }
@@ -87,8 +90,8 @@ export function evaluateReplicationLag(
   rules: readonly RuleMetrics[],
 ): ReplicationVerdict {
   const fix = `look for failed copies: aws s3api head-object --bucket ${source} --key KEY --query ReplicationStatus`;
-  const newest = rules.flatMap(({ latency }) => latency[0] ?? []);
-  const worst = newest.toSorted((a, b) => b.value - a.value)[0];
+  const newestPoints = rules.flatMap(({ latency }) => latency[0] ?? []);
+  const worst = newestPoints.toSorted((a, b) => b.value - a.value)[0];
   if (worst === undefined)
     return { follows: 'unknown', says: `S3 published no lag of ${destination} in 30 minutes`, fix };
   const says = `${formatDuration(Math.round(worst.value))} behind, measured ${formatDuration(Math.round(worst.age_s))} before`;
@@ -98,8 +101,12 @@ export function evaluateReplicationLag(
 }
 
 /** Returns what a move loses. `earlier` is what was known of the bucket before. */
-export function estimateBucketLoss(bucket: BucketObserved, move: StoreMove, earlier: readonly CopyFault[] = []): Loss {
-  const faults = listCopyFaults(bucket, earlier);
+export function estimateBucketLoss(
+  bucket: BucketObserved,
+  move: StoreMove,
+  earlierFaults: readonly CopyFault[] = [],
+): Loss {
+  const faults = listCopyFaults(bucket, earlierFaults);
   if (faults.some(lacksObjects)) return unboundedLoss(faults);
   const objectLoss = move.isForced
     ? estimateForcedLoss(bucket, move)

@@ -8,11 +8,13 @@ const quoteJson = (value: unknown): string => `'${JSON.stringify(value).replaceA
 export function formatRuleCommand(bucket: SourceObserved, region: string, replicaKey: string): string {
   const { source, destination, prefix = '', role: Role = 'REPLICATION_ROLE_ARN' } = bucket;
   // Each rule has an ID and a priority of its own, or S3 refuses all of them. A rule that was switched off is replaced.
-  const all = bucket.rules.known ? bucket.rules.value : [];
-  const others = toFilterFormat(all.filter(({ ID, Status }) => ID !== `to-${destination}` || Status === 'Enabled'));
-  const Priority = getHighestPriority(others) + 1;
+  const allRules = bucket.rules.known ? bucket.rules.value : [];
+  const otherRules = toFilterFormat(
+    allRules.filter(({ ID, Status }) => ID !== `to-${destination}` || Status === 'Enabled'),
+  );
+  const Priority = getHighestPriority(otherRules) + 1;
   const rule = {
-    ID: others.some(({ ID }) => ID === `to-${destination}`) ? `to-${destination}-${Priority}` : `to-${destination}`,
+    ID: otherRules.some(({ ID }) => ID === `to-${destination}`) ? `to-${destination}-${Priority}` : `to-${destination}`,
     Priority,
     Status: 'Enabled',
     Filter: { Prefix: prefix },
@@ -24,7 +26,7 @@ export function formatRuleCommand(bucket: SourceObserved, region: string, replic
       Metrics: { Status: 'Enabled' },
     },
   };
-  return `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration ${quoteJson({ Role, Rules: [...others, rule] })}`;
+  return `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration ${quoteJson({ Role, Rules: [...otherRules, rule] })}`;
 }
 
 /** Returns the description by which Muster finds a job. S3 does not list the bucket of a job, so it ends with that. */

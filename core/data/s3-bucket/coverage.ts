@@ -23,12 +23,12 @@ export function listDecidingRules(
   rules: readonly ReplicationRule[],
   { destination, prefix = '' }: BucketCopy,
 ): readonly ReplicationRule[] {
-  const own = rules.filter(
+  const rulesToDestination = rules.filter(
     ({ Status, Destination }) => Status === 'Enabled' && Destination?.Bucket?.split(':').at(-1) === destination,
   );
-  return own.filter((rule) => {
+  return rulesToDestination.filter((rule) => {
     const [wider = '', narrower = ''] = [getPrefix(rule), prefix].toSorted((a, b) => a.length - b.length);
-    const isOverruled = own.some(
+    const isOverruled = rulesToDestination.some(
       (other) => (other.Priority ?? 0) > (rule.Priority ?? 0) && selectsAll(other, narrower),
     );
     return narrower.startsWith(wider) && !isOverruled;
@@ -37,29 +37,29 @@ export function listDecidingRules(
 
 /** Returns what the rules do not copy, or copy so that it cannot be read. Empty if they cover all that matters. */
 export function findReplicationGaps(
-  all: readonly ReplicationRule[],
+  allRules: readonly ReplicationRule[],
   copy: BucketCopy,
   usesKms: boolean,
 ): readonly CopyFault[] {
   const { source, destination, prefix = '' } = copy;
-  const rules = listDecidingRules(all, copy);
+  const rules = listDecidingRules(allRules, copy);
   if (rules.length === 0)
     return [{ kind: 'unselected', says: `no enabled rule copies ${formatSource(copy)} to ${destination}` }];
   const gaps: CopyFault[] = [];
   if (!rules.some((rule) => selectsAll(rule, prefix))) {
     const parts = [...new Set(rules.map(formatSelection))];
-    const named = [...parts.slice(0, 3), ...(parts.length > 3 ? [`in ${parts.length - 3} more parts`] : [])];
-    gaps.push({ kind: 'unselected', says: `only objects ${named.join(' or ')} are copied to ${destination}` });
+    const shownParts = [...parts.slice(0, 3), ...(parts.length > 3 ? [`in ${parts.length - 3} more parts`] : [])];
+    gaps.push({ kind: 'unselected', says: `only objects ${shownParts.join(' or ')} are copied to ${destination}` });
   }
   if (usesKms && !rules.every(copiesKmsObjects))
     gaps.push({ kind: 'kms', says: `${source} encrypts with KMS, and such objects are not copied to ${destination}` });
-  const archive = ARCHIVE_STORAGE_CLASSES.find((name) =>
+  const archiveClass = ARCHIVE_STORAGE_CLASSES.find((name) =>
     rules.some(({ Destination }) => Destination?.StorageClass === name),
   );
-  if (archive !== undefined)
+  if (archiveClass !== undefined)
     gaps.push({
       kind: 'archive',
-      says: `copies in ${destination} are in ${archive} and cannot be read before a restore`,
+      says: `copies in ${destination} are in ${archiveClass} and cannot be read before a restore`,
     });
   if (!rules.every(copiesDeletions))
     gaps.push({ kind: 'deletions', says: `deletions are not copied, so ${destination} still has deleted objects` });
@@ -94,16 +94,18 @@ export const formatObjectCount = (count: number): string => formatCount(count, '
  * Returns all faults of a bucket's copy. Those of `earlier` stay unless the source shows that they are gone. Failed
  * copies are gone only with a job, because CloudWatch forgets them.
  */
-export function listCopyFaults(bucket: SourceObserved, earlier: readonly CopyFault[] = []): readonly CopyFault[] {
+export function listCopyFaults(bucket: SourceObserved, earlierFaults: readonly CopyFault[] = []): readonly CopyFault[] {
   const { rules, usesKms, failed, destination } = bucket;
-  const hadKmsGap = earlier.some(({ kind }) => kind === 'kms');
+  const hadKmsGap = earlierFaults.some(({ kind }) => kind === 'kms');
   const gaps = rules.known
     ? findReplicationGaps(rules.value, bucket, usesKms.known ? usesKms.value : hadKmsGap)
-    : earlier.filter(({ kind }) => kind !== 'failed');
+    : earlierFaults.filter(({ kind }) => kind !== 'failed');
   if (failed.known && failed.value.count > 0)
     return [
       { kind: 'failed', says: `S3 could not copy ${formatObjectCount(failed.value.count)} to ${destination}` },
       ...gaps,
     ];
-  return failed.known && failed.value.hasJob ? gaps : [...earlier.filter(({ kind }) => kind === 'failed'), ...gaps];
+  return failed.known && failed.value.hasJob
+    ? gaps
+    : [...earlierFaults.filter(({ kind }) => kind === 'failed'), ...gaps];
 }

@@ -61,12 +61,12 @@ export interface FenceScope {
 
 /** Returns what to stop now, and what Muster may say about the region. Pure. */
 export function decideFence(observation: FenceObservation, scope: FenceScope): FenceDecision {
-  const all: Readonly<Record<FencePart, readonly FenceChange[]>> = {
+  const changesByPart: Readonly<Record<FencePart, readonly FenceChange[]>> = {
     users: planListenerChanges(observation, scope.plan.from),
     services: planServiceChanges(observation, scope),
     workers: planWorkerChanges(observation, scope.plan.from),
   };
-  const changes = FENCE_PARTS.flatMap(({ part }) => (scope.parts.includes(part) ? all[part] : []));
+  const changes = FENCE_PARTS.flatMap(({ part }) => (scope.parts.includes(part) ? changesByPart[part] : []));
   const fence = evaluateFence(observation, scope, changes.length);
   return {
     changes,
@@ -190,39 +190,41 @@ const isUserFacing = (service: ServiceConfig): boolean =>
 
 function formatFenceDetail(fence: FenceState, observation: FenceObservation, { plan }: FenceScope): string {
   const { from, forced } = plan;
-  const running = observation.services.flatMap((result) =>
+  const runningServices = observation.services.flatMap((result) =>
     result.ok && result.value.running > 0
       ? [
           `${result.value.name} ${result.value.running}${result.value.isDaemon === true ? ` (${DAEMON_STOP_HINT})` : ''}`,
         ]
       : [],
   );
-  const working = observation.workers.flatMap(({ worker, seen: result }) => {
+  const activeWorkers = observation.workers.flatMap(({ worker, seen: result }) => {
     if (!result.ok) return [worker.name];
     if (result.value.state === 'disabled') return [];
     return [result.value.barred === undefined ? worker.name : `${worker.name} (${result.value.barred})`];
   });
-  const atWork = [...running, ...working].join(', ');
-  const users = formatListenerDetail(observation);
+  const atWork = [...runningServices, ...activeWorkers].join(', ');
+  const listenerDetail = formatListenerDetail(observation);
   switch (fence) {
     case 'fenced':
-      return `${forced || needsWritesStopped(plan) ? 'nothing' : 'no worker'} runs in ${from} any more${users}`;
+      return `${forced || needsWritesStopped(plan) ? 'nothing' : 'no worker'} runs in ${from} any more${listenerDetail}`;
     case 'closed':
       return `users of ${from} get a 503 (confirmed), and its tasks were told to stop; still draining: ${atWork}`;
     case 'draining':
-      return `${from} answers and is being stopped${atWork === '' ? '' : `; still at work: ${atWork}`}${users}`;
+      return `${from} answers and is being stopped${atWork === '' ? '' : `; still at work: ${atWork}`}${listenerDetail}`;
     case 'unreachable':
       return `${from} does not answer, and its tasks may run again when it recovers`;
     case 'unknown':
-      return `${from} answers only in part: what runs there is not known${users}`;
+      return `${from} answers only in part: what runs there is not known${listenerDetail}`;
   }
 }
 
 function formatListenerDetail({ listeners }: FenceObservation): string {
   if (listeners.length === 0) return '';
-  const open = listeners.flatMap((result) => {
+  const openReasons = listeners.flatMap((result) => {
     if (!result.ok) return [result.failure.text];
     return result.value.isClosed ? [] : [result.value.barred ?? 'the rule is not there yet'];
   });
-  return open.length === 0 ? '; users get a 503 there (confirmed)' : `; users are not turned away (${open.join('; ')})`;
+  return openReasons.length === 0
+    ? '; users get a 503 there (confirmed)'
+    : `; users are not turned away (${openReasons.join('; ')})`;
 }

@@ -55,7 +55,9 @@ export const EMPTY_HOME_HISTORY: HomeHistory = {
 
 export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
   const { at } = event;
-  const appendState = (is: HomeState['is']): Pick<HomeHistory, 'states'> => ({ states: [...home.states, { at, is }] });
+  const appendState = (condition: HomeState['is']): Pick<HomeHistory, 'states'> => ({
+    states: [...home.states, { at, is: condition }],
+  });
   switch (event.type) {
     case 'fence-observed':
       return {
@@ -76,8 +78,8 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
     case 'fence-lifted': {
       // The newest: a call since an earlier one fenced home again.
       const fenceLifted = { ...event.data, by: event.by, at };
-      const opened = event.data.restores ? { openedAt: at, ...appendState('open') } : {};
-      return { ...home, fenceLifted, restored: undefined, ...opened };
+      const openedFields = event.data.restores ? { openedAt: at, ...appendState('open') } : {};
+      return { ...home, fenceLifted, restored: undefined, ...openedFields };
     }
     case 'home-restored':
       return { ...home, restored: { ...event.data, at } };

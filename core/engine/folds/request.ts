@@ -35,11 +35,11 @@ export interface OperationRequest {
 /** Reads the draft from an operation's own stream. Undefined if there is none. */
 export function readRequest(events: readonly LedgerEvent[]) {
   const [first] = events;
-  const drafted = readDraft(events);
-  if (first?.type !== 'operation-drafted' || drafted === undefined) return undefined;
+  const draft = readDraft(events);
+  if (first?.type !== 'operation-drafted' || draft === undefined) return undefined;
   const { tool, readiness, requester, requesterSlack, channel } = first.data;
   return {
-    ...drafted,
+    ...draft,
     ...{ tool, readiness, requester, requesterSlack, channel },
     draftedAt: first.at,
     requestedAt: undefined,

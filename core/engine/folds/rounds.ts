@@ -70,10 +70,23 @@ export function foldRounds(
   switch (event.type) {
     case 'approval-asked': {
       const { round, planHash, deadline, why, nonce, isRenewal = false, plan = currentPlan.plan } = event.data;
-      const asked = { round, planHash, askedAt: event.at, askedBy: event.by, deadline, why, isRenewal, plan, nonce };
+      const askedRound = {
+        round,
+        planHash,
+        askedAt: event.at,
+        askedBy: event.by,
+        deadline,
+        why,
+        isRenewal,
+        plan,
+        nonce,
+      };
       const facts = event.data.facts ?? currentPlan.facts;
       const cause = event.data.lostRegion === undefined ? {} : { lostRegion: event.data.lostRegion };
-      return [...rounds, { ...asked, ...cause, facts, token: undefined, paged: 0, votes: [], decision: undefined }];
+      return [
+        ...rounds,
+        { ...askedRound, ...cause, facts, token: undefined, paged: 0, votes: [], decision: undefined },
+      ];
     }
     case 'approval-waiting':
       return updateRound(rounds, event.data.round, { token: event.data.token });
@@ -108,15 +121,15 @@ export function foldVote(event: LedgerEvent, rounds: Rounds): Rounds {
   if (event.type !== 'vote' || !event.data.accepted || event.data.identity === null) return rounds;
   const { identity, slackUser, choice, reason, step, pausedAt, round, planHash } = event.data;
   const vote: Vote = { identity, slackUser, choice, at: event.at, reason, step, pausedAt };
-  const asked = rounds.find((other) => other.round === round);
-  if (asked === undefined) return rounds;
+  const askedRound = rounds.find((other) => other.round === round);
+  if (askedRound === undefined) return rounds;
   // An approval is bound to the plan that the person saw.
-  if ((isApproval(choice) || choice === 'decline') && planHash !== asked.planHash) return rounds;
-  if (isVoteTooLate(choice, event.at, asked)) return rounds;
+  if ((isApproval(choice) || choice === 'decline') && planHash !== askedRound.planHash) return rounds;
+  if (isVoteTooLate(choice, event.at, askedRound)) return rounds;
   // The deadline moves only for the permitted number of extensions, even if the ledger has more.
-  const isExtended = choice === 'extend' && countExtensions(asked) < MAX_EXTENSIONS;
-  const deadline = isExtended ? addSeconds(asked.deadline, 60 * EXTENSION_MINUTES) : asked.deadline;
-  return updateRound(rounds, round, { deadline, votes: [...asked.votes, vote] });
+  const isExtended = choice === 'extend' && countExtensions(askedRound) < MAX_EXTENSIONS;
+  const deadline = isExtended ? addSeconds(askedRound.deadline, 60 * EXTENSION_MINUTES) : askedRound.deadline;
+  return updateRound(rounds, round, { deadline, votes: [...askedRound.votes, vote] });
 }
 
 const updateRound = (rounds: Rounds, round: number, change: Partial<ApprovalRound>): Rounds =>

@@ -7,8 +7,8 @@ import { formatCapacity, formatResource } from './resources.ts';
 export function formatAct(act: Act): string {
   switch (act.kind) {
     case 'set-capacity': {
-      const set = `set ${formatResource(act.service)} in ${act.region} to ${formatCapacity(act.capacity)}`;
-      return act.again === true ? `${set} again; it was set back (${act.says ?? ''})` : set;
+      const setText = `set ${formatResource(act.service)} in ${act.region} to ${formatCapacity(act.capacity)}`;
+      return act.again === true ? `${setText} again; it was set back (${act.says ?? ''})` : setText;
     }
     case 'move-writer':
       return act.isReplica

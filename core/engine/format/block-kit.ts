@@ -8,7 +8,7 @@ import { formatTimestamps } from '../../base/timestamps.ts';
  */
 type DeepReadonly<T> = T extends object ? { readonly [K in keyof T]: DeepReadonly<T[K]> } : T;
 /** Slack's type, with what Muster never leaves out. */
-type Override<T, Given> = DeepReadonly<Omit<T, keyof Given> & Given>;
+type Override<T, Overrides> = DeepReadonly<Omit<T, keyof Overrides> & Overrides>;
 interface HasActionId {
   action_id: string;
 }
@@ -62,12 +62,12 @@ export function truncateMrkdwn(input: string, limit: number): string {
   // Text of others may end with its own full stop.
   const text = input.replace(/(?<=[^.])\.\.(?=\s|$)/g, '.');
   if (text.length <= limit) return text;
-  const kept = text.slice(0, limit - 3);
-  const open = Math.max(
-    kept.lastIndexOf('<') > kept.lastIndexOf('>') ? kept.lastIndexOf('<') : -1,
-    findDanglingEntity(kept),
+  const head = text.slice(0, limit - 3);
+  const openTokenAt = Math.max(
+    head.lastIndexOf('<') > head.lastIndexOf('>') ? head.lastIndexOf('<') : -1,
+    findDanglingEntity(head),
   );
-  const truncated = open >= 0 ? kept.slice(0, open) : kept;
+  const truncated = openTokenAt >= 0 ? head.slice(0, openTokenAt) : head;
   return `${/[\uD800-\uDBFF]$/.test(truncated) ? truncated.slice(0, -1) : truncated}...`;
 }
 
@@ -177,9 +177,9 @@ export function sections(first: string, lines: readonly string[], max: number): 
     SLACK_LIMITS.section - 60,
   );
   const truncated = texts.slice(0, max);
-  const left = texts.slice(max).reduce((sum, text) => sum + text.split('\n').length, 0);
+  const omittedLines = texts.slice(max).reduce((sum, text) => sum + text.split('\n').length, 0);
   const last = truncated.at(-1);
-  if (left > 0 && last !== undefined) truncated[truncated.length - 1] = `${last}\n... and ${left} more`;
+  if (omittedLines > 0 && last !== undefined) truncated[truncated.length - 1] = `${last}\n... and ${omittedLines} more`;
   return truncated.map(section);
 }
 
@@ -187,11 +187,11 @@ export function sections(first: string, lines: readonly string[], max: number): 
 export function packLines(lines: readonly string[], limit: number): string[] {
   const texts: string[] = [];
   for (const line of lines) {
-    const fitting = truncateMrkdwn(line, limit);
+    const fittedLine = truncateMrkdwn(line, limit);
     const last = texts.at(-1);
-    if (last !== undefined && last.length + 1 + fitting.length <= limit)
-      texts[texts.length - 1] = `${last}\n${fitting}`;
-    else texts.push(fitting);
+    if (last !== undefined && last.length + 1 + fittedLine.length <= limit)
+      texts[texts.length - 1] = `${last}\n${fittedLine}`;
+    else texts.push(fittedLine);
   }
   return texts;
 }

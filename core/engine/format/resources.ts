@@ -21,9 +21,9 @@ export const formatResourceInRegion = ({ resource, region }: Pick<Change, 'resou
 
 /** `min 4, desired 6, max 24` */
 export function formatCapacity({ min, desired, max, isSuspended }: CapacityBounds): string {
-  const bounds = min === undefined ? '' : `min ${min}, `;
-  const top = max === undefined ? '' : `, max ${max}`;
-  return `${bounds}desired ${desired}${top}${isSuspended === true ? ', scaling suspended' : ''}`;
+  const minText = min === undefined ? '' : `min ${min}, `;
+  const maxText = max === undefined ? '' : `, max ${max}`;
+  return `${minText}desired ${desired}${maxText}${isSuspended === true ? ', scaling suspended' : ''}`;
 }
 
 /** Returns a value in words: `min 2, desired 3, max 12`, `writer arn:...`, `ENABLED`, `absent`. */
@@ -51,11 +51,11 @@ export const formatAdjustment = ({ resource, region, value }: Adjustment): strin
 
 /** Returns the same, and why it was not done. */
 export function formatFailedAdjustment({ resource, region, value, why }: FailedAdjustment): string {
-  const where = `${formatResource(resource)} in ${region}`;
-  if ('operation' in why) return `${where}: ${why.operation} uses it now`;
-  if (why.code === 'deferred') return `${where}: ${why.says}`;
-  if (value === 'absent') return `${where} could not be removed (${why.says})`;
+  const resourceText = `${formatResource(resource)} in ${region}`;
+  if ('operation' in why) return `${resourceText}: ${why.operation} uses it now`;
+  if (why.code === 'deferred') return `${resourceText}: ${why.says}`;
+  if (value === 'absent') return `${resourceText} could not be removed (${why.says})`;
   return value === undefined
-    ? `${where} cannot be seen (${why.says})`
-    : `${where}: ${formatValue(value)} (${why.says})`;
+    ? `${resourceText} cannot be seen (${why.says})`
+    : `${resourceText}: ${formatValue(value)} (${why.says})`;
 }

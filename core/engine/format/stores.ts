@@ -21,19 +21,20 @@ export const formatStoreLoss = ({ loss, rpo_s }: StoreLoss): string =>
  * Returns the stores that may lack writes after the move: `bucket shop-use1: at most 1 min 30 s`. Empty if none does.
  * `isLong` adds how Muster knows that.
  */
-export function formatStoreLosses(stores: readonly StoreLoss[] = [], isLong = false): string {
-  const losing = stores.filter(({ loss }) => loss !== 'none');
-  const items = losing.map(
-    (store) => `${formatStoreName(store)}: ${formatStoreLoss(store)}${isLong ? ` (${quoteForReport(store.how)})` : ''}`,
+export function formatStoreLosses(stores: readonly StoreLoss[] = [], withEvidence = false): string {
+  const lossyStores = stores.filter(({ loss }) => loss !== 'none');
+  const items = lossyStores.map(
+    (store) =>
+      `${formatStoreName(store)}: ${formatStoreLoss(store)}${withEvidence ? ` (${quoteForReport(store.how)})` : ''}`,
   );
   return formatList(items, MAX_NAMED_STORES);
 }
 
 /** Returns the same for a line that must stay short: of more than `maxNamed` stores only their number. */
 export function formatStoreLossesShort(stores: readonly StoreLoss[] = [], maxNamed = 2): string {
-  const losing = stores.filter(({ loss }) => loss !== 'none');
-  if (losing.length <= maxNamed) return formatStoreLosses(losing);
-  return `${losing.length} store${losing.length === 1 ? '' : 's'} may lose writes`;
+  const lossyStores = stores.filter(({ loss }) => loss !== 'none');
+  if (lossyStores.length <= maxNamed) return formatStoreLosses(lossyStores);
+  return `${lossyStores.length} store${lossyStores.length === 1 ? '' : 's'} may lose writes`;
 }
 
 /** Returns whether a store lacks writes that AWS does not deliver later either. */

@@ -16,8 +16,8 @@ export { formatDuration };
 export function formatDurationRange([low, high]: readonly [number, number]): string {
   const [lowText, highText] = [formatDuration(low), formatDuration(high)];
   const unit = highText.split(' ').at(-1) ?? '';
-  const isShort = /^\d+ \S+$/.test(lowText) && /^\d+ \S+$/.test(highText) && lowText.endsWith(` ${unit}`);
-  return `${isShort ? lowText.split(' ')[0] : lowText} to ${highText}`;
+  const hasSameUnit = /^\d+ \S+$/.test(lowText) && /^\d+ \S+$/.test(highText) && lowText.endsWith(` ${unit}`);
+  return `${hasSameUnit ? lowText.split(' ')[0] : lowText} to ${highText}`;
 }
 
 export const secondsBetween = (from: string, to: string): number =>
@@ -93,8 +93,8 @@ export const methodTitle = (method: DatabaseMethod): string => METHOD_TITLES[met
 export const formatMethodTitle = (plan: Plan): string => getMoveRules(plan).title ?? methodTitle(plan.database.method);
 
 /** Returns the title of the plan's method between two texts, or nothing if the plan moves no database. */
-export const formatMethod = (plan: Plan, before: string, after = ''): string =>
-  plan.database.method === 'none' ? '' : `${before}${formatMethodTitle(plan)}${after}`;
+export const formatMethod = (plan: Plan, prefix: string, suffix = ''): string =>
+  plan.database.method === 'none' ? '' : `${prefix}${formatMethodTitle(plan)}${suffix}`;
 
 /** `3 to 12 minutes`, or `at least 3 minutes`: an estimate needs no seconds. */
 export function formatDowntime({
@@ -111,10 +111,12 @@ export function formatDowntime({
  * full text.
  */
 export function firstSentence(text: string, limit: number): string {
-  const inner = / \([^()]*\)/g;
-  const bare = replaceArnsWithNames(simplifyAccessDenied(text).replace(inner, '').replace(inner, ''));
+  const bracketsPattern = / \([^()]*\)/g;
+  const simplified = replaceArnsWithNames(
+    simplifyAccessDenied(text).replace(bracketsPattern, '').replace(bracketsPattern, ''),
+  );
   // The code of an error is not part of the sentence.
-  const [first = ''] = /^(?:\w+: )?.{12,}?(?=[.;:](\s|$))/.exec(bare) ?? [bare];
+  const [first = ''] = /^(?:\w+: )?.{12,}?(?=[.;:](\s|$))/.exec(simplified) ?? [simplified];
   return quoteText(first.replace(/[.;:]$/, ''), limit);
 }
 
@@ -124,12 +126,12 @@ export const withFullStop = (content: string): string => (content.endsWith('.') 
 /** Returns the whole sentences that fit, without the last full stop. A longer first sentence is shortened. */
 export function firstSentences(text: string, limit: number): string {
   const [first = '', ...rest] = text.split(/(?<=\.) (?=[A-Z])/);
-  let kept = first;
+  let fittedText = first;
   for (const sentence of rest) {
-    if (kept.length + 1 + sentence.length > limit) break;
-    kept = `${kept} ${sentence}`;
+    if (fittedText.length + 1 + sentence.length > limit) break;
+    fittedText = `${fittedText} ${sentence}`;
   }
-  return shortenToClause(kept.replace(/(?<!\.)\.$/, ''), limit);
+  return shortenToClause(fittedText.replace(/(?<!\.)\.$/, ''), limit);
 }
 
 export const capitalize = (content: string): string => content.charAt(0).toUpperCase() + content.slice(1);

@@ -14,22 +14,22 @@ export type DeployDecision =
  * started since. Pure.
  */
 export function decideDeploy(running: readonly Operation[], override: string): DeployDecision {
-  const named = override.split(',').map((word) => word.trim());
-  const unnamed = running.filter(({ id }) => !named.includes(id));
-  return unnamed.length === 0 ? { go: true, over: running } : { go: false, why: formatDeployBlocked(running) };
+  const overriddenIds = override.split(',').map((word) => word.trim());
+  const notOverridden = running.filter(({ id }) => !overriddenIds.includes(id));
+  return notOverridden.length === 0 ? { go: true, over: running } : { go: false, why: formatDeployBlocked(running) };
 }
 
 function formatDeployBlocked(running: readonly Operation[]): string {
   const [first] = running;
-  const what = running.map(formatRunningOperation).join('; ');
+  const runningText = running.map(formatRunningOperation).join('; ');
   const ids = running.map(({ id }) => id).join(',');
-  return `Nothing was deployed: ${what}. A deployment would change functions and rights under it. Wait until it has ended (/dr status ${first?.application}), then deploy again. In an emergency: cdk deploy -c deployDuringOperation=${ids}`;
+  return `Nothing was deployed: ${runningText}. A deployment would change functions and rights under it. Wait until it has ended (/dr status ${first?.application}), then deploy again. In an emergency: cdk deploy -c deployDuringOperation=${ids}`;
 }
 
 /** Returns an operation in words: since when it runs, and whether it can still be stopped. */
 export function formatRunningOperation({ id, request: { requestedAt, draftedAt }, noReturn }: Operation): string {
-  const past = noReturn === undefined ? '' : `, past the point of no return (${formatNoReturn(noReturn)})`;
-  return `${id} is running since ${(requestedAt ?? draftedAt).slice(11, 16)} UTC${past}`;
+  const noReturnNote = noReturn === undefined ? '' : `, past the point of no return (${formatNoReturn(noReturn)})`;
+  return `${id} is running since ${(requestedAt ?? draftedAt).slice(11, 16)} UTC${noReturnNote}`;
 }
 
 /** Returns why Muster cannot tell whether an operation runs, so that it deploys nothing. */

@@ -32,8 +32,8 @@ const MAX_SHOWN_FINDINGS = 20;
 
 /** The findings of one operation, in its thread once there are any: the open ones with their buttons, the closed ones in a line each. */
 export function renderFindingsMessage(operation: Operation, findings: readonly Finding[], config: Config): Message {
-  const open = filterOpenFindings(findings);
-  const shown = open
+  const openFindings = filterOpenFindings(findings);
+  const findingBlocks = openFindings
     .slice(0, MAX_SHOWN_FINDINGS)
     .flatMap((item): readonly Block[] => [
       section(`*${quoteText(item.what, 600)}*\n${formatOwner(item, config)}`),
@@ -51,18 +51,22 @@ export function renderFindingsMessage(operation: Operation, findings: readonly F
   );
   const text = prefixIfDrill(
     operation.plan,
-    `Findings of ${operation.id}: ${open.length === 0 ? 'none is open' : `${open.length} open`}.`,
+    `Findings of ${operation.id}: ${openFindings.length === 0 ? 'none is open' : `${openFindings.length} open`}.`,
   );
-  const rest =
-    open.length > MAX_SHOWN_FINDINGS
-      ? [section(`... and ${open.length - MAX_SHOWN_FINDINGS} more: \`/dr report ${operation.id}\` in the channel`)]
+  const overflowBlocks =
+    openFindings.length > MAX_SHOWN_FINDINGS
+      ? [
+          section(
+            `... and ${openFindings.length - MAX_SHOWN_FINDINGS} more: \`/dr report ${operation.id}\` in the channel`,
+          ),
+        ]
       : [];
   return {
     text,
     blocks: [
       section(`*${text}*`),
-      ...shown,
-      ...rest,
+      ...findingBlocks,
+      ...overflowBlocks,
       ...(closed.length === 0 ? [] : [section(closed.slice(-15).join('\n'))]),
       context('Muster reminds the owner of each finding until it is closed.'),
     ],
@@ -95,13 +99,13 @@ export function renderFindingModal(
   today: Day,
 ): ModalView {
   const ids = { operation: operation.id, ...(finding === undefined ? {} : { finding: finding.id }) };
-  const about = section(
+  const subjectBlock = section(
     finding === undefined ? `What did \`${operation.id}\` show?` : `*${quoteText(finding.what, 1_000)}*`,
   );
   const title = { add: 'Add a finding', assign: 'Owner and date', close: 'Close' }[action];
   const inputs =
     action === 'assign' ? renderAssignInputs(config, finding, today) : [multilineInput('reason', INPUT_LABELS[action])];
-  return modalView(getModalId(action), ids, prefixIfDrill(operation.plan, title), [about, ...inputs], 'Save');
+  return modalView(getModalId(action), ids, prefixIfDrill(operation.plan, title), [subjectBlock, ...inputs], 'Save');
 }
 
 const INPUT_LABELS = { add: 'What should go better next time?', close: 'What was done about it?' } as const;
@@ -110,7 +114,7 @@ function renderAssignInputs({ people }: Config, finding: Finding | undefined, to
   const options = Object.entries(people)
     .slice(0, 100)
     .map(([value, { name }]) => ({ text: plainText(name, 75), value }));
-  const initial = options.find(({ value }) => value === finding?.owner);
+  const initialOption = options.find(({ value }) => value === finding?.owner);
   return [
     {
       type: 'input',
@@ -120,7 +124,7 @@ function renderAssignInputs({ people }: Config, finding: Finding | undefined, to
         type: 'static_select',
         action_id: 'value',
         options,
-        ...(initial === undefined ? {} : { initial_option: initial }),
+        ...(initialOption === undefined ? {} : { initial_option: initialOption }),
       },
     },
     {

@@ -14,16 +14,16 @@ export interface Finding {
 /** Returns the findings of one application from its stream drill#, oldest first. Ignores all other events in it. */
 export function foldFindings(events: readonly LedgerEvent[]): readonly Finding[] {
   const byId = new Map<string, Finding>();
-  const updateIfOpen = (id: string, to: Partial<Finding>): void => {
+  const updateIfOpen = (id: string, update: Partial<Finding>): void => {
     const finding = byId.get(id);
-    if (finding !== undefined && finding.closed === null) byId.set(id, { ...finding, ...to });
+    if (finding !== undefined && finding.closed === null) byId.set(id, { ...finding, ...update });
   };
   for (const { type, data, at, by } of events) {
     switch (type) {
       case 'finding-opened': {
         const { finding: id, operation, what } = data;
-        const fresh = { id, operation, what, openedAt: at, owner: null, due: null, closed: null };
-        if (!byId.has(id)) byId.set(id, fresh);
+        const newFinding = { id, operation, what, openedAt: at, owner: null, due: null, closed: null };
+        if (!byId.has(id)) byId.set(id, newFinding);
         break;
       }
       case 'finding-assigned':

@@ -9,12 +9,12 @@ import { formatPersonName } from '../../slack/messages/state.ts';
 
 /** Returns the same for the report, which names people by their ids in muster.yaml. */
 export function listLockOverrides({ request: { override, lockedSince } }: Operation): readonly string[] {
-  const overridden = (override?.locks ?? []).map(
+  const overrideLines = (override?.locks ?? []).map(
     ({ by, reason }) =>
       `${by} had locked the application (${reason}); it was asked for all the same: ${override?.reason}`,
   );
   return [
-    ...overridden,
+    ...overrideLines,
     ...lockedSince.map(({ by, reason }) => `${by} locked the application since it was asked for (${reason})`),
   ];
 }
@@ -50,13 +50,13 @@ export const formatLockedReply = (application: string, running: readonly Operati
 export function renderUnlockedMessage(
   config: Config,
   application: string,
-  lifted: PersonLock,
+  removedLock: PersonLock,
   by: string,
   remaining: readonly PersonLock[],
 ) {
-  const account = by === lifted.by ? undefined : config.people[lifted.by]?.slack[0];
-  const whose = by === lifted.by ? 'their lock' : `the lock of ${formatPersonName(config, lifted.by)}`;
-  const text = `:unlock: ${account === undefined ? '' : `<@${account}> `}*${formatPersonName(config, by)} removed ${whose}* on ${application} (${quoteText(lifted.reason)}). ${formatRemainingLocks(config, application, remaining)}`;
+  const account = by === removedLock.by ? undefined : config.people[removedLock.by]?.slack[0];
+  const whose = by === removedLock.by ? 'their lock' : `the lock of ${formatPersonName(config, removedLock.by)}`;
+  const text = `:unlock: ${account === undefined ? '' : `<@${account}> `}*${formatPersonName(config, by)} removed ${whose}* on ${application} (${quoteText(removedLock.reason)}). ${formatRemainingLocks(config, application, remaining)}`;
   return { text, blocks: [] };
 }
 
@@ -70,7 +70,7 @@ const formatRemainingLocks = (config: Config, application: string, remaining: re
 
 /** Returns why no lock was removed, if only other people have locked the application. */
 export function describeOthersLocks(config: Config, application: string, locks: readonly PersonLock[], whose: string) {
-  const who = locks.map(({ by }) => `${formatNamesById(config, [by])} (${by})`);
+  const owners = locks.map(({ by }) => `${formatNamesById(config, [by])} (${by})`);
   const whoHasNone = whose === '' ? 'You have no lock' : `\`${sanitizeWord(whose)}\` has no lock`;
-  return { application, whose: whoHasNone, who: formatList(who, 6), first: locks[0]?.by ?? '' };
+  return { application, whose: whoHasNone, who: formatList(owners, 6), first: locks[0]?.by ?? '' };
 }

@@ -15,20 +15,20 @@ export function renderPickerModal(
   kind: OperationKind,
   commandText: string,
   applications: readonly string[],
-  down: readonly string[],
+  downApplications: readonly string[],
   groups: readonly string[] = [],
 ): ModalView {
-  const options = [...groups, ...down, ...applications.filter((name) => !down.includes(name))]
+  const options = [...groups, ...downApplications, ...applications.filter((name) => !downApplications.includes(name))]
     .slice(0, MAX_OPTIONS)
     .map((value) => ({
       text: plainText(
-        `${value}${groups.includes(value) ? ' (group)' : down.includes(value) ? ' (down)' : ''}`,
+        `${value}${groups.includes(value) ? ' (group)' : downApplications.includes(value) ? ' (down)' : ''}`,
         SLACK_LIMITS.option,
       ),
       value,
     }));
   const lines = [
-    ...(down.length === 0 ? [] : [`*Reported as down:* ${formatList(down, 8)}.`]),
+    ...(downApplications.length === 0 ? [] : [`*Reported as down:* ${formatList(downApplications, 8)}.`]),
     'Continue shows the plan. Nothing starts yet.',
     ...(applications.length > MAX_OPTIONS ? [`If yours is not listed, type its name after \`/dr ${kind}\`.`] : []),
   ];

@@ -25,16 +25,16 @@ export const isFlapping = (key: string, states: readonly ReadinessSnapshot[], no
  */
 export function findReadinessChanges(
   state: Readiness,
-  earlier: readonly ReadinessSnapshot[],
+  earlierSnapshots: readonly ReadinessSnapshot[],
   now: string,
 ): ReadinessChanges {
   const notifiedKeys = new Set(state.told.map(getFindingKey));
   const keys = new Set(state.findings.map(getFindingKey));
-  const last = earlier.at(-1)?.state;
-  const isConfirmed = (found: ReadinessFinding): boolean =>
-    found.verdict !== 'unknown' ||
-    last?.findings.some((finding) => getFindingKey(finding) === getFindingKey(found)) === true;
-  const isSteady = (key: string): boolean => !isFlapping(key, [...earlier, { at: now, state }], now);
+  const previousState = earlierSnapshots.at(-1)?.state;
+  const isConfirmed = (candidate: ReadinessFinding): boolean =>
+    candidate.verdict !== 'unknown' ||
+    previousState?.findings.some((finding) => getFindingKey(finding) === getFindingKey(candidate)) === true;
+  const isSteady = (key: string): boolean => !isFlapping(key, [...earlierSnapshots, { at: now, state }], now);
   return {
     added: state.findings.filter(
       (finding) =>
@@ -47,12 +47,12 @@ export function findReadinessChanges(
 /** Returns how often the finding came or went within so many hours. */
 function countFlips(key: string, states: readonly ReadinessSnapshot[], now: string, hours: number): number {
   let count = 0;
-  let before: boolean | undefined;
+  let wasPresent: boolean | undefined;
   for (const { at, state } of states) {
-    const isThere = state.findings.some((finding) => getFindingKey(finding) === key);
+    const isPresent = state.findings.some((finding) => getFindingKey(finding) === key);
     const isRecent = Date.parse(now) - Date.parse(at) < hours * 3600_000;
-    if (before !== undefined && isThere !== before && isRecent) count += 1;
-    before = isThere;
+    if (wasPresent !== undefined && isPresent !== wasPresent && isRecent) count += 1;
+    wasPresent = isPresent;
   }
   return count;
 }

@@ -14,26 +14,26 @@ type GetReader = (app: ApplicationConfig) => Promise<ReadAws>;
 /** Returns the samples after this run, with the share of their growth that fits the standby's quota. Never rejects. */
 export async function sampleFleet(
   fleet: Config['applications'],
-  before: readonly ApplicationLoad[],
+  previousLoads: readonly ApplicationLoad[],
   getReader: GetReader,
   now: string,
 ): Promise<readonly ApplicationLoad[]> {
   const sampled = await Promise.all(
     Object.entries(fleet).map(async ([application, app]): Promise<readonly ApplicationLoad[]> => {
       if (!app.followLoad || app.services.length === 0) return [];
-      const earlier = before.find((load) => load.application === application);
+      const previousLoad = previousLoads.find((load) => load.application === application);
       const read = await getReader(app);
-      const pending = app.services.map((service) => READERS[service.kind].readCount(read, app, service.name));
-      const counts = await Promise.all(pending).catch(() => undefined);
+      const countRequests = app.services.map((service) => READERS[service.kind].readCount(read, app, service.name));
+      const counts = await Promise.all(countRequests).catch(() => undefined);
       // The region that is silent may be the one with the load. So the samples of a lost home stay.
-      if (counts === undefined) return earlier === undefined ? [] : [earlier];
+      if (counts === undefined) return previousLoad === undefined ? [] : [previousLoad];
       // Readiness also runs after a change. The runs of one hour make one sample, so that 24 of them cover a day.
-      const isSameHour = earlier?.at.slice(0, 13) === now.slice(0, 13);
+      const isSameHour = previousLoad?.at.slice(0, 13) === now.slice(0, 13);
       const services = app.services.map(({ name }, index): ServiceLoad => {
-        const last = earlier?.services.find(({ service }) => service === name);
-        const all = [...(last?.counts ?? [])];
-        all.push(Math.max(counts[index] ?? 0, (isSameHour ? all.pop() : 0) ?? 0));
-        return { ...last, service: name, counts: all.slice(-MAX_SAMPLES) };
+        const last = previousLoad?.services.find(({ service }) => service === name);
+        const samples = [...(last?.counts ?? [])];
+        samples.push(Math.max(counts[index] ?? 0, (isSameHour ? samples.pop() : 0) ?? 0));
+        return { ...last, service: name, counts: samples.slice(-MAX_SAMPLES) };
       });
       return [{ application, at: now, services }];
     }),

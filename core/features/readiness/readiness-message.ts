@@ -33,21 +33,23 @@ export function formatReadiness(
   now: string,
 ): string {
   const sorted = seen.toSorted((a, b) => getSeverity(b.state) - getSeverity(a.state));
-  const [only] = sorted;
+  const [soleApplication] = sorted;
   const lines =
-    sorted.length === 1 && only !== undefined ? formatDetailedLines(only, now) : sorted.flatMap(formatShortLines);
+    sorted.length === 1 && soleApplication !== undefined
+      ? formatDetailedLines(soleApplication, now)
+      : sorted.flatMap(formatShortLines);
   return fitLines(lines, formatLastChecked(checkedAt, now));
 }
 
 /** Returns the lines that fit, worst first. It counts the lines that do not, and never drops them silently. */
 function fitLines(lines: readonly string[], last: string): string {
-  const whole = [...lines, last].join('\n');
-  if (whole.length <= SLACK_LIMITS.text) return whole;
+  const fullText = [...lines, last].join('\n');
+  if (fullText.length <= SLACK_LIMITS.text) return fullText;
   const more = (count: number): string =>
     `• *${count} more lines have no room here:* \`npx muster readiness --json\` has all.`;
-  const room = SLACK_LIMITS.text - last.length - more(lines.length).length - 2;
-  const kept = lines.filter((_, index) => lines.slice(0, index + 1).join('\n').length <= room);
-  return [...kept, more(lines.length - kept.length), last].join('\n');
+  const availableLength = SLACK_LIMITS.text - last.length - more(lines.length).length - 2;
+  const fittingLines = lines.filter((_, index) => lines.slice(0, index + 1).join('\n').length <= availableLength);
+  return [...fittingLines, more(lines.length - fittingLines.length), last].join('\n');
 }
 
 function getSeverity(state: Readiness): number {
@@ -68,12 +70,12 @@ export function formatReadinessVerdict(state: Readiness): string {
 }
 
 function formatDetailedLines({ name, app, state, history }: ApplicationReadiness, now: string): readonly string[] {
-  const leftOut = (app.readiness?.leaveOut ?? []).map(({ check, why }) => `${check} (${escapeInline(why)})`);
+  const excludedChecks = (app.readiness?.leaveOut ?? []).map(({ check, why }) => `${check} (${escapeInline(why)})`);
   return [
     `*${name}: ${formatReadinessVerdict(state)}*`,
     ...state.findings.map((finding) => formatFinding(finding, history, now)),
     ...(state.passed.length === 0 ? [] : [`:white_check_mark: ${formatPlural(state.passed.length, 'check')} passed.`]),
-    ...(leftOut.length === 0 ? [] : [`• *Left out in muster.yaml:* ${leftOut.join(', ')}.`]),
+    ...(excludedChecks.length === 0 ? [] : [`• *Left out in muster.yaml:* ${excludedChecks.join(', ')}.`]),
     ...formatTrend(history, now),
   ];
 }
@@ -109,8 +111,8 @@ const TREND_DAYS = [7, 30] as const;
 /** Returns how many findings there were some days ago. */
 function formatTrend(history: readonly ReadinessSnapshot[], now: string): readonly string[] {
   const pastCounts = TREND_DAYS.flatMap((days) => {
-    const old = history.findLast(({ at }) => secondsBetween(at, now) >= days * 86_400);
-    return old === undefined ? [] : [`${old.state.findings.length} ${formatCount(days, 'day')} ago`];
+    const pastSnapshot = history.findLast(({ at }) => secondsBetween(at, now) >= days * 86_400);
+    return pastSnapshot === undefined ? [] : [`${pastSnapshot.state.findings.length} ${formatCount(days, 'day')} ago`];
   });
   const [last] = history.slice(-1);
   return last === undefined || pastCounts.length === 0
@@ -121,33 +123,35 @@ function formatTrend(history: readonly ReadinessSnapshot[], now: string): readon
 function formatLastChecked(checkedAt: string | undefined, now: string): string {
   if (checkedAt === undefined) return 'Muster checks every application once an hour.';
   const age_s = secondsBetween(checkedAt, now);
-  const late =
+  const overdueNote =
     ' *That is too long ago:* Muster checks every hour, except while an operation runs. See the log of the function readiness.';
-  return `Checked ${formatDuration(age_s < 60 ? age_s : age_s - (age_s % 60))} ago.${age_s > OVERDUE_AFTER_S ? late : ''}`;
+  return `Checked ${formatDuration(age_s < 60 ? age_s : age_s - (age_s % 60))} ago.${age_s > OVERDUE_AFTER_S ? overdueNote : ''}`;
 }
 
 /** Returns one message for everything that has changed since the last one. */
 export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessChanges>): Message {
-  const found = [...changes].flatMap(([name, { added }]) => added.map((finding) => ({ name, ...finding })));
+  const addedFindings = [...changes].flatMap(([name, { added }]) => added.map((finding) => ({ name, ...finding })));
   const resolvedLines = [...changes].flatMap(([name, { resolved }]) =>
     resolved.map(({ what }) => `:white_check_mark: *${name}:* solved: ${quoteText(what, 300)}`),
   );
-  const lines = found.map(
+  const lines = addedFindings.map(
     ({ name, verdict, what, fix }) => `${VERDICT_EMOJI[verdict]} *${name}:* ${quoteText(what, 300)}. ${formatFix(fix)}`,
   );
-  const fails = found.filter(({ verdict }) => verdict === 'fail').length;
-  const others = found.length - fails;
+  const failureCount = addedFindings.filter(({ verdict }) => verdict === 'fail').length;
+  const warningCount = addedFindings.length - failureCount;
   const title = `Readiness: ${[
-    ...(fails === 0 ? [] : [`${formatPlural(fails, 'new problem')} would stop a promote or make it fail`]),
-    ...(others === 0 ? [] : [formatPlural(others, 'new warning')]),
+    ...(failureCount === 0
+      ? []
+      : [`${formatPlural(failureCount, 'new problem')} would stop a promote or make it fail`]),
+    ...(warningCount === 0 ? [] : [formatPlural(warningCount, 'new warning')]),
     ...(resolvedLines.length === 0 ? [] : [`${resolvedLines.length} solved`]),
   ].join(', ')}.`;
-  const all = [...lines, ...resolvedLines];
-  const left = all.length <= MAX_LINES ? '' : `${all.length - MAX_LINES} more, and all details`;
-  const more = `${left || 'Details'}: \`/dr readiness\`. To ignore a finding, add it to \`readiness.leaveOut\` in muster.yaml.`;
+  const allLines = [...lines, ...resolvedLines];
+  const overflowText = allLines.length <= MAX_LINES ? '' : `${allLines.length - MAX_LINES} more, and all details`;
+  const more = `${overflowText || 'Details'}: \`/dr readiness\`. To ignore a finding, add it to \`readiness.leaveOut\` in muster.yaml.`;
   return {
     text: `${title} See /dr readiness.`,
-    blocks: sections(`*${title}*`, [...all.slice(0, MAX_LINES), more], 10),
+    blocks: sections(`*${title}*`, [...allLines.slice(0, MAX_LINES), more], 10),
   };
 }
 

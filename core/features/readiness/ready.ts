@@ -25,35 +25,36 @@ export const getFindingKey = ({ verdict, id }: Pick<ReadinessFinding, 'verdict' 
  * not disappear. Pure.
  */
 export function applyCheckResults(
-  before: Readiness,
+  previousState: Readiness,
   results: CheckRunResults,
   now: string,
   previousRunAt: string,
 ): Readiness {
-  const found = new Map<string, ReadinessFinding>();
+  const findingsByKey = new Map<string, ReadinessFinding>();
   const passed: CheckId[] = [];
   const inconclusive = new Set<CheckId>();
-  for (const [id, all] of results) {
-    const problems = all.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [outcome]));
-    if (all.length > 0 && problems.length === 0) passed.push(id);
+  for (const [id, outcomes] of results) {
+    const problems = outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [outcome]));
+    if (outcomes.length > 0 && problems.length === 0) passed.push(id);
     if (problems.some(({ verdict }) => verdict === 'unknown')) inconclusive.add(id);
     for (const problem of problems) {
       const key = getFindingKey(problem);
-      const { checks = [] } = found.get(key) ?? {};
-      const since = before.findings.find((earlier) => getFindingKey(earlier) === key)?.since ?? now;
-      found.set(key, { ...problem, checks: checks.includes(id) ? checks : [...checks, id], since });
+      const { checks = [] } = findingsByKey.get(key) ?? {};
+      const since = previousState.findings.find((earlier) => getFindingKey(earlier) === key)?.since ?? now;
+      findingsByKey.set(key, { ...problem, checks: checks.includes(id) ? checks : [...checks, id], since });
     }
   }
-  const kept = before.findings.filter(
+  const carriedOver = previousState.findings.filter(
     (finding) =>
       finding.verdict !== 'unknown' &&
-      !found.has(getFindingKey(finding)) &&
+      !findingsByKey.has(getFindingKey(finding)) &&
       finding.checks.some((id) => inconclusive.has(id)),
   );
-  const findings = [...found.values(), ...kept.map((finding) => ({ seen: previousRunAt, ...finding }))].toSorted(
-    (a, b) => VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict),
-  );
-  return { passed, findings, told: before.told };
+  const findings = [
+    ...findingsByKey.values(),
+    ...carriedOver.map((finding) => ({ seen: previousRunAt, ...finding })),
+  ].toSorted((a, b) => VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict));
+  return { passed, findings, told: previousState.told };
 }
 
 /**

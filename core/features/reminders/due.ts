@@ -36,22 +36,22 @@ const rehearsalId = (after: string | null): string => `rehearsal:${after ?? 'fir
  */
 export function getNextRehearsal(
   { every_days, remind_days }: RehearsalInterval,
-  passed: PassedDrill | undefined,
+  lastPassedDrill: PassedDrill | undefined,
   reminders: ReminderState,
   today: Day,
 ): DueRehearsal {
-  const after = passed?.id ?? null;
+  const after = lastPassedDrill?.id ?? null;
   const id = rehearsalId(after);
-  const first = reminders.sent.find(({ about }) => about.includes(id))?.on ?? today;
+  const firstReminderDay = reminders.sent.find(({ about }) => about.includes(id))?.on ?? today;
   const due =
-    passed === undefined
-      ? addDays(first, Math.max(FIRST_REHEARSAL_DAYS, ...remind_days))
-      : addDays(passed.on, every_days);
-  const leads = remind_days
+    lastPassedDrill === undefined
+      ? addDays(firstReminderDay, Math.max(FIRST_REHEARSAL_DAYS, ...remind_days))
+      : addDays(lastPassedDrill.on, every_days);
+  const leadDays = remind_days
     .map((days) => addDays(due, -days))
-    .filter((day) => day > (passed?.on ?? ''))
+    .filter((day) => day > (lastPassedDrill?.on ?? ''))
     .sort();
-  const [earliest = due, ...later] = passed === undefined ? [first, ...leads] : leads;
+  const [earliest = due, ...later] = lastPassedDrill === undefined ? [firstReminderDay, ...leadDays] : leadDays;
   return { id, after, due, days: [earliest, ...later, due] };
 }
 
@@ -60,15 +60,15 @@ export function getNextRehearsal(
  * checked. So several days without a check bring one reminder, and not one each.
  */
 export function getNextReminderDay(topic: ReminderTopic, { sent, postponement }: ReminderState): Day {
-  const last = sent.findLast(({ about }) => about.includes(topic.id));
-  if (postponement !== undefined && postponement.seq > (last?.seq ?? 0) && appliesTo(postponement, topic)) {
-    return last === undefined && postponement.on < topic.days[0] ? topic.days[0] : postponement.on;
+  const lastSent = sent.findLast(({ about }) => about.includes(topic.id));
+  if (postponement !== undefined && postponement.seq > (lastSent?.seq ?? 0) && appliesTo(postponement, topic)) {
+    return lastSent === undefined && postponement.on < topic.days[0] ? topic.days[0] : postponement.on;
   }
-  if (last === undefined) return topic.days[0];
+  if (lastSent === undefined) return topic.days[0];
   // Do not remind on the same day again, because people may have the message. Do not wait a week either, because they
   // may not have it.
-  if (last.inDoubt) return addDays(last.on, 1);
-  return topic.days.find((day) => day > last.on) ?? addDays(last.on, WEEK_DAYS);
+  if (lastSent.inDoubt) return addDays(lastSent.on, 1);
+  return topic.days.find((day) => day > lastSent.on) ?? addDays(lastSent.on, WEEK_DAYS);
 }
 
 /** A snooze applies to all reminders of an application. A date applies only to the rehearsal that it was set for. */

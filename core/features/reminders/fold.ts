@@ -57,9 +57,10 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
         break;
       }
       case 'reminder-posted': {
-        const begun = sent.get(data.reminder);
+        const pendingReminder = sent.get(data.reminder);
         const message = { channel: data.channel, ts: data.ts };
-        if (begun !== undefined) sent.set(begun.id, { ...begun, inDoubt: false, message });
+        if (pendingReminder !== undefined)
+          sent.set(pendingReminder.id, { ...pendingReminder, inDoubt: false, message });
         break;
       }
       case 'reminder-refused':

@@ -39,10 +39,10 @@ export function isPassedDrill(operation: Operation, config: Pick<Config, 'people
 
 /** Returns the last drill that passed. `recent` are an application's operations, newest first. */
 export function findLastPassedDrill(recent: readonly Operation[], config: Config): PassedDrill | undefined {
-  const found = recent.find((operation) => isPassedDrill(operation, config));
-  return found?.ended === undefined
+  const passedDrill = recent.find((operation) => isPassedDrill(operation, config));
+  return passedDrill?.ended === undefined
     ? undefined
-    : { id: found.id, on: toLocalDay(found.ended.at, config.drills.timeZone) };
+    : { id: passedDrill.id, on: toLocalDay(passedDrill.ended.at, config.drills.timeZone) };
 }
 
 const toLocalDay = (at: string, timeZone: string): Day => toLocalTime(Date.parse(at), timeZone).day;
@@ -70,17 +70,21 @@ export function findAwayFromHomeIssue(
   timeZone: string,
   today: Day,
 ): OpenIssue | undefined {
-  const moved = findDecidingOperation(recent);
-  if (moved?.ended === undefined) return undefined;
-  const on = toLocalDay(moved.ended.at, timeZone);
-  if (moved.plan.to !== standby) {
-    const { standbyCommands } = getMoveRules(moved.plan);
-    if (standbyCommands.length === 0 || !hasNoStandby(moved)) return undefined;
-    return { id: `standby:${moved.id}`, days: [addDays(on, 1)], says: formatStaleStandby(standby, standbyCommands) };
+  const lastMove = findDecidingOperation(recent);
+  if (lastMove?.ended === undefined) return undefined;
+  const startDay = toLocalDay(lastMove.ended.at, timeZone);
+  if (lastMove.plan.to !== standby) {
+    const { standbyCommands } = getMoveRules(lastMove.plan);
+    if (standbyCommands.length === 0 || !hasNoStandby(lastMove)) return undefined;
+    return {
+      id: `standby:${lastMove.id}`,
+      days: [addDays(startDay, 1)],
+      says: formatStaleStandby(standby, standbyCommands),
+    };
   }
-  const noStandbyNote = hasNoStandby(moved) ? ', without a standby' : '';
-  const says = `It runs in ${standby} since ${formatDay(on, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatCommand('failback', application)}\`.`;
-  return { id: `away:${moved.id}`, days: [addDays(on, 1)], says };
+  const noStandbyNote = hasNoStandby(lastMove) ? ', without a standby' : '';
+  const says = `It runs in ${standby} since ${formatDay(startDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatCommand('failback', application)}\`.`;
+  return { id: `away:${lastMove.id}`, days: [addDays(startDay, 1)], says };
 }
 
 /** Muster reminds people of a finding without an owner after so many days. */
@@ -91,15 +95,15 @@ const UNOWNED_REMINDER_DAYS = 3;
  * buttons.
  */
 export function listFindingIssues(config: Config, events: readonly LedgerEvent[], today: Day): readonly OpenIssue[] {
-  const open = filterOpenFindings(foldFindings(events));
-  const dueIssues = open.flatMap((finding): readonly OpenIssue[] => {
+  const openFindings = filterOpenFindings(foldFindings(events));
+  const dueIssues = openFindings.flatMap((finding): readonly OpenIssue[] => {
     const { id, what, due, owner: who, operation } = finding;
     if (due === null || who === null) return [];
     const says = `${formatMention(config, who)}, a finding is due ${formatDay(due, today)}: ${quoteText(what, 300)} (${formatThreadLink(events, operation)})`;
     return [{ id: `finding:${id}`, days: [due], says }];
   });
   const unowned = groupBy(
-    open.filter(({ due }) => due === null),
+    openFindings.filter(({ due }) => due === null),
     ({ operation }) => operation,
   );
   return [
@@ -113,10 +117,10 @@ function listUnownedIssues(
   { drills }: Config,
   events: readonly LedgerEvent[],
   operation: string,
-  [first, ...more]: readonly Finding[],
+  [first, ...otherFindings]: readonly Finding[],
 ): readonly OpenIssue[] {
   if (first === undefined) return [];
-  const count = more.length === 0 ? 'A finding has' : `${more.length + 1} findings have`;
+  const count = otherFindings.length === 0 ? 'A finding has' : `${otherFindings.length + 1} findings have`;
   const says = `${count} no owner yet, such as: ${quoteText(first.what, 200)} (${formatThreadLink(events, operation)})`;
   const days = [addDays(toLocalDay(first.openedAt, drills.timeZone), UNOWNED_REMINDER_DAYS)] as const;
   return [{ id: `findings:${operation}`, days, says }];
@@ -134,8 +138,8 @@ export const listLockIssues = (
   timeZone: string,
 ): readonly OpenIssue[] =>
   locks.map((lock) => {
-    const on = toLocalDay(lock.at, timeZone);
-    const [first, ...later] = LOCK_REMINDER_DAYS.map((days) => addDays(on, days));
+    const startDay = toLocalDay(lock.at, timeZone);
+    const [first, ...later] = LOCK_REMINDER_DAYS.map((days) => addDays(startDay, days));
     const says = `${formatLock(config, lock)}. Deployments wait. To unlock it: \`/dr unlock ${application}\`.`;
-    return { id: `lock:${lock.seq}`, days: [first ?? on, ...later], says: `:lock: Locked by ${says}` };
+    return { id: `lock:${lock.seq}`, days: [first ?? startDay, ...later], says: `:lock: Locked by ${says}` };
   });

@@ -37,21 +37,24 @@ export const MAX_REMINDERS_PER_MESSAGE = 20;
 export function renderReminderMessage(
   config: Config,
   entries: readonly ReminderContent[],
-  left: number,
+  remainingCount: number,
   today: Day,
 ): Message {
   const [content] = entries;
-  const first = entries.length === 1 ? '' : `${entries.length} applications need you.`;
-  const more = left === 0 ? [] : [context(`${left} more ${left === 1 ? 'follows' : 'follow'} in an hour.`)];
+  const intro = entries.length === 1 ? '' : `${entries.length} applications need you.`;
+  const overflowBlocks =
+    remainingCount === 0
+      ? []
+      : [context(`${remainingCount} more ${remainingCount === 1 ? 'follows' : 'follow'} in an hour.`)];
   const texts = entries.map((entry) =>
     [formatHeadline(config, entry, today), ...entry.standing.map(({ says }) => says)].join(' '),
   );
   return {
-    text: truncateMrkdwn([content === undefined ? '' : first, ...texts].filter(Boolean).join('\n'), SLACK_LIMITS.text),
+    text: truncateMrkdwn([content === undefined ? '' : intro, ...texts].filter(Boolean).join('\n'), SLACK_LIMITS.text),
     blocks: [
-      ...(first === '' ? [] : [section(`*${first}*`)]),
+      ...(intro === '' ? [] : [section(`*${intro}*`)]),
       ...entries.flatMap((entry) => renderEntry(config, entry, today)),
-      ...more,
+      ...overflowBlocks,
     ],
   };
 }
@@ -72,26 +75,26 @@ function formatHeadline(
   { application, rehearsal, isRehearsalDue, reminders, person }: ReminderContent,
   today: Day,
 ): string {
-  const planned = findPlannedDate(rehearsal, reminders, today);
+  const plannedDate = findPlannedDate(rehearsal, reminders, today);
   const due = `${formatDay(rehearsal.due, today)}, ${formatDueIn(rehearsal.due, today)}`;
-  const what = !isRehearsalDue
+  const subject = !isRehearsalDue
     ? `*${application}* needs attention.`
-    : planned?.on === today
+    : plannedDate?.on === today
       ? `*${application}*: the rehearsal is planned for today.`
       : `*${application}*: a rehearsal is due ${due}.`;
-  return `${what} ${person === null ? NO_ONE_LEFT : `${formatMention(config, person)}, it is your turn.`}`;
+  return `${subject} ${person === null ? NO_ONE_LEFT : `${formatMention(config, person)}, it is your turn.`}`;
 }
 
 const NO_ONE_LEFT = 'No one in the rota can take it. Correct drills.rota in muster.yaml.';
 
 function formatLastRehearsal({ passed, measured, openFindings }: ReminderContent, today: Day): string {
   const days = passed === undefined ? 0 : daysBetween(passed.on, today);
-  const last =
+  const lastRehearsalText =
     passed === undefined
       ? 'It was never rehearsed.'
       : `The last rehearsal passed ${days === 1 ? 'yesterday' : `${formatCount(days, 'day')} ago`}, on ${formatDay(passed.on, today)}.`;
   const findings = openFindings === 0 ? '' : ` ${openFindings} finding${openFindings === 1 ? ' is' : 's are'} open.`;
-  return `${last}${measured === undefined ? '' : ` ${measured}`}${findings}`;
+  return `${lastRehearsalText}${measured === undefined ? '' : ` ${measured}`}${findings}`;
 }
 
 const formatPassedOver = (config: Config, { person, why }: PassedOver): string =>

@@ -22,9 +22,9 @@ const formatName = ({ people }: Config, id: string): string => quoteText(people[
 function formatCurrentSchedule(config: Config, { ids, rehearsal, wish, today }: ReminderModalState): string {
   const due = `The rehearsal of *${ids.reminder}* is due ${formatDay(rehearsal.due, today)}.`;
   if (wish === undefined || wish.on <= today) return due;
-  const what = wish.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
+  const verb = wish.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
   const why = wish.reason === '' ? '' : ` (${quoteText(wish.reason)})`;
-  return `${due} ${formatName(config, wish.by)} ${what} ${formatDay(wish.on, today)}${why}. What you choose here replaces that.`;
+  return `${due} ${formatName(config, wish.by)} ${verb} ${formatDay(wish.on, today)}${why}. What you choose here replaces that.`;
 }
 
 /**
@@ -83,8 +83,8 @@ export function renderSnoozeModal(config: Config, state: ReminderModalState): Mo
 }
 
 export function renderPassModal(config: Config, state: ReminderModalState & { readonly next: string }): ModalView {
-  const whose =
+  const turnText =
     state.person === null ? 'No one has the turn now.' : `It is the turn of ${formatName(config, state.person)}.`;
-  const text = `${formatCurrentSchedule(config, state)}\n${whose} *${formatName(config, state.next)}* is next. Muster tells them.`;
+  const text = `${formatCurrentSchedule(config, state)}\n${turnText} *${formatName(config, state.next)}* is next. Muster tells them.`;
   return modalView('reminder-pass', state.ids, 'Pass to next', [section(text)], 'Pass');
 }

@@ -61,9 +61,9 @@ export function findDueReminder(config: Config, state: ApplicationReminders, tod
   const interval = getRehearsalInterval(config, application);
   const rehearsal = getNextRehearsal(interval, passed, reminders, today);
   const isRehearsalDue = interval.every_days > 0 && !held && getNextReminderDay(rehearsal, reminders) <= today;
-  const standing = filterDueTopics(state.standing, reminders, today);
-  return isRehearsalDue || standing.length > 0
-    ? { application, rehearsal, isRehearsalDue, standing, reminders }
+  const openIssues = filterDueTopics(state.standing, reminders, today);
+  return isRehearsalDue || openIssues.length > 0
+    ? { application, rehearsal, isRehearsalDue, standing: openIssues, reminders }
     : undefined;
 }
 
@@ -80,12 +80,14 @@ export const takeMostUrgent = (entries: readonly DueReminder[], max: number): re
 /** Assigns each entry to a person, in their order. `all` are all applications, for a fair share. */
 export function assignReminders(
   entries: readonly DueReminder[],
-  all: readonly ApplicationReminders[],
+  allApplications: readonly ApplicationReminders[],
   rota: readonly string[],
   leftSlack: ReadonlySet<string>,
   now: string,
 ): readonly AssignedReminder[] {
-  const turns: TurnWithStatus[] = all.flatMap(({ reminders, passed }) => listTurns(reminders, passed?.id ?? null));
+  const turns: TurnWithStatus[] = allApplications.flatMap(({ reminders, passed }) =>
+    listTurns(reminders, passed?.id ?? null),
+  );
   return entries.map((entry) => {
     const { after } = entry.rehearsal;
     const currentTurn = findTurn(entry.reminders, after);

@@ -25,15 +25,15 @@ export const listTurns = ({ turns }: ReminderState, after: string | null): reado
 export function pickNextPerson(
   rota: readonly string[],
   turns: readonly TurnWithStatus[],
-  except: readonly string[] = [],
+  excluded: readonly string[] = [],
 ): string | undefined {
   const ranking = rota
-    .filter((person) => !except.includes(person))
+    .filter((person) => !excluded.includes(person))
     .map((person, order) => {
-      const own = turns.filter((turn) => turn.person === person);
-      const open = own.filter(({ isOpen }) => isOpen).length;
-      const last = own.reduce((latest, { since }) => (since > latest ? since : latest), '');
-      return { person, open, last, order };
+      const personTurns = turns.filter((turn) => turn.person === person);
+      const openTurns = personTurns.filter(({ isOpen }) => isOpen).length;
+      const lastTurnAt = personTurns.reduce((latest, { since }) => (since > latest ? since : latest), '');
+      return { person, open: openTurns, last: lastTurnAt, order };
     });
   return ranking.sort((a, b) => a.open - b.open || compareStrings(a.last, b.last) || a.order - b.order)[0]?.person;
 }
@@ -67,12 +67,12 @@ export function resolveTurn(
     if (rota.includes(holder) && !leftSlack.has(holder)) return { person: holder, passedOver };
     passedOver.push({ person: holder, why: rota.includes(holder) ? 'left Slack' : 'left the rota' });
   }
-  const except = [...passedOver.map(({ person }) => person), ...(turn?.passedBy ?? [])];
+  const excluded = [...passedOver.map(({ person }) => person), ...(turn?.passedBy ?? [])];
   for (;;) {
-    const person = pickNextPerson(rota, turns, except) ?? pickNextPerson(rota, turns, [...leftSlack]);
+    const person = pickNextPerson(rota, turns, excluded) ?? pickNextPerson(rota, turns, [...leftSlack]);
     if (person === undefined) return { person: null, passedOver };
     if (!leftSlack.has(person)) return { person, passedOver };
     passedOver.push({ person, why: 'left Slack' });
-    except.push(person);
+    excluded.push(person);
   }
 }

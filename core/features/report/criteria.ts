@@ -54,7 +54,7 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
   const { ended, plan, steps } = operation;
   const { recoveryTarget_s, lossTarget_s } = getRecoveryTargets(app);
   const verify = steps.get('verify');
-  const verified: Criterion = {
+  const verifyCriterion: Criterion = {
     name: 'Served and verified from outside',
     target: 'yes',
     how: verify?.detail ?? '',
@@ -68,7 +68,7 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
   return [
     compareWithTarget('Recovery time (RTO)', recoveryTarget_s, ended?.report?.rto_s, formatOutageSentence(operation)),
     evaluateLossCriterion(lossTarget_s, ended?.report),
-    verified,
+    verifyCriterion,
     ...listIsolationCriteria(operation),
   ];
 }

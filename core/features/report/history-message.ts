@@ -20,8 +20,8 @@ export function formatHistory(history: HistoryData): string {
     ...(application === null ? [] : formatTrend(operations)),
   ];
   // The way on is never what is cut off.
-  const last = formatNextCommands(history);
-  return `${truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text - last.length - 1)}\n${last}`;
+  const footer = formatNextCommands(history);
+  return `${truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text - footer.length - 1)}\n${footer}`;
 }
 
 function formatUnreadable({ unreadable = [] }: HistoryData): readonly string[] {
@@ -54,8 +54,8 @@ function formatOperation(operation: PastOperation, showsApplication: boolean): s
 
 function formatOutcome({ outcome, took_s, why }: PastOperation): string {
   if (outcome === null || took_s === null) return 'is under way';
-  const because = outcome === 'succeeded' || !why ? '' : ` (${quoteText(why, 90)})`;
-  return `${outcome} after ${formatDuration(took_s)}${because}`;
+  const reasonText = outcome === 'succeeded' || !why ? '' : ` (${quoteText(why, 90)})`;
+  return `${outcome} after ${formatDuration(took_s)}${reasonText}`;
 }
 
 const formatApproval = ({ approvedBy, approval_s }: PastOperation): readonly string[] =>

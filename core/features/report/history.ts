@@ -63,7 +63,7 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
   const { id, application, plan, rounds, ended } = operation;
   const { requester, reason, draftedAt, requestedAt = draftedAt } = operation.request;
   const run = toPastRun(operation, getApprovedApp(operation));
-  const first = rounds.find(({ decision }) => decision?.what === 'approved')?.decision;
+  const firstApproval = rounds.find(({ decision }) => decision?.what === 'approved')?.decision;
   return {
     id,
     application,
@@ -76,7 +76,7 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
     approvedBy: (findApprovedRound(operation)?.decision?.by ?? []).map((personId) =>
       formatNamesById(config, [personId]),
     ),
-    approval_s: first === undefined ? null : secondsBetween(requestedAt, first.at),
+    approval_s: firstApproval === undefined ? null : secondsBetween(requestedAt, firstApproval.at),
     outcome: ended?.outcome ?? null,
     why: ended?.why ?? null,
     took_s: ended === undefined ? null : secondsBetween(requestedAt, ended.at),

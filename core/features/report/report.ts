@@ -171,8 +171,8 @@ type Ended = NonNullable<Operation['ended']>;
 function buildResult(operation: Operation, ended: Ended): OperationReport['result'] {
   const { outcome, why, at } = ended;
   if (KIND_TRAITS[operation.plan.kind].hasVerdict) {
-    const left = listDrillLeftovers(operation);
-    const standby = left.length === 0 ? 'as it was found' : `still to be taken back: ${left.join('; ')}`;
+    const leftovers = listDrillLeftovers(operation);
+    const standby = leftovers.length === 0 ? 'as it was found' : `still to be taken back: ${leftovers.join('; ')}`;
     return { outcome, why, at, writer: NOT_MOVED, traffic: NOT_MOVED, fence: 'none was needed', standby };
   }
   const { writer, traffic } = formatLocations(operation);
@@ -224,7 +224,7 @@ export function listDeviations(operation: Operation): readonly string[] {
       ? [`${stepTitle(step, operation)}: ${outcome}${detail === '' ? '' : ` (${detail})`}`]
       : [],
   );
-  const retried = states.flatMap(({ step, retries }) =>
+  const retryNotes = states.flatMap(({ step, retries }) =>
     retries === 0
       ? []
       : [`${stepTitle(step, operation)}: people said Retry ${retries === 1 ? 'once' : `${retries} times`}`],
@@ -237,7 +237,7 @@ export function listDeviations(operation: Operation): readonly string[] {
     ...(wasDrill ? [`it began as a live drill and became a ${kindTitle(plan)}`] : []),
     ...listLockOverrides(operation),
     ...abnormalEnds,
-    ...retried,
+    ...retryNotes,
     ...repeatedApprovals,
   ];
 }

@@ -16,21 +16,25 @@ import type { OperationReport } from './report.ts';
  * Returns the answer to `/dr report`, in at most twelve lines. `thread` is the address of the thread that has the full
  * report as files, or undefined if there is none.
  */
-export function formatReportSummary(report: OperationReport, operation: Operation, thread: string | undefined): string {
+export function formatReportSummary(
+  report: OperationReport,
+  operation: Operation,
+  threadUrl: string | undefined,
+): string {
   const { id, title, result, deviations, findings, contentHash } = report;
-  const end = result === null ? 'it has not ended' : `${result.outcome}, ${formatSlackDateTime(result.at)}`;
-  const open = findings.filter(({ closed }) => closed === null).length;
+  const outcomeText = result === null ? 'it has not ended' : `${result.outcome}, ${formatSlackDateTime(result.at)}`;
+  const openCount = findings.filter(({ closed }) => closed === null).length;
   const [deviation, ...others] = deviations;
-  const more = others.length === 0 ? '' : `, and ${others.length} more`;
+  const overflowNote = others.length === 0 ? '' : `, and ${others.length} more`;
   const command = `\`npx muster report ${id} --html FILE\``;
   return [
-    `*Report: ${quoteText(title)}:* ${end}.`,
+    `*Report: ${quoteText(title)}:* ${outcomeText}.`,
     ...(result === null || result.outcome === 'succeeded' ? [] : [`*Why:* ${formatShort(result.why)}.`]),
     formatPeople(report),
     ...(report.nature === 'rehearsal' ? formatChecks(report) : formatCosts(report, operation)),
-    ...(deviation === undefined ? [] : [`*Not as planned:* ${formatShort(deviation)}${more}.`]),
-    ...(findings.length === 0 ? [] : [`*Findings:* ${open} of ${findings.length} open.`]),
-    `*Full report:* ${thread === undefined ? command : `<${thread}|the files in the thread>, or ${command}`}`,
+    ...(deviation === undefined ? [] : [`*Not as planned:* ${formatShort(deviation)}${overflowNote}.`]),
+    ...(findings.length === 0 ? [] : [`*Findings:* ${openCount} of ${findings.length} open.`]),
+    `*Full report:* ${threadUrl === undefined ? command : `<${threadUrl}|the files in the thread>, or ${command}`}`,
     `Hash \`${contentHash.slice(0, 12)}\``,
   ].join('\n');
 }
@@ -62,10 +66,10 @@ function formatChecks({ checks }: OperationReport): readonly string[] {
 
 /** Only a move that has ended has measured anything. */
 function formatCosts({ criteria }: OperationReport, operation: Operation): readonly string[] {
-  const measured = operation.ended?.report;
-  if (measured === undefined || criteria.length === 0) return [];
+  const endReport = operation.ended?.report;
+  if (endReport === undefined || criteria.length === 0) return [];
   const verdicts = criteria.flatMap(({ name, target, verdict }) => (target === null ? [] : [`${name}: ${verdict}`]));
-  const { outage } = measured;
+  const { outage } = endReport;
   const lines = [`*Downtime:* ${formatMeasuredDowntime(operation)}.`];
   if (outage != null) {
     const { noticing_s = 0, deciding_s, approval_s, muster_s } = outage;

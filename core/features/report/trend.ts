@@ -31,12 +31,12 @@ ${renderTrend(
 
 function renderTrend(title: string, points: readonly Point[]): Markup {
   const max_s = Math.max(1, ...points.flatMap(({ value_s, target_s }) => [value_s ?? 0, target_s ?? 0]));
-  const slot = 100 / points.length;
+  const slotWidth = 100 / points.length;
   const hasTarget = points.some(({ target_s }) => target_s !== null);
   return html`<figure><figcaption>${title}</figcaption>
 <svg class="trend" width="100%" height="${TOP + HEIGHT + 36}" role="img" aria-label="${title}: ${points.map(describePoint).join('; ')}">
 <line class="grid" x1="0" x2="100%" y1="${TOP + HEIGHT}" y2="${TOP + HEIGHT}"/>
-${points.map((point, index) => renderColumn(point, index * slot, slot, max_s))}
+${points.map((point, index) => renderColumn(point, index * slotWidth, slotWidth, max_s))}
 </svg>
 <p class="legend">${hasTarget ? 'The line is the target; ▲ is over it.' : 'No target is configured.'}</p></figure>`;
 }
@@ -44,14 +44,14 @@ ${points.map((point, index) => renderColumn(point, index * slot, slot, max_s))}
 const describePoint = ({ run, value_s, target_s }: Point): string =>
   `${formatUtc(run.at).slice(0, 10)} ${run.nature} ${value_s === null ? 'not measured' : formatDuration(value_s)}${target_s === null ? '' : ` of ${formatDuration(target_s)}`}`;
 
-function renderColumn({ run, value_s, target_s }: Point, x: number, slot: number, max_s: number): Markup {
+function renderColumn({ run, value_s, target_s }: Point, x: number, slotWidth: number, max_s: number): Markup {
   const toY = (span_s: number): number => Math.round(TOP + HEIGHT * (1 - span_s / max_s));
-  const middle = x + slot / 2;
-  const isOver = value_s !== null && target_s !== null && value_s > target_s;
+  const middle = x + slotWidth / 2;
+  const isOverTarget = value_s !== null && target_s !== null && value_s > target_s;
   const top = value_s === null ? TOP + HEIGHT : Math.min(toY(value_s), TOP + HEIGHT - 2);
-  const label = value_s === null ? 'n/m' : `${isOver ? '▲ ' : ''}${formatShortDuration(value_s)}`;
-  return html`<g><rect class="bar ${isOver ? 'failed' : run.nature.replace(' ', '-')}" x="${x + slot * 0.2}%" width="${slot * 0.6}%" y="${top}" height="${TOP + HEIGHT - top}"/>
-${target_s === null ? EMPTY_MARKUP : html`<line class="target" x1="${x + slot * 0.05}%" x2="${x + slot * 0.95}%" y1="${toY(target_s)}" y2="${toY(target_s)}"/>`}
+  const label = value_s === null ? 'n/m' : `${isOverTarget ? '▲ ' : ''}${formatShortDuration(value_s)}`;
+  return html`<g><rect class="bar ${isOverTarget ? 'failed' : run.nature.replace(' ', '-')}" x="${x + slotWidth * 0.2}%" width="${slotWidth * 0.6}%" y="${top}" height="${TOP + HEIGHT - top}"/>
+${target_s === null ? EMPTY_MARKUP : html`<line class="target" x1="${x + slotWidth * 0.05}%" x2="${x + slotWidth * 0.95}%" y1="${toY(target_s)}" y2="${toY(target_s)}"/>`}
 <text x="${middle}%" y="${top - 6}" text-anchor="middle">${label}</text>
 <text class="mark" x="${middle}%" y="${TOP + HEIGHT + 15}" text-anchor="middle">${formatUtc(run.at).slice(5, 10)}</text>
 <text class="mark" x="${middle}%" y="${TOP + HEIGHT + 30}" text-anchor="middle">${run.nature === 'real' ? 'real' : 'drill'}</text></g>
@@ -61,6 +61,6 @@ ${target_s === null ? EMPTY_MARKUP : html`<line class="target" x1="${x + slot * 
 /** Returns a short duration: `8:26` in minutes and seconds, `40 s` below a minute, `2 h` from two hours on. */
 function formatShortDuration(span_s: number): string {
   if (span_s < 60 || span_s >= 7_200) return formatDuration(span_s).split(' ').slice(0, 2).join(' ');
-  const whole = Math.round(span_s);
-  return `${Math.floor(whole / 60)}:${String(whole % 60).padStart(2, '0')}`;
+  const rounded_s = Math.round(span_s);
+  return `${Math.floor(rounded_s / 60)}:${String(rounded_s % 60).padStart(2, '0')}`;
 }

@@ -7,7 +7,7 @@ import type { Plan } from '../../plan/plan.ts';
 
 type Move = Pick<Plan, 'application' | 'kind' | 'from' | 'to' | 'forced'>;
 
-const EXPECTED = 'the status "done". Type it again while the status is "again".';
+const EXPECTED_RESULT = 'the status "done". Type it again while the status is "again".';
 
 /** Returns what people type or ask at a point. `fileb://` works with both versions of the AWS command line. */
 export function describeOwnStep(point: OwnPoint, app: ApplicationConfig, move: Move) {
@@ -17,7 +17,7 @@ export function describeOwnStep(point: OwnPoint, app: ApplicationConfig, move: M
   const event = JSON.stringify(buildOwnCall(`${move.kind}-${move.application}-by-hand-%s`, point, move));
   const payload = `fileb://<(printf ${shellQuote(event)} "$(date -u +%Y%m%d-%H)")`;
   const line = `aws lambda invoke --region ${move.to} --function-name ${step.function} --payload ${payload} /dev/stdout`;
-  return { title: step.title, line, expect: EXPECTED };
+  return { title: step.title, line, expect: EXPECTED_RESULT };
 }
 
 /** Returns the functions `run_own_capacity`, `run_own_ready` and `run_own_served` of a script. They print, and people act. */

@@ -105,18 +105,18 @@ function listSharedFunctions(app: ApplicationConfig, to: Side): readonly string[
  * safe in a comment. It uses no other value of muster.yaml.
  */
 function renderHeader(file: string, purpose: string, usage: Usage): string {
-  const uses = usage.map(([argument, help]) => `#   ${`bash ${file} ${argument}`.trim().padEnd(32)} ${help}`);
-  const known = usage.map(([argument]) => (argument === '' ? "''" : argument)).join(' | ');
+  const usageLines = usage.map(([argument, help]) => `#   ${`bash ${file} ${argument}`.trim().padEnd(32)} ${help}`);
+  const argumentPattern = usage.map(([argument]) => (argument === '' ? "''" : argument)).join(' | ');
   return `#!/usr/bin/env bash
 # ${purpose}, without Muster: bash and the AWS command line are enough.
 # Run it as often as you like: it looks first, does only what remains, and asks before what cannot be undone.
 # Written by 'npx muster runbook' from muster.yaml: change that, not this.
 # It starts the counts of muster.yaml, and does not follow the load: raise them by hand if more was running.
 #
-${uses.join('\n')}
+${usageLines.join('\n')}
 # shellcheck disable=SC2016,SC2034,SC2317
 set -uo pipefail
 SCRIPT=$0
 ACTION=\${1:-}
-case $ACTION in ${known}) ;; *) sed -n '2,/^# shell/p' "$0"; exit 2 ;; esac`;
+case $ACTION in ${argumentPattern}) ;; *) sed -n '2,/^# shell/p' "$0"; exit 2 ;; esac`;
 }

@@ -95,8 +95,8 @@ function renderIterator(name: string, items: readonly IteratorItem[], region?: s
     ...(values === undefined ? [] : [`  ${formatAssignments(values)}`]),
     `  "$@"${call === undefined ? '' : ` ${call}`} || failed=1`,
   ]);
-  const first = region === undefined ? '  local failed=0' : `  local failed=0 REGION=$${region}`;
-  return [`${name}() {`, first, ...calls, '  return $failed', '}'].join('\n');
+  const localsLine = region === undefined ? '  local failed=0' : `  local failed=0 REGION=$${region}`;
+  return [`${name}() {`, localsLine, ...calls, '  return $failed', '}'].join('\n');
 }
 
 function toServiceItem(service: ServiceConfig, side: Side, enough_percent: number): IteratorItem {

@@ -24,9 +24,9 @@ export function renderSelfTestMessage(operation: Operation, now: string): Messag
 
 function formatResult({ ended, request: { draftedAt } }: Operation): string {
   if (ended === undefined) return 'running. It changes nothing. No action needed.';
-  const took = formatDuration(secondsBetween(draftedAt, ended.at));
-  if (ended.outcome === 'succeeded') return `passed in ${took}. Nothing was changed. No action needed.`;
-  return `*FAILED* after ${took}: ${quoteText(ended.why, 300)}. Muster may not work when it is needed: ${SELF_TEST_RUNBOOK}.`;
+  const durationText = formatDuration(secondsBetween(draftedAt, ended.at));
+  if (ended.outcome === 'succeeded') return `passed in ${durationText}. Nothing was changed. No action needed.`;
+  return `*FAILED* after ${durationText}: ${quoteText(ended.why, 300)}. Muster may not work when it is needed: ${SELF_TEST_RUNBOOK}.`;
 }
 
 /** One line of `/dr status`. */
@@ -48,11 +48,11 @@ function formatState({ state, at, passedAt, why }: SelfTestStatus): string {
     case 'overdue':
       return `• *NO SELF-TEST since* ${formatSlackDateTime(at ?? '')}: it should run every day. See ${SELF_TEST_RUNBOOK}.`;
     case 'failed': {
-      const since =
+      const lastPassText =
         passedAt === null
           ? 'none of the last few passed'
           : `the last that passed ended ${formatSlackDateTime(passedAt)}`;
-      return `• *SELF-TEST FAILED* ${formatSlackDateTime(at ?? '')}: ${quoteText(why ?? '', 300)}; ${since}. See ${SELF_TEST_RUNBOOK}.`;
+      return `• *SELF-TEST FAILED* ${formatSlackDateTime(at ?? '')}: ${quoteText(why ?? '', 300)}; ${lastPassText}. See ${SELF_TEST_RUNBOOK}.`;
     }
     default:
       return assertNever(state);

@@ -67,7 +67,7 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
   const { recent, closer, recorded } = input;
   const topology: Topology = { ...input.topology, moved: findLastMove(recent) };
   const { canWrite, regions } = summarizeUsers(toPlacement(topology, app));
-  const running = recent[0]?.ended === undefined ? recent[0] : undefined;
+  const runningOperation = recent[0]?.ended === undefined ? recent[0] : undefined;
   const partial: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
     at: topology.at,
@@ -80,7 +80,7 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
       outageSince: canWrite === 'all' ? null : (topology.since?.outage ?? null),
       ...(isSingleTimeout(topology) ? { isUnconfirmed: true } : {}),
     },
-    operation: running === undefined ? null : buildOperationStatus(running, config, input),
+    operation: runningOperation === undefined ? null : buildOperationStatus(runningOperation, config, input),
     locks: input.locks ?? [],
     promote: buildPromoteStatus(topology, app),
     database: buildDatabaseStatus(topology, app),
@@ -150,10 +150,10 @@ function buildHomeStatus({ home, noAccess }: Topology, app: ApplicationConfig): 
 function buildStandbyStatus(
   topology: Topology,
   app: ApplicationConfig,
-  decided: Operation | undefined,
+  decidingOperation: Operation | undefined,
 ): ApplicationStatus['standby'] {
   const follows = isReplicating(topology, app);
-  const report = decided?.ended?.report;
+  const report = decidingOperation?.ended?.report;
   const missingSince = follows === false ? (report?.noStandbySince ?? null) : null;
   return { region: app.standby, follows, missingSince };
 }
@@ -161,12 +161,12 @@ function buildStandbyStatus(
 function findAwaySince(
   { flag, traffic }: Topology,
   app: ApplicationConfig,
-  decided: Operation | undefined,
+  decidingOperation: Operation | undefined,
 ): string | null {
   // People have undone that move by hand.
   if (flag?.known === true && !flag.value) return null;
   const isRouted = traffic.known && traffic.value.answer === 'standby';
-  return isRouted && decided?.plan.to === app.standby ? getAwaySince(decided) : null;
+  return isRouted && decidingOperation?.plan.to === app.standby ? getAwaySince(decidingOperation) : null;
 }
 
 function buildTrafficStatus(
@@ -196,10 +196,10 @@ function buildOperationStatus(operation: Operation, config: Config, { now, url }
 }
 
 function buildPromoteStatus(topology: Topology, app: ApplicationConfig): PromoteStatus {
-  const planned = planPromote(topology.application, app, topology);
-  return planned.ok
-    ? { ready: true, ...toMoveCost(planned.plan, planned.facts) }
-    : { ready: false, ...toRefusalData(planned.refusal) };
+  const planResult = planPromote(topology.application, app, topology);
+  return planResult.ok
+    ? { ready: true, ...toMoveCost(planResult.plan, planResult.facts) }
+    : { ready: false, ...toRefusalData(planResult.refusal) };
 }
 
 function listServiceStatuses(

@@ -68,8 +68,9 @@ export function isReplicating({ database }: Topology, app: ApplicationConfig): b
   const { arn } = database.value.standbyCluster.value;
   const writerKind = getWriterKind(state, arn);
   if (writerKind === 'standalone') return false;
-  const other =
+  const follower =
     writerKind === undefined ? findMember(state, arn) : state.members.find(({ region }) => region === app.home);
-  if (state.replica !== undefined) return other !== undefined && (other.synchronization ?? 'connected') === 'connected';
-  return other !== undefined && other.synchronization !== 'pending-resync';
+  if (state.replica !== undefined)
+    return follower !== undefined && (follower.synchronization ?? 'connected') === 'connected';
+  return follower !== undefined && follower.synchronization !== 'pending-resync';
 }

@@ -38,15 +38,15 @@ export function buildDrillsStatus(
   const reminders = foldReminders(records.drills);
   const interval = getRehearsalInterval(config, application);
   const passed = findLastPassedDrill(records.operations, config);
-  const next = getNextRehearsal(interval, passed, reminders, today);
-  const open = filterOpenFindings(foldFindings(records.drills));
+  const nextRehearsal = getNextRehearsal(interval, passed, reminders, today);
+  const openFindings = filterOpenFindings(foldFindings(records.drills));
   return {
     today,
     passed: passed === undefined ? null : { operation: passed.id, on: passed.on },
-    due: interval.every_days === 0 ? null : next.due,
-    planned: findPlannedDate(next, reminders, today)?.on ?? null,
-    findings: open.length,
-    overdue: open.filter(({ due }) => due !== null && due < today).length,
+    due: interval.every_days === 0 ? null : nextRehearsal.due,
+    planned: findPlannedDate(nextRehearsal, reminders, today)?.on ?? null,
+    findings: openFindings.length,
+    overdue: openFindings.filter(({ due }) => due !== null && due < today).length,
   };
 }
 

@@ -21,13 +21,13 @@ export function buildSelfTestStatus(
   now: string,
   commandAt: string | null,
 ): SelfTestStatus {
-  const last = recent.find((operation) => operation.ended !== undefined)?.ended;
+  const lastEnd = recent.find((operation) => operation.ended !== undefined)?.ended;
   const passedAt = recent.find((operation) => operation.ended?.outcome === 'succeeded')?.ended?.at ?? null;
-  if (last === undefined) {
+  if (lastEnd === undefined) {
     return { state: recent.length === 0 ? 'never' : 'running', at: null, passedAt, why: null, commandAt };
   }
-  const { at } = last;
-  if (last.outcome !== 'succeeded') return { state: 'failed', at, passedAt, why: last.why, commandAt };
+  const { at } = lastEnd;
+  if (lastEnd.outcome !== 'succeeded') return { state: 'failed', at, passedAt, why: lastEnd.why, commandAt };
   const isOverdue = secondsBetween(at, now) / 3600 > SELF_TEST_OVERDUE_HOURS;
   return { state: isOverdue ? 'overdue' : 'passed', at, passedAt, why: null, commandAt };
 }

@@ -19,15 +19,15 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
   const { fence, home, operation, promote } = status;
   const unfencedWarning = fence !== null && !fence.isConfirmed ? `HOME ${home.region} IS NOT FENCED` : undefined;
   // A home that the application has left need not work.
-  const isBad = !isAway(status) && fence === null && (home.verdict === 'lost' || home.verdict === 'impaired');
-  const once = home.lookedAt.length === 1 ? ' (checked once)' : '';
+  const isHomeFailing = !isAway(status) && fence === null && (home.verdict === 'lost' || home.verdict === 'impaired');
+  const checkedOnceNote = home.lookedAt.length === 1 ? ' (checked once)' : '';
   const verdict = home.isUnconfirmed
     ? formatNoAnswerYet(`home ${home.region}`)
-    : `home ${home.region} is ${home.verdict?.toUpperCase()}${once}`;
-  const homeWarning = isBad ? verdict : undefined;
-  const main =
+    : `home ${home.region} is ${home.verdict?.toUpperCase()}${checkedOnceNote}`;
+  const homeWarning = isHomeFailing ? verdict : undefined;
+  const mainClause =
     operation === null ? formatPlacement(status, formatters) : formatOperation(status, operation, formatters);
-  const stay =
+  const stayAdvice =
     promote.ready && promote.stay !== null && operation === null && !home.isUnconfirmed
       ? 'users are served, so do not move'
       : undefined;
@@ -40,8 +40,8 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
     formatOutage(status, formatters),
     homeWarning,
     ledgerWarning,
-    stay,
-    main,
+    stayAdvice,
+    mainClause,
     formatRouting(status),
   ]
     .filter((part) => part !== undefined)

@@ -17,27 +17,28 @@ export function formatStatusList(worstFirst: readonly ApplicationStatus[], reque
   const page = Math.min(Math.max(1, requestedPage), pages.length);
   const lines = pages[page - 1] ?? [];
   const [first] = worstFirst;
-  const more =
+  const nextPageHint =
     page < pages.length ? ` \`/dr status ${group === undefined ? '' : `${group} `}${page + 1}\` shows the next.` : '';
   return [
     `*${formatSummary(worstFirst)}*`,
     ...lines,
-    `${pages.length > 1 ? `Page ${page} of ${pages.length}, worst first.${more} ` : ''}\`/dr status ${first?.application ?? '<application>'}\` shows one of them.${first === undefined ? '' : ` Checked ${formatSlackDateTime(first.at)}.`}`,
+    `${pages.length > 1 ? `Page ${page} of ${pages.length}, worst first.${nextPageHint} ` : ''}\`/dr status ${first?.application ?? '<application>'}\` shows one of them.${first === undefined ? '' : ` Checked ${formatSlackDateTime(first.at)}.`}`,
   ].join('\n');
 }
 
-function formatSummary(all: readonly ApplicationStatus[]): string {
+function formatSummary(statuses: readonly ApplicationStatus[]): string {
   const count = (states: readonly ApplicationState[]): number =>
-    all.filter(({ state }) => states.includes(state)).length;
-  const bad = all.length - count(NO_ACTION_STATES);
-  const ready = count(['ready']);
-  const others = count(['moving', 'away']);
-  const fine = [
-    ...(ready === 0 ? [] : [`${ready} ready to promote`]),
-    ...(others === 0 ? [] : [`${others} moved or moving`]),
+    statuses.filter(({ state }) => states.includes(state)).length;
+  const attentionCount = statuses.length - count(NO_ACTION_STATES);
+  const readyCount = count(['ready']);
+  const movedCount = count(['moving', 'away']);
+  const healthyParts = [
+    ...(readyCount === 0 ? [] : [`${readyCount} ready to promote`]),
+    ...(movedCount === 0 ? [] : [`${movedCount} moved or moving`]),
   ];
-  const need = bad === 0 ? 'no action needed' : `${bad} need${bad === 1 ? 's' : ''} attention`;
-  return `${formatCount(all.length, 'application')}: ${[need, ...fine].join(', ')}`;
+  const attentionText =
+    attentionCount === 0 ? 'no action needed' : `${attentionCount} need${attentionCount === 1 ? 's' : ''} attention`;
+  return `${formatCount(statuses.length, 'application')}: ${[attentionText, ...healthyParts].join(', ')}`;
 }
 
 function formatLine({ application, armed, operation, says, state, users }: ApplicationStatus): string {
@@ -48,21 +49,21 @@ function formatLine({ application, armed, operation, says, state, users }: Appli
 }
 
 function paginate(lines: readonly string[]): readonly (readonly string[])[] {
-  const fewest = Math.max(1, Math.ceil(lines.length / MAX_LINES_PER_PAGE));
+  const minPages = Math.max(1, Math.ceil(lines.length / MAX_LINES_PER_PAGE));
   // All pages get the same number of lines, so that the last one does not have a single line.
-  const linesPerPage = Math.ceil(lines.length / fewest);
+  const linesPerPage = Math.ceil(lines.length / minPages);
   const pages: string[][] = [[]];
   let length = 0;
   for (const line of lines) {
-    const last = pages.at(-1) ?? [];
+    const lastPage = pages.at(-1) ?? [];
     if (
-      last.length > 0 &&
-      (last.length >= linesPerPage || length + line.length > SLACK_LIMITS.text - RESERVED_CHARACTERS)
+      lastPage.length > 0 &&
+      (lastPage.length >= linesPerPage || length + line.length > SLACK_LIMITS.text - RESERVED_CHARACTERS)
     ) {
       pages.push([line]);
       length = line.length + 1;
     } else {
-      last.push(line);
+      lastPage.push(line);
       length += line.length + 1;
     }
   }

@@ -67,10 +67,10 @@ function formatFence(fence: FenceStatus, { application, home: { region } }: Appl
   const state = isConfirmed ? 'checked' : `${seen}, checked`;
   const lastCheck = seen === null || seenAt === null ? 'not checked yet' : `${state} ${formatSlackDateTime(seenAt)}`;
   const what = `${lastCheck}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
-  const end = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
+  const unfenceHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
   return isConfirmed
-    ? `• *Home ${region} is fenced:* ${what}. Muster checks it every minute.${end}`
-    : `• *Home ${region} is not fenced:* ${what}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${end}`;
+    ? `• *Home ${region} is fenced:* ${what}. Muster checks it every minute.${unfenceHint}`
+    : `• *Home ${region} is not fenced:* ${what}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${unfenceHint}`;
 }
 
 function formatPromote({ home, measured, operation, promote }: ApplicationStatus): readonly string[] {
@@ -96,7 +96,7 @@ function formatDatabase({ database, standby }: ApplicationStatus): readonly stri
   if (database === null) return ['• *Database:* none.'];
   const { globalCluster, lag_ms, lagAge_s, lagWhy, resynchronising, status, why, writer } = database;
   const since = standby.missingSince === null ? '' : ` since ${formatSlackDateTime(standby.missingSince)}`;
-  const copying = resynchronising.length === 0 ? '' : `: ${formatList(resynchronising, 3)} resynchronises`;
+  const resyncNote = resynchronising.length === 0 ? '' : `: ${formatList(resynchronising, 3)} resynchronises`;
   const cluster = database.standby === null ? `unknown (${quoteText(why ?? '')})` : quoteText(database.standby, 260);
   return [
     status === null
@@ -105,7 +105,7 @@ function formatDatabase({ database, standby }: ApplicationStatus): readonly stri
     lag_ms === null || lagAge_s === null
       ? `• *Replication:* lag unknown: ${quoteText(lagWhy ?? '')}.`
       : `• *Replication:* ${formatDuration(lag_ms / 1000)} behind, in a data point that was ${formatDuration(lagAge_s)} old.`,
-    ...(standby.follows === false ? [`• *NO STANDBY${since}*${copying}.`] : []),
+    ...(standby.follows === false ? [`• *NO STANDBY${since}*${resyncNote}.`] : []),
   ];
 }
 
@@ -121,7 +121,7 @@ function formatRegionServices(
 ): readonly string[] {
   const inRegion = services.filter((service) => service.region === region);
   if (inRegion.length === 0) return [];
-  const planned = schedules
+  const scheduleTexts = schedules
     .filter((schedule) => schedule.region === region)
     .map(({ service, name, when: at, min, max }) => {
       const bounds = [min === null ? [] : `min ${min}`, max === null ? [] : `max ${max}`].flat().join(', ');
@@ -134,12 +134,14 @@ function formatRegionServices(
   const unobserved = schedulesUnseen.filter(
     (entry) => entry.region === region && inRegion.some(({ why }) => why === null),
   );
-  const more = [
+  const scalingNotes = [
     ...suspended,
-    ...(planned.length === 0 ? [] : [`scheduled: ${formatList(planned, 4)}`]),
+    ...(scheduleTexts.length === 0 ? [] : [`scheduled: ${formatList(scheduleTexts, 4)}`]),
     ...unobserved.map(({ why }) => `scheduled actions unknown (${quoteText(why, 100)})`),
   ];
-  return [`• *Services in ${region}* (${side}): ${[formatList(inRegion.map(formatService), 12), ...more].join('; ')}.`];
+  return [
+    `• *Services in ${region}* (${side}): ${[formatList(inRegion.map(formatService), 12), ...scalingNotes].join('; ')}.`,
+  ];
 }
 
 function formatService({ name, running, desired, healthy, why }: ServiceStatus): string {
@@ -155,25 +157,25 @@ function formatTraffic({ home, standby, traffic }: ApplicationStatus): readonly 
     both: 'resolvers do not agree',
   };
   const side = led.to === null ? undefined : sides[led.to];
-  const where =
+  const destination =
     led.to === null
       ? `unknown: ${quoteText(led.why ?? '')}`
       : `${led.to === 'both' || led.to === 'neither' ? `${led.to.toUpperCase()} region${led.to === 'both' ? 's' : ''}` : led.to}${side === undefined ? '' : ` (${side})`}: ${formatList(addresses, 6) || 'no addresses'}`;
   return [
-    `• *Traffic:* ${formatList(names, 4)} leads to ${where}.`,
+    `• *Traffic:* ${formatList(names, 4)} leads to ${destination}.`,
     ...(answers.length === 0 ? [] : [`• *DNS:* ${formatDnsAnswers(answers).slice(0, 8).join('; ')}.`]),
   ];
 }
 
 /** Returns equal answers together, because the four name servers of a zone mostly agree. */
 const formatDnsAnswers = (answers: readonly DnsAnswer[]): readonly string[] =>
-  [...groupBy(answers, (answer) => `${answer.kind} ${formatDnsAnswer(answer)}`).values()].flatMap((same) => {
-    const [first] = same;
+  [...groupBy(answers, (answer) => `${answer.kind} ${formatDnsAnswer(answer)}`).values()].flatMap((equalAnswers) => {
+    const [first] = equalAnswers;
     if (first === undefined) return [];
-    const names = same.map(({ server }) => quoteText(server, 80));
+    const names = equalAnswers.map(({ server }) => quoteText(server, 80));
     if (first.kind === 'resolver') return [`${names.join(' and ')}: ${formatDnsAnswer(first)}`];
     return [
-      `${same.length === 1 ? `name server ${names[0]}` : `${same.length} name servers`}: ${formatDnsAnswer(first)}`,
+      `${equalAnswers.length === 1 ? `name server ${names[0]}` : `${equalAnswers.length} name servers`}: ${formatDnsAnswer(first)}`,
     ];
   });
 

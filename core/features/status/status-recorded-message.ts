@@ -25,8 +25,8 @@ const AVAILABILITY_TEXTS = {
 
 function formatWatch({ service, since, fails }: WatchStatus): string {
   const [first] = fails;
-  const because = service === 'served' || first === undefined ? '' : `: ${quoteText(first, 160)}`;
-  return `• *The watch last told:* ${AVAILABILITY_TEXTS[service]} since ${formatSlackDateTime(since)}${because}.`;
+  const reasonText = service === 'served' || first === undefined ? '' : `: ${quoteText(first, 160)}`;
+  return `• *The watch last told:* ${AVAILABILITY_TEXTS[service]} since ${formatSlackDateTime(since)}${reasonText}.`;
 }
 
 const VERDICT_PREFIXES = { fail: ':x: NOT READY:', unknown: 'unknown:', warn: 'ready, with a warning:' } as const;
@@ -41,17 +41,19 @@ function formatReadinessLine(
   if (follows === false && worst?.verdict !== 'fail')
     return '• *Standby:* there is none, because no database follows the writer.';
   const more = findings < 2 ? '' : `, and ${findings - 1} more`;
-  const found = worst === null ? 'ready' : `${VERDICT_PREFIXES[worst.verdict]} ${quoteText(worst.what, 200)}${more}`;
-  return `• *Standby:* ${found} (checked ${formatSlackDateTime(lookedAt)}).${worst === null ? '' : ` \`/dr readiness ${application}\` says what fixes it.`}`;
+  const verdictText =
+    worst === null ? 'ready' : `${VERDICT_PREFIXES[worst.verdict]} ${quoteText(worst.what, 200)}${more}`;
+  return `• *Standby:* ${verdictText} (checked ${formatSlackDateTime(lookedAt)}).${worst === null ? '' : ` \`/dr readiness ${application}\` says what fixes it.`}`;
 }
 
 function formatDrills(application: string, { due, findings, overdue, passed, planned, today }: DrillsStatus): string {
-  const last = passed === null ? 'none is known to have passed' : `the last passed on ${formatDay(passed.on, today)}`;
-  const next =
+  const lastText =
+    passed === null ? 'none is known to have passed' : `the last passed on ${formatDay(passed.on, today)}`;
+  const nextText =
     due === null ? 'none is wanted' : `the next is due ${formatDay(due, today)} (${formatDueIn(due, today)})`;
-  const set = planned === null ? '' : `, planned for ${formatDay(planned, today)}`;
-  const late = overdue === 0 ? '' : `, ${overdue} overdue`;
-  const open = findings === 0 ? '' : `; ${findings} finding${findings === 1 ? '' : 's'} open${late}`;
+  const plannedText = planned === null ? '' : `, planned for ${formatDay(planned, today)}`;
+  const overdueText = overdue === 0 ? '' : `, ${overdue} overdue`;
+  const findingsText = findings === 0 ? '' : `; ${findings} finding${findings === 1 ? '' : 's'} open${overdueText}`;
   const more = passed === null ? `/dr drill ${application} rehearsal` : `/dr report ${passed.operation}`;
-  return `• *Drills:* ${last}; ${next}${set}${open}. \`${more}\``;
+  return `• *Drills:* ${lastText}; ${nextText}${plannedText}${findingsText}. \`${more}\``;
 }

@@ -41,26 +41,27 @@ export const formatRecheckedStatus = (status: ApplicationStatus): string =>
 function formatLocks(config: Config, locks: ApplicationStatus['locks']): string {
   const [first, ...others] = locks;
   if (first === undefined) return '';
-  const more = others.length === 0 ? '' : ` ${others.length} more locked it.`;
-  return ` :lock: *Locked by ${formatPersonName(config, first.by)}:* ${quoteText(first.reason, 100).replace(/\.$/, '')}.${more}`;
+  const overflowNote = others.length === 0 ? '' : ` ${others.length} more locked it.`;
+  return ` :lock: *Locked by ${formatPersonName(config, first.by)}:* ${quoteText(first.reason, 100).replace(/\.$/, '')}.${overflowNote}`;
 }
 
 function formatHeadline(status: ApplicationStatus): string {
   const { application, fence, home, operation, promote, standby, traffic, unread } = status;
   const outage = formatOutage(status, { time: formatSlackTime });
-  const down = outage === undefined ? '' : ` *${capitalize(outage)}.*`;
-  const isPlain = promote.ready && promote.stay === null && operation === null && fence === null && unread === null;
-  if (isPlain && traffic.led.to === home.region) {
+  const outageNote = outage === undefined ? '' : ` *${capitalize(outage)}.*`;
+  const isSimplyReady =
+    promote.ready && promote.stay === null && operation === null && fence === null && unread === null;
+  if (isSimplyReady && traffic.led.to === home.region) {
     if (home.verdict === 'healthy' && status.users.canWrite === 'all')
       return `*${application} is ready to promote.* ${home.region} serves users and is healthy.`;
-    const ready = `${down} ${application} is ready to promote to ${standby.region}.`;
-    if (home.isUnconfirmed) return `*${formatNoAnswerYet(home.region)}.*${ready}`;
-    if (home.verdict === 'lost') return `*${home.region} does not answer.*${ready}`;
+    const readyText = `${outageNote} ${application} is ready to promote to ${standby.region}.`;
+    if (home.isUnconfirmed) return `*${formatNoAnswerYet(home.region)}.*${readyText}`;
+    if (home.verdict === 'lost') return `*${home.region} does not answer.*${readyText}`;
   }
-  if (unread === null && operation !== null) return formatOperationHeadline(status, operation, down);
+  if (unread === null && operation !== null) return formatOperationHeadline(status, operation, outageNote);
   if (unread === null && isAway(status) && traffic.led.to === standby.region) {
     const since = status.awaySince === null ? '' : ` since ${formatSlackTime(status.awaySince)}`;
-    return `*${application} runs in ${standby.region}*${since}, away from its home ${home.region}.${down}`;
+    return `*${application} runs in ${standby.region}*${since}, away from its home ${home.region}.${outageNote}`;
   }
   const link = operation?.url == null ? '' : ` <${operation.url}|Open its message>`;
   return `*${application}: ${formatStatusSentence(status, { time: formatSlackTime, text: escapeEntities })}*${link}`;
@@ -70,7 +71,7 @@ function formatHeadline(status: ApplicationStatus): string {
 function formatOperationHeadline(
   { application, at, home, standby, traffic }: ApplicationStatus,
   { kind, now, requestedAt, requester, url }: OperationStatus,
-  down: string,
+  outageNote: string,
 ): string {
   const requestedText = `${escapeEntities(requester)} requested it ${formatDuration(secondsBetween(requestedAt, at))} ago.`;
   const { to } = traffic.led;
@@ -83,7 +84,7 @@ function formatOperationHeadline(
           ? `Users are still sent to ${to}, which does not answer.`
           : `Users are sent to ${to}${to === standby.region ? ' now' : ''}.`;
   const link = url === null ? '' : ` <${url}|Open its message>`;
-  return `*${application}: ${kind} under way,* ${escapeEntities(now)}. ${requestedText} ${users}${down}${link}`;
+  return `*${application}: ${kind} under way,* ${escapeEntities(now)}. ${requestedText} ${users}${outageNote}${link}`;
 }
 
 function formatCost({ home, operation, promote }: ApplicationStatus): readonly string[] {
@@ -115,8 +116,8 @@ function formatRegion(status: ApplicationStatus, region: string): string {
     });
   const side = region === home.region ? 'home' : 'standby';
   const parts = [...formatDatabaseRole(status, region), ...tasks.slice(0, 6)];
-  const more = tasks.length > 6 ? `, and ${tasks.length - 6} more` : '';
-  return `*${region}* (${side}): ${parts.join(', ') || 'nothing runs'}${more}`;
+  const overflowNote = tasks.length > 6 ? `, and ${tasks.length - 6} more` : '';
+  return `*${region}* (${side}): ${parts.join(', ') || 'nothing runs'}${overflowNote}`;
 }
 
 /** CloudWatch shows a data point a minute or two late. */
@@ -131,8 +132,8 @@ function formatDatabaseRole({ database, home, standby }: ApplicationStatus, regi
   if (region === home.region && home.verdict === 'lost') return ['replica unknown'];
   const { lag_ms, lagAge_s } = database;
   if (lag_ms === null) return ['replica lag unknown'];
-  const ago = lagAge_s === null || lagAge_s < STALE_LAG_AGE_S ? '' : ` ${formatDuration(lagAge_s)} ago`;
-  return [`replica ${formatDuration(lag_ms / 1000)} behind${ago}`];
+  const ageNote = lagAge_s === null || lagAge_s < STALE_LAG_AGE_S ? '' : ` ${formatDuration(lagAge_s)} ago`;
+  return [`replica ${formatDuration(lag_ms / 1000)} behind${ageNote}`];
 }
 
 /** Returns only the most urgent action, and where the others are. */

@@ -41,8 +41,8 @@ export function evaluateAvailability(
 function listEvidence(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
   const { routedTo, writer } = summarizeUsers(placement);
   const regionsWithoutWriter = routedTo.filter((entry) => {
-    const reaches = canReachWriter(placement, entry);
-    return reaches.known && !reaches.value && entry !== writer;
+    const reachesWriter = canReachWriter(placement, entry);
+    return reachesWriter.known && !reachesWriter.value && entry !== writer;
   });
   const detail = writer === null ? 'the database has no writer' : `the database’s writer is in ${writer}`;
   return [
@@ -70,9 +70,9 @@ export function debounceAvailability(reported: Availability, samples: readonly A
   );
   if (samples.length - agreeing.length > maxDissenting) return reported;
   if (samples.length < WATCH_SAMPLES) return 'again';
-  const last = getSeverity(samples.at(-1) ?? reported);
+  const lastSeverity = getSeverity(samples.at(-1) ?? reported);
   const ranks = agreeing.map(getSeverity).sort((a, b) => a - b);
-  const agreedSeverity = isWorse ? Math.min(ranks.at(-MIN_AGREEING_SAMPLES) ?? 0, last) : (ranks.at(-1) ?? 0);
+  const agreedSeverity = isWorse ? Math.min(ranks.at(-MIN_AGREEING_SAMPLES) ?? 0, lastSeverity) : (ranks.at(-1) ?? 0);
   return (isWorse ? agreedSeverity > getSeverity(reported) : agreedSeverity < getSeverity(reported))
     ? (AVAILABILITIES[agreedSeverity] ?? reported)
     : reported;
@@ -87,14 +87,15 @@ export function describeAvailabilityChange(
 ): WatchEvents['service-changed'] {
   const getAvailability = ({ placement }: RecordedPlacement): Availability =>
     evaluateAvailability(placement, app, region) ?? was;
-  const changed = samples.filter((sample) => getAvailability(sample) !== was);
-  const newest = changed.findLast((entry) => getAvailability(entry) === service) ?? changed.at(-1);
-  const [first] = changed;
+  const changedSamples = samples.filter((sample) => getAvailability(sample) !== was);
+  const newest = changedSamples.findLast((entry) => getAvailability(entry) === service) ?? changedSamples.at(-1);
+  const [first] = changedSamples;
   if (first === undefined || newest === undefined) throw new Error('no sample says that anything changed');
   const users = summarizeUsers(newest.placement);
   // A single failure does not count, because a resolver or the network from here may have caused it.
-  const failed = samples.filter(({ placement: { users } }) => users.known && users.value.result !== 'ok').length;
-  const isPartial = users.canWrite === 'some' || (service === 'at-risk' && failed > 1 && failed < samples.length);
+  const failedCount = samples.filter(({ placement: { users } }) => users.known && users.value.result !== 'ok').length;
+  const isPartial =
+    users.canWrite === 'some' || (service === 'at-risk' && failedCount > 1 && failedCount < samples.length);
   const span_s = secondsBetween(first.placement.at, samples.at(-1)?.placement.at ?? first.placement.at);
   return {
     service,
@@ -103,7 +104,7 @@ export function describeAvailabilityChange(
     ...(isPartial && { isPartial }),
     users,
     ...collectEvidence(newest.placement, app, region),
-    looked: `${changed.length} of ${samples.length} checks in ${formatDuration(span_s)}`,
+    looked: `${changedSamples.length} of ${samples.length} checks in ${formatDuration(span_s)}`,
   };
 }
 

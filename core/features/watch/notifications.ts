@@ -29,8 +29,8 @@ export function findUnnotifiedEvent(
 ): AvailabilityChange | ReceivedAlert | undefined {
   const last = history.at(-1);
   if (last?.type !== 'service-changed' && last?.type !== 'alert-heard') return undefined;
-  const isLasting = last.type === 'service-changed' && isUrgent(last.data);
-  return isLasting || now_ms - Date.parse(last.at) < RETRY_WINDOW_MS ? last.data : undefined;
+  const isOngoingOutage = last.type === 'service-changed' && isUrgent(last.data);
+  return isOngoingOutage || now_ms - Date.parse(last.at) < RETRY_WINDOW_MS ? last.data : undefined;
 }
 
 /**
@@ -50,8 +50,8 @@ export function getBelievedAvailability(
 /** Returns the worst change since the service last worked, the first one of equals. Pure. */
 export function findWorstChange(history: readonly LedgerEvent[]): AvailabilityChange | undefined {
   const changes = listServiceChanges(history).map(({ data }) => data);
-  const open = changes.slice(changes.findLastIndex(({ service }) => service === 'served') + 1);
-  return open.find(({ service }) => service === 'not-served') ?? open[0];
+  const outageChanges = changes.slice(changes.findLastIndex(({ service }) => service === 'served') + 1);
+  return outageChanges.find(({ service }) => service === 'not-served') ?? outageChanges[0];
 }
 
 /**
@@ -71,15 +71,16 @@ export function isNewAlert(sentAt: string, history: readonly LedgerEvent[]): boo
  */
 export function chooseDestination(
   update: AvailabilityChange | ReceivedAlert,
-  before: readonly LedgerEvent[],
+  earlierEvents: readonly LedgerEvent[],
   now_ms: number,
 ): 'channel' | PostedMessage {
   if (!('service' in update) || update.isAfterMove === true) return 'channel';
   const { service } = update;
-  const recent = before.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
-  const root = recent.findLast((event) => event.type === 'watch-told');
+  const recent = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
+  const lastMessage = recent.findLast((event) => event.type === 'watch-told');
   // A move has ended that outage, so this is another one.
-  if (root?.type !== 'watch-told' || listServiceChanges(recent).at(-1)?.data.movedTo !== undefined) return 'channel';
-  const worst = Math.max(...listServiceChanges(recent).map(({ data }) => AVAILABILITIES.indexOf(data.service)));
-  return AVAILABILITIES.indexOf(service) > worst ? 'channel' : root.data;
+  if (lastMessage?.type !== 'watch-told' || listServiceChanges(recent).at(-1)?.data.movedTo !== undefined)
+    return 'channel';
+  const worstSeverity = Math.max(...listServiceChanges(recent).map(({ data }) => AVAILABILITIES.indexOf(data.service)));
+  return AVAILABILITIES.indexOf(service) > worstSeverity ? 'channel' : lastMessage.data;
 }

@@ -17,23 +17,23 @@ const MAX_NAMED = 6;
 export function renderReplicationMessage(
   name: string,
   { home, standby }: ApplicationConfig,
-  behind: readonly LaggingReplica[],
+  laggingReplicas: readonly LaggingReplica[],
 ): Message {
-  const isOver = behind.length === 0;
-  const head = isOver
+  const isRecovered = laggingReplicas.length === 0;
+  const headline = isRecovered
     ? `*The standby of ${name} follows again.* ${standby} has the data of ${home}.`
     : `*The standby of ${name} does not follow.* If you promote now, ${standby} lacks writes.`;
-  const lines = behind
+  const lines = laggingReplicas
     .slice(0, MAX_NAMED)
     .map(
       ({ what, says, fix }) => `• *${quoteText(what, 80)}:* ${quoteText(says, 200)}. To fix it: ${quoteText(fix, 300)}`,
     );
-  const more = behind.length > MAX_NAMED ? [`• and ${behind.length - MAX_NAMED} more`] : [];
+  const overflowLines = laggingReplicas.length > MAX_NAMED ? [`• and ${laggingReplicas.length - MAX_NAMED} more`] : [];
   return {
-    text: truncateMrkdwn(head.replaceAll('*', ''), SLACK_LIMITS.text),
+    text: truncateMrkdwn(headline.replaceAll('*', ''), SLACK_LIMITS.text),
     blocks: [
-      section(truncateMrkdwn([head, ...lines, ...more].join('\n'), SLACK_LIMITS.section)),
-      ...behind
+      section(truncateMrkdwn([headline, ...lines, ...overflowLines].join('\n'), SLACK_LIMITS.section)),
+      ...laggingReplicas
         .slice(0, MAX_NAMED)
         .flatMap(({ command }) => (command === undefined ? [] : [section(`\`\`\`${escapeEntities(command)}\`\`\``)])),
       context(`Checked from ${standby} every 5 minutes`),

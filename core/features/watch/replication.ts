@@ -38,10 +38,10 @@ export interface ReplicationUpdate {
 
 /** Returns what people were told is behind. It stays so until a read shows otherwise. */
 export function listReportedReplicas(history: readonly LedgerEvent[]): readonly LaggingReplica[] {
-  const last = history.findLast((event) => event.type === 'copies-read');
-  const notified = history.findLast((event) => event.type === 'copies-told');
-  return notified?.type === 'copies-told' && !notified.data.isOver && last?.type === 'copies-read'
-    ? last.data.behind
+  const lastRead = history.findLast((event) => event.type === 'copies-read');
+  const lastMessage = history.findLast((event) => event.type === 'copies-told');
+  return lastMessage?.type === 'copies-told' && !lastMessage.data.isOver && lastRead?.type === 'copies-read'
+    ? lastRead.data.behind
     : [];
 }
 
@@ -59,16 +59,16 @@ export function findReplicationUpdate(
   behind: readonly LaggingReplica[],
   now_ms: number,
 ): ReplicationUpdate {
-  const last = history.findLast((event) => event.type === 'copies-read');
-  const notified = history.findLast((event) => event.type === 'copies-told');
-  const open = notified?.type === 'copies-told' && !notified.data.isOver ? notified.data : undefined;
-  const isConsecutive = open !== undefined || now_ms - Date.parse(last?.at ?? '') < CONSECUTIVE_WINDOW_MS;
-  const before = last?.type === 'copies-read' && isConsecutive ? last.data.behind : [];
-  const isChanged = joinNames(before) !== joinNames(behind);
-  const confirmed = behind.filter((replica) => before.some(({ what }) => what === replica.what));
-  if (open !== undefined) {
+  const lastRead = history.findLast((event) => event.type === 'copies-read');
+  const lastMessage = history.findLast((event) => event.type === 'copies-told');
+  const openMessage = lastMessage?.type === 'copies-told' && !lastMessage.data.isOver ? lastMessage.data : undefined;
+  const isConsecutive = openMessage !== undefined || now_ms - Date.parse(lastRead?.at ?? '') < CONSECUTIVE_WINDOW_MS;
+  const previouslyBehind = lastRead?.type === 'copies-read' && isConsecutive ? lastRead.data.behind : [];
+  const isChanged = joinNames(previouslyBehind) !== joinNames(behind);
+  const confirmed = behind.filter((replica) => previouslyBehind.some(({ what }) => what === replica.what));
+  if (openMessage !== undefined) {
     const shouldNotify = behind.length === 0 || (isChanged && confirmed.length === behind.length);
-    return { isChanged, notification: shouldNotify ? { behind, edits: open } : undefined };
+    return { isChanged, notification: shouldNotify ? { behind, edits: openMessage } : undefined };
   }
   return { isChanged, notification: confirmed.length === 0 ? undefined : { behind: confirmed } };
 }

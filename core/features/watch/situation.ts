@@ -23,6 +23,6 @@ export function getWatchContext(newestFirst: readonly Operation[], app: Applicat
   const { ended, plan, steps } = move;
   if (ended === undefined) return { region, isMoving: plan.forced || steps.get('preflight')?.status === 'done' };
   const isDown = (describeUsers(move)?.claims.users?.canWrite ?? 'all') !== 'all';
-  const moved = ended.outcome === 'succeeded' ? { movedAt: getAwaySince(move) } : {};
-  return { region, isMoving: false, lastMove: { endedAt: ended.at, isDown, ...moved } };
+  const movedField = ended.outcome === 'succeeded' ? { movedAt: getAwaySince(move) } : {};
+  return { region, isMoving: false, lastMove: { endedAt: ended.at, isDown, ...movedField } };
 }

@@ -36,24 +36,24 @@ export function renderWatchMessage(
   armedLine?: string,
 ): Message {
   const isChange = 'service' in event;
-  const head = isChange
+  const headline = isChange
     ? formatHeadline(name, app, event)
     : `*${name}:* ${quoteText(event.by, 100)} reports since ${formatSlackTime(event.sentAt)}: ${quoteText(event.says)}`;
   // The tool that sent an alert pages people by itself.
   const mentions =
     isChange && isUrgent(event) ? `${mentionOnCall(config)}${listApproverMentions(config).join(' ')} ` : '';
-  const isOver = isChange && event.service === 'served';
-  const next = event.isAway
+  const isRecovered = isChange && event.service === 'served';
+  const nextAction = event.isAway
     ? `\`/dr status ${name}\` shows both regions. \`/dr failback ${name}\` moves it to ${app.home}.`
     : `To move ${name} to ${app.standby}, open the plan. ${formatWhoDecides(app)}`;
   const isBetter =
     isChange && worst !== undefined && AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worst.service);
   const lines = [
-    `${mentions}${head}`,
+    `${mentions}${headline}`,
     ...(event.fails.length === 0 ? [] : [`*Failed:* ${formatFailuresByReason(event.fails)}`]),
     ...(event.works.length === 0 ? [] : [`*Works:* ${formatList(event.works.map(formatProbeName), 8)}`]),
     ...(isBetter ? [formatBefore(name, worst)] : []),
-    ...(isOver ? [] : [next]),
+    ...(isRecovered ? [] : [nextAction]),
     ...(armedLine === undefined ? [] : [armedLine]),
   ];
   const blocks: readonly Block[] = [
@@ -61,10 +61,10 @@ export function renderWatchMessage(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
       isChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
     ),
-    ...(isOver || event.isAway ? [] : actions([promoteButton(name)])),
+    ...(isRecovered || event.isAway ? [] : actions([promoteButton(name)])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
   ];
-  const text = `${mentions}${head} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
+  const text = `${mentions}${headline} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
   return { text: truncateMrkdwn(armedLine === undefined ? text : `${text}\n${armedLine}`, SLACK_LIMITS.text), blocks };
 }
 
@@ -82,8 +82,8 @@ const formatProbeName = (description: string): string =>
  * s)`.
  */
 function formatFailuresByReason(fails: readonly string[]): string {
-  const same = groupBy(fails, (failure) => /: (.*)$/s.exec(failure)?.[1] ?? '');
-  const description = [...same].map(([reason, failures]) => {
+  const failuresByReason = groupBy(fails, (failure) => /: (.*)$/s.exec(failure)?.[1] ?? '');
+  const description = [...failuresByReason].map(([reason, failures]) => {
     const names = formatList(failures.map(formatProbeName), 6);
     return reason === '' ? names : `${names} (${quoteText(reason, 160)})`;
   });
@@ -93,25 +93,25 @@ function formatFailuresByReason(fails: readonly string[]): string {
 const formatBefore = (name: string, { service, since, fails }: AvailabilityChange): string =>
   `*Before:* ${service === 'not-served' ? `${name} was down` : 'a part failed'} from ${formatSlackTime(since)}: ${formatFailuresByReason(fails)}.`;
 
-function formatHeadline(name: string, app: ApplicationConfig, changed: AvailabilityChange): string {
-  const { service, was, since, isPartial, movedTo, users, isAway } = changed;
-  const from = formatSlackTime(since);
-  if (movedTo !== undefined) return `*${name} runs in ${movedTo} now.* It was moved there at ${from}.`;
+function formatHeadline(name: string, app: ApplicationConfig, change: AvailabilityChange): string {
+  const { service, was, since, isPartial, movedTo, users, isAway } = change;
+  const sinceText = formatSlackTime(since);
+  if (movedTo !== undefined) return `*${name} runs in ${movedTo} now.* It was moved there at ${sinceText}.`;
   const region = isAway ? app.standby : app.home;
-  const routed = users?.routedTo.join(' and ') || region;
-  if (isPartial === true) return `*${name} fails for some users* in ${routed} since ${from}.`;
-  const elsewhere = routed === region ? '' : ` Users are sent to ${routed}.`;
+  const routedRegions = users?.routedTo.join(' and ') || region;
+  if (isPartial === true) return `*${name} fails for some users* in ${routedRegions} since ${sinceText}.`;
+  const routingNote = routedRegions === region ? '' : ` Users are sent to ${routedRegions}.`;
   switch (service) {
     case 'not-served':
-      return routed === region
-        ? `*${name} is down.* ${region} has not served users since ${from}.`
-        : `*${name} is down* since ${from}. Users are sent to ${routed}, and cannot write there.`;
+      return routedRegions === region
+        ? `*${name} is down.* ${region} has not served users since ${sinceText}.`
+        : `*${name} is down* since ${sinceText}. Users are sent to ${routedRegions}, and cannot write there.`;
     case 'at-risk':
       return was === 'served'
-        ? `*${name} serves users, but part of ${region} fails* since ${from}.${elsewhere}`
-        : `*${name} serves users again* since ${from}. Part of ${region} still fails.${elsewhere}`;
+        ? `*${name} serves users, but part of ${region} fails* since ${sinceText}.${routingNote}`
+        : `*${name} serves users again* since ${sinceText}. Part of ${region} still fails.${routingNote}`;
     case 'served':
-      return `*${name} is healthy again* in ${routed} since ${from}.`;
+      return `*${name} is healthy again* in ${routedRegions} since ${sinceText}.`;
   }
 }
 

@@ -28,24 +28,30 @@ import { modalView } from './view.ts';
  * plan that the vote is bound to. If the plan gives up data, people type its target.
  */
 export function renderApprovalModal(operation: Operation, config: Config, now: string, isAlone = false): ModalView {
-  const pending = withPendingPlan(operation);
-  const { plan } = pending;
+  const pendingOperation = withPendingPlan(operation);
+  const { plan } = pendingOperation;
   const choice = isAlone ? 'approve-alone' : 'approve';
   const confirmation = getRequiredConfirmation(choice, plan);
   const round = getCurrentRound(operation);
   const ids = { operation: operation.id, kind: choice, round: round?.round ?? 0, nonce: round?.nonce ?? '' };
-  const facts = [...formatDecisionLines(pending, config), formatAbortLimit(plan)].filter((line) => line !== undefined);
+  const facts = [...formatDecisionLines(pendingOperation, config), formatAbortLimit(plan)].filter(
+    (line) => line !== undefined,
+  );
   const blocks: readonly Block[] = [
-    section([`*${formatQuestion(plan)}*`, isAlone ? SOLO_WARNING : formatQuorumNote(pending, config, now)].join('\n')),
+    section(
+      [`*${formatQuestion(plan)}*`, isAlone ? SOLO_WARNING : formatQuorumNote(pendingOperation, config, now)].join(
+        '\n',
+      ),
+    ),
     section(formatBullets(facts)),
     ...(confirmation === undefined ? [] : [confirmationInput(confirmation)]),
     ...(isAlone || needsReason(plan) ? [reasonInput()] : []),
     context(
       [
         `Requested by ${formatPersonName(config, operation.request.requester)}: ${quoteText(operation.request.reason, 200) || 'no reason given'}.`,
-        ...(formatHomeOutage(pending) === undefined ? [] : [formatHomeOutage(pending)]),
+        ...(formatHomeOutage(pendingOperation) === undefined ? [] : [formatHomeOutage(pendingOperation)]),
         'The checks, the steps and their AWS calls are in the thread.',
-        `Your approval counts for this plan only: \`${pending.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethod(plan, ', ')}.`,
+        `Your approval counts for this plan only: \`${pendingOperation.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethod(plan, ', ')}.`,
       ].join(' '),
     ),
   ];
@@ -96,12 +102,13 @@ export function formatQuorumNote(operation: Operation, config: Config, now: stri
   if (round === undefined) return '';
   const state = evaluateQuorum(createBallot(config, operation), round, now);
   if (state.state !== 'pending') return '';
-  const more = state.missing - 1;
-  if (more > 0) return `After yours, ${more} more approval${more === 1 ? ' is' : 's are'} needed.`;
+  const missingAfterThis = state.missing - 1;
+  if (missingAfterThis > 0)
+    return `After yours, ${missingAfterThis} more approval${missingAfterThis === 1 ? ' is' : 's are'} needed.`;
   const hasBegun = operation.steps.get('preflight')?.status === 'done';
   const soloWarning = isSingleApproverRule(operation) ? ':warning: *YOU DECIDE ALONE.*' : undefined;
   if (getApprovalStage(operation)?.isLast === false)
     return `${soloWarning ?? 'Yours completes this approval.'} Muster asks again before it moves users.`;
-  const last = soloWarning ?? 'Yours is the last approval.';
-  return `${last} Muster ${hasBegun ? 'continues' : 'starts'} when you press Approve.`;
+  const lastApprovalText = soloWarning ?? 'Yours is the last approval.';
+  return `${lastApprovalText} Muster ${hasBegun ? 'continues' : 'starts'} when you press Approve.`;
 }

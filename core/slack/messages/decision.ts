@@ -51,11 +51,11 @@ export const countPhoneRows = (lines: readonly string[]): number =>
 /** Returns the fullest lines that fit into so many rows of a phone. No one approves without the dialog, which has all. */
 export function fitDecisionLines(operation: Operation, config: Config, rows: number): readonly string[] {
   const { warnings = operation.facts.notices } = operation.facts;
-  const all = Array.from({ length: warnings.length + 2 }, (_, shortenLevel) =>
+  const variants = Array.from({ length: warnings.length + 2 }, (_, shortenLevel) =>
     formatDecisionLines(operation, config, shortenLevel),
   );
-  const room = Math.max(rows, Math.min(...all.map(countPhoneRows)));
-  return all.find((lines) => countPhoneRows(lines) <= room) ?? [];
+  const maxRows = Math.max(rows, Math.min(...variants.map(countPhoneRows)));
+  return variants.find((lines) => countPhoneRows(lines) <= maxRows) ?? [];
 }
 
 /** Each request begins with this warning, in its own words. If home is the only writer, the rule asks for one person only. */
@@ -70,16 +70,16 @@ export function formatWarnings(operation: Operation, config: Config, shortenLeve
     facts.verdict === 'healthy' || getHomeRegion(plan) !== plan.from ? undefined : formatSourceDependencies(plan);
   const fails = readiness?.fails ?? [];
   const warnings = isMove(plan) ? (facts.warnings ?? facts.notices) : [];
-  const hidden = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
+  const hiddenCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
   const notReadyDetail =
     shortenLevel > 0 ? '' : `: ${firstSentence(fails[0] ?? '', 80)}${formatMore(readiness?.counts.fail ?? 1)}`;
-  const others = [
-    ...warnings.slice(0, warnings.length - hidden).map((warning) => `${firstSentence(warning, 110)}.`),
+  const warningTexts = [
+    ...warnings.slice(0, warnings.length - hiddenCount).map((warning) => `${firstSentence(warning, 110)}.`),
     ...(sourceDependencies === undefined
       ? []
       : [`The move needs ${plan.from}: ${firstSentence(sourceDependencies, 60)}.`]),
     ...(fails.length === 0 ? [] : [`The standby is NOT ready${notReadyDetail}.`]),
-    ...(hidden === 0 ? [] : [`Approve shows ${hidden} more warning${hidden === 1 ? '' : 's'}.`]),
+    ...(hiddenCount === 0 ? [] : [`Approve shows ${hiddenCount} more warning${hiddenCount === 1 ? '' : 's'}.`]),
   ];
   return [
     ...(hasDrillBecomeReal(operation) ? [':rotating_light: *This is REAL now.* It began as a drill.'] : []),
@@ -90,7 +90,7 @@ export function formatWarnings(operation: Operation, config: Config, shortenLeve
       ? [`:warning: *${plan.from} is healthy again.* Abort if it stays healthy.`]
       : []),
     ...formatDeletionWarning(plan),
-    ...(others.length === 0 ? [] : [`:warning: ${others.join(' ')}`]),
+    ...(warningTexts.length === 0 ? [] : [`:warning: ${warningTexts.join(' ')}`]),
   ];
 }
 
@@ -128,9 +128,10 @@ function formatCostLines(operation: Operation, isShort: boolean, hasReason: bool
   const downtime = formatDowntime(facts).replace(/(?=minute)/, facts.users?.canWrite === 'none' ? 'more ' : '');
   // A deletion is a separate question, and the warning has already asked it.
   const stage = getApprovalStage(operation);
-  const changed = getDeletion(plan) === undefined && stage?.isLast !== true ? describePlanChange(operation) : undefined;
+  const planChange =
+    getDeletion(plan) === undefined && stage?.isLast !== true ? describePlanChange(operation) : undefined;
   const costs = [
-    ...(changed?.isLoss === true
+    ...(planChange?.isLoss === true
       ? []
       : [
           `*Data loss:* ${willWaitForStores(operation) ? `none. Muster waits until ${plan.to} has all data, and then asks again.` : formatLossLine(plan, facts, isShort, hasReason)}`,
@@ -138,11 +139,11 @@ function formatCostLines(operation: Operation, isShort: boolean, hasReason: bool
     `*Downtime${stage?.isLast === false ? ' later' : ''}:* ${downtime}.`,
   ];
   // Beside warnings every line counts. An approval that moves no users costs nothing yet, and the last one has the figures.
-  const later = isShort ? [] : [costs.join(' ')];
+  const laterCostLines = isShort ? [] : [costs.join(' ')];
   return [
     ...(stage === undefined ? [] : [isShort ? stage.short : stage.line]),
-    ...(changed === undefined ? [] : [`*What changed:* ${changed.says}.`]),
-    ...(stage?.isLast === false ? later : isShort ? [costs.join(' ')] : costs),
+    ...(planChange === undefined ? [] : [`*What changed:* ${planChange.says}.`]),
+    ...(stage?.isLast === false ? laterCostLines : isShort ? [costs.join(' ')] : costs),
   ];
 }
 
@@ -163,32 +164,32 @@ const hasUnreplicatedDeletions = ({ data = [] }: Operation['facts']): boolean =>
  * of the loss.
  */
 function describePlanChange(operation: Operation): { says: string; isLoss: boolean } | undefined {
-  const [round, before] = operation.rounds.toReversed();
+  const [round, previous] = operation.rounds.toReversed();
   if (round?.why == null) return undefined;
-  const [now, then] = [round, before].map((approvalRound) => approvalRound?.facts.expectedLoss_s);
-  const accepted_s = before?.decision?.what === 'approved' ? before.plan.maxLoss_s : null;
+  const [now, previousLoss] = [round, previous].map((approvalRound) => approvalRound?.facts.expectedLoss_s);
+  const accepted_s = previous?.decision?.what === 'approved' ? previous.plan.maxLoss_s : null;
   const isLoss =
     now?.known === true &&
-    then?.known === true &&
+    previousLoss?.known === true &&
     accepted_s !== null &&
     now.value > accepted_s &&
-    round.plan.database.method === before?.plan.database.method;
-  const [maxLossText, approved] = [now, then].map((observedLoss) =>
+    round.plan.database.method === previous?.plan.database.method;
+  const [maxLossText, approvedLossText] = [now, previousLoss].map((observedLoss) =>
     observedLoss?.known === true ? formatDuration(Math.ceil(observedLoss.value)) : '',
   );
   return isLoss
-    ? { says: `more writes may be lost, at most ${maxLossText} now. You approved ${approved}`, isLoss }
-    : { says: `${firstSentence(round.why, 140)}${formatFallbackChoice(operation, before?.plan)}`, isLoss };
+    ? { says: `more writes may be lost, at most ${maxLossText} now. You approved ${approvedLossText}`, isLoss }
+    : { says: `${firstSentence(round.why, 140)}${formatFallbackChoice(operation, previous?.plan)}`, isLoss };
 }
 
 /** Returns what each answer does if Muster asks about another call in place of one that is stuck. */
-function formatFallbackChoice(operation: Operation, before: Plan | undefined): string {
+function formatFallbackChoice(operation: Operation, previous: Plan | undefined): string {
   const { method } = operation.plan.database;
   const calls = { failover: 'forces a failover', detach: 'detaches the standby' } as const;
-  if ((method !== 'failover' && method !== 'detach') || before === undefined || before.database.method === method)
+  if ((method !== 'failover' && method !== 'detach') || previous === undefined || previous.database.method === method)
     return '';
-  const keeps = getDeclineEffect(operation) === 'waits' ? '. *Decline* keeps waiting' : '';
-  return `. *Approve* ${needsWritesStopped(before) ? 'promotes the replica by force' : calls[method]} instead${keeps}`;
+  const declineNote = getDeclineEffect(operation) === 'waits' ? '. *Decline* keeps waiting' : '';
+  return `. *Approve* ${needsWritesStopped(previous) ? 'promotes the replica by force' : calls[method]} instead${declineNote}`;
 }
 
 /** Unknown is never zero. */
@@ -217,9 +218,8 @@ function formatDatabaseLossLine(
 ): string {
   if (method === 'switchover' || (method === 'adopt' && loss.known && loss.value === 0)) return 'none.';
   if (!loss.known) return `*UNKNOWN.* Muster could not measure it: ${firstSentence(loss.why, 90)}.`;
-  const measured =
-    lag.known && !isShort ? ` The last measured lag was ${formatDuration(lag.value.lag_ms / 1000)}.` : '';
-  return `at most ${formatDuration(Math.ceil(loss.value))}${suffix}.${measured}`;
+  const lagNote = lag.known && !isShort ? ` The last measured lag was ${formatDuration(lag.value.lag_ms / 1000)}.` : '';
+  return `at most ${formatDuration(Math.ceil(loss.value))}${suffix}.${lagNote}`;
 }
 
 const FAILURE_TEXTS = {
@@ -235,13 +235,13 @@ export function formatHomeOutage(operation: Pick<Operation, 'plan' | 'facts' | '
   const region = getHomeRegion(plan);
   // Users are not there.
   if (region !== plan.from) return undefined;
-  const failed = (['lost', 'impaired'] as const).flatMap((verdict) =>
+  const failedParts = (['lost', 'impaired'] as const).flatMap((verdict) =>
     (facts.home?.parts ?? []).filter((part) => part.verdict === verdict),
   );
-  const [worst] = failed;
+  const [worst] = failedParts;
   if (worst === undefined || (worst.verdict !== 'lost' && worst.verdict !== 'impaired')) return undefined;
-  const earlier = facts.verdict === 'lost' ? facts.lostSince : facts.outageSince;
-  const since = earlier ?? failed.flatMap((observation) => observation.since ?? []).toSorted()[0];
+  const watchedSince = facts.verdict === 'lost' ? facts.lostSince : facts.outageSince;
+  const since = watchedSince ?? failedParts.flatMap((observation) => observation.since ?? []).toSorted()[0];
   if (facts.verdict === 'lost') {
     const now = getCurrentHomeVerdict(operation);
     return now === undefined || now === 'lost'

@@ -36,33 +36,33 @@ export function formatHomeLines(
   if (home === undefined) return [];
   const listPartsWith = (verdict: PartObservation['verdict']): readonly PartObservation[] =>
     home.parts.filter((part) => part.verdict === verdict);
-  const failed = (['lost', 'impaired'] as const).flatMap((verdict) =>
+  const failureLines = (['lost', 'impaired'] as const).flatMap((verdict) =>
     listPartsWith(verdict).map(({ part, says, since }) => {
       if (isChecking) return `• *Not confirmed in ${region}:* ${quoteText(says, 300)}.`;
-      const from = since === null ? '' : `, since ${formatSlackDateTime(since)} at the latest`;
-      const fails = (areUsersElsewhere && part === 'frontDoor' ? UNUSED_REGION_FAILURE_TEXTS : FAILURE_TEXTS[part])[
-        verdict
-      ];
-      return `• *Failed in ${region}:* ${fails}${from}. ${quoteText(says, 300)}.`;
+      const sinceText = since === null ? '' : `, since ${formatSlackDateTime(since)} at the latest`;
+      const failureText = (
+        areUsersElsewhere && part === 'frontDoor' ? UNUSED_REGION_FAILURE_TEXTS : FAILURE_TEXTS[part]
+      )[verdict];
+      return `• *Failed in ${region}:* ${failureText}${sinceText}. ${quoteText(says, 300)}.`;
     }),
   );
-  const works = listPartsWith('healthy').map(
+  const workingParts = listPartsWith('healthy').map(
     ({ part, says }) =>
       `${areUsersElsewhere && part === 'frontDoor' ? 'application' : PART_LABELS[part]} (${quoteText(says, 120)})`,
   );
-  const stopped = home.parts.filter(({ isFenced }) => isFenced).map(({ says }) => quoteText(says, 200));
+  const fencedParts = home.parts.filter(({ isFenced }) => isFenced).map(({ says }) => quoteText(says, 200));
   // Leave out a part that the application does not have. Show a part that Muster could not check.
-  const unknown = listPartsWith('unknown').flatMap(({ part, says, isFenced }) => {
+  const unknownParts = listPartsWith('unknown').flatMap(({ part, says, isFenced }) => {
     if (says === '' || isFenced) return [];
     const lagNote =
       part === 'database' && lag.known ? `; newest replication data point: ${formatDuration(lag.value.age_s)} old` : '';
     return [`${quoteText(says, 200)}${lagNote}`];
   });
   return [
-    ...failed,
-    `• *${failed.length === 0 ? 'Works' : 'Still works'} in ${region}:* ${works.join('; ') || 'nothing that Muster checked'}.`,
-    ...(stopped.length === 0 ? [] : [`• *Stopped on purpose in ${region}:* ${stopped.join('; ')}.`]),
-    ...(unknown.length === 0 ? [] : [`• *Unknown in ${region}:* ${unknown.join('; ')}.`]),
+    ...failureLines,
+    `• *${failureLines.length === 0 ? 'Works' : 'Still works'} in ${region}:* ${workingParts.join('; ') || 'nothing that Muster checked'}.`,
+    ...(fencedParts.length === 0 ? [] : [`• *Stopped on purpose in ${region}:* ${fencedParts.join('; ')}.`]),
+    ...(unknownParts.length === 0 ? [] : [`• *Unknown in ${region}:* ${unknownParts.join('; ')}.`]),
     `• *Checked ${formatCheckTimes(home.lookedAt)}.*`,
   ];
 }

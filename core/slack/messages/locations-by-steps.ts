@@ -19,8 +19,8 @@ export function formatWriterLocation(operation: Operation): string {
   if (operation.home.fenceLifted?.cause === 'home-writes') return plan.from;
   const { database } = operation;
   if (database !== undefined && database.writer !== null) {
-    const moving = database.movement === 'settled' ? '' : ', and it is being moved';
-    return `${database.writer}, as AWS said at ${formatUtcTime(database.at)}${moving}`;
+    const movingNote = database.movement === 'settled' ? '' : ', and it is being moved';
+    return `${database.writer}, as AWS said at ${formatUtcTime(database.at)}${movingNote}`;
   }
   if (noReturn?.how === 'seen') return `${plan.to}: it was there before this operation`;
   if (noReturn !== undefined)

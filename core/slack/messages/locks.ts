@@ -19,10 +19,10 @@ const OVERRIDE_BLOCK_PATTERN = /^override-(\d+)$/;
 
 /** Returns the locks in a dialog, with an input for the reason to pass them. */
 export function renderLockOverride(config: Config, locks: readonly PersonLock[]): readonly Block[] {
-  const newest = Math.max(0, ...locks.map(({ seq }) => seq));
-  if (newest === 0) return [];
+  const newestSeq = Math.max(0, ...locks.map(({ seq }) => seq));
+  if (newestSeq === 0) return [];
   const label = 'Why move it although it is locked? Approvers read your answer.';
-  return [...sections('', formatLockLines(config, locks), 1), multilineInput(`override-${newest}`, label)];
+  return [...sections('', formatLockLines(config, locks), 1), multilineInput(`override-${newestSeq}`, label)];
 }
 
 /** Returns the reason for passing the locks, with its input. Undefined if the dialog showed no locks. */
@@ -42,8 +42,8 @@ export function formatOverrideLines(
     override === undefined
       ? []
       : [...formatLockLines(config, override.locks), `• *Requested anyway:* ${quoteText(override.reason)}`];
-  const later = lockedSince.map(
+  const laterLockLines = lockedSince.map(
     (lock) => `• :lock: *Locked after the request* by ${formatLock(config, lock)}. This operation continues`,
   );
-  return [...overrideLines, ...later];
+  return [...overrideLines, ...laterLockLines];
 }

@@ -74,17 +74,17 @@ export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): strin
   }
   const { noticing_s, deciding_s, approval_s, muster_s, aws_s, bound, since } = outage;
   const totalText = formatDuration(totalOutage_s(outage));
-  const from = `since ${formatClockTime(since)}`;
+  const sinceText = `since ${formatClockTime(since)}`;
   const noticingPart = noticing_s === undefined ? '' : `noticing ${formatMinutesSeconds(noticing_s)}, `;
   const awsPart = aws_s === undefined ? '' : `AWS ${formatMinutesSeconds(aws_s)}, `;
   const parts = `${noticingPart}deciding ${formatMinutesSeconds(deciding_s)}, approval ${formatMinutesSeconds(approval_s)}, ${awsPart}Muster ${formatMinutesSeconds(muster_s - (aws_s ?? 0))}`;
   switch (bound) {
     case 'seen':
-      return `Users could not write for ${totalText} (${from}): ${parts}`;
+      return `Users could not write for ${totalText} (${sinceText}): ${parts}`;
     case 'at-least':
-      return `Users could not write for at least ${totalText} (${from}, the first look): noticing not measured, ${parts}`;
+      return `Users could not write for at least ${totalText} (${sinceText}, the first look): noticing not measured, ${parts}`;
     case 'at-most':
-      return `Users could not write for at most ${totalText} (${from})`;
+      return `Users could not write for at most ${totalText} (${sinceText})`;
   }
 }
 
@@ -104,8 +104,8 @@ function formatLossBoundSentence({ ended, plan }: MeasuredOperation): string {
   if (rpo_s === null) return `Writes lost: ${isUnbounded === true ? 'not bounded' : 'not measured'}`;
   const upperBound = `at most ${formatDuration(Math.ceil(rpo_s))}`;
   if (lag == null || !plan.forced) return `Writes lost: ${upperBound}`;
-  const probably = lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`;
-  return `Writes lost: probably ${probably} (lag ${formatDuration(lag.lag_s)} at ${formatClockTime(lag.at)}); ${upperBound}`;
+  const likelyLossText = lag.lag_s < 1 ? 'under 1 s' : `about ${formatDuration(lag.lag_s)}`;
+  return `Writes lost: probably ${likelyLossText} (lag ${formatDuration(lag.lag_s)} at ${formatClockTime(lag.at)}); ${upperBound}`;
 }
 
 const formatClockTime = (at: string): string => `${formatUtc(at).slice(11, 19)} UTC`;

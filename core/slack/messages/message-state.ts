@@ -36,9 +36,9 @@ export function getStepIndicator(operation: Operation, id: StepId): StepIndicato
  */
 export function encodeMessageState(operation: Operation, phase: Phase, now: string): string {
   const { id, plan, rounds, ended } = operation;
-  const applying = listApplicableSteps(operation);
+  const applicableSteps = listApplicableSteps(operation);
   const steps = listSteps(plan.kind).map((step) =>
-    applying.includes(step.id) ? getStepIndicator(operation, step.id)[0] : '-',
+    applicableSteps.includes(step.id) ? getStepIndicator(operation, step.id)[0] : '-',
   );
   const what = phase.phase === 'decided' ? phase.what : ended?.outcome;
   return JSON.stringify({

@@ -51,13 +51,13 @@ export function renderPlanModal(
 ): ModalView {
   const { plan } = operation;
   const { needsApproval, dialogTitle } = KIND_TRAITS[plan.kind];
-  const top = [
+  const topLines = [
     `*${formatQuestion(plan)}* Nothing has started.`,
     ...(isSingleApproverRule(operation) ? [':warning: *ONE PERSON DECIDES ALONE.*'] : []),
     ...formatPlanChangedWarning(operation),
   ];
   const blocks: readonly Block[] = [
-    section(top.join('\n')),
+    section(topLines.join('\n')),
     ...renderLockOverride(config, locks),
     section(formatBullets(formatDecisionLines(operation, config))),
     ...renderMethodInput(operation),
@@ -94,8 +94,8 @@ export function formatApprovalNote(operation: Operation, config: Config): string
   const own = requesterCounts
     ? 'Your request counts as one if you are an approver.'
     : 'Your request does not count as one.';
-  const needed = `${people} approval${people === 1 ? ' is' : 's are'} needed within ${formatCount(expires_minutes, 'minute')}.`;
-  return `${needed} ${people === 1 && requesterCounts ? '' : `${own} `}${formatMeanwhileNote(operation, config)}The steps and their AWS calls are below.`;
+  const quorumText = `${people} approval${people === 1 ? ' is' : 's are'} needed within ${formatCount(expires_minutes, 'minute')}.`;
+  return `${quorumText} ${people === 1 && requesterCounts ? '' : `${own} `}${formatMeanwhileNote(operation, config)}The steps and their AWS calls are below.`;
 }
 
 /** Returns what happens before the approvals are complete. */
@@ -116,9 +116,9 @@ const formatPlanChangedWarning = ({ request: { replaced } }: Operation): readonl
 /** Returns the alternatives, each with its cost. */
 export function renderAlternatives({ request: { choices }, facts }: Operation, title: string): readonly Block[] {
   const [proposed, ...rest] = choices;
-  const costs = facts.stay === undefined ? rest : choices;
-  if (proposed === undefined || costs.length === 0) return [];
-  const lines = costs
+  const alternatives = facts.stay === undefined ? rest : choices;
+  if (proposed === undefined || alternatives.length === 0) return [];
+  const lines = alternatives
     .slice(0, 4)
     .map((choice) => `• *${formatMethodTitle(choice.plan)}:* ${formatChoiceCost(choice)}.`);
   return [section([facts.stay === undefined ? title : '*What moving would cost*', ...lines].join('\n'))];
@@ -126,13 +126,13 @@ export function renderAlternatives({ request: { choices }, facts }: Operation, t
 
 function formatChoiceCost({ plan, facts }: PlanChoice): string {
   const sourceDependencies = formatSourceDependencies(plan);
-  const needs =
+  const dependencyNote =
     sourceDependencies !== undefined
       ? `; needs ${plan.from}: ${sourceDependencies}`
       : isRoute53InSourceRegion(plan)
         ? ''
         : `; does not need ${plan.from}`;
-  return `${formatLossShort(plan, facts)}; downtime ${formatDowntime(facts)}${needs}`;
+  return `${formatLossShort(plan, facts)}; downtime ${formatDowntime(facts)}${dependencyNote}`;
 }
 
 /**
@@ -142,7 +142,7 @@ function formatChoiceCost({ plan, facts }: PlanChoice): string {
 export const methodBlockId = (replaced: number): string => (replaced === 0 ? 'method' : `method-${replaced}`);
 
 function renderMethodInput({ request: { choices, replaced }, facts, plan: { from } }: Operation): readonly Block[] {
-  const moves = choices.slice(0, 5).map(
+  const moveOptions = choices.slice(0, 5).map(
     ({ choice, plan, facts: own }, index): Option => ({
       text: plainText(
         `${formatMethodTitle(plan)}${index === 0 && facts.stay === undefined ? ' (proposed)' : ''}`,
@@ -157,7 +157,7 @@ function renderMethodInput({ request: { choices, replaced }, facts, plan: { from
     description: plainText(`${from} serves users. Nothing starts.`, SLACK_LIMITS.option),
     value: STAY,
   };
-  const options = facts.stay === undefined ? moves : [stayOption, ...moves];
+  const options = facts.stay === undefined ? moveOptions : [stayOption, ...moveOptions];
   const [first] = options;
   if (first === undefined || options.length < 2) return [];
   return [
@@ -192,15 +192,16 @@ const REASON_MODAL_TITLES = { decline: 'Decline', abort: 'Abort' } as const sati
 /** Returns the effect of a decline on the open round. In the middle of an operation, it ends nothing. */
 function formatDeclineEffect(operation: Operation): string {
   const { id, application, plan, noReturn } = operation;
-  const end = noReturn === undefined ? `To end it: \`/dr abort ${application}\`.` : 'Abort is no longer possible.';
+  const abortHint =
+    noReturn === undefined ? `To end it: \`/dr abort ${application}\`.` : 'Abort is no longer possible.';
   const effect = getDeclineEffect(operation);
   switch (effect) {
     case 'ends':
       return `*Decline ends \`${id}\`.* ${isMove(plan) ? `${application} stays in ${plan.from}` : `${plan.to} stays fenced`}${formatRollbackNote(operation)}. To ask again: \`${formatRepeatCommand(plan)}\`.`;
     case 'waits':
-      return `*Decline does not end \`${id}\`.* Muster waits for the ${plan.database.method === 'adopt' ? 'move that had begun before' : plan.database.method} that you approved. It asks again if that does not finish. ${end}`;
+      return `*Decline does not end \`${id}\`.* Muster waits for the ${plan.database.method === 'adopt' ? 'move that had begun before' : plan.database.method} that you approved. It asks again if that does not finish. ${abortHint}`;
     case 'pauses':
-      return `*Decline pauses \`${id}\`.* Muster does nothing that cannot be undone until an approver presses Retry. Retry asks for approval again. ${end}`;
+      return `*Decline pauses \`${id}\`.* Muster does nothing that cannot be undone until an approver presses Retry. Retry asks for approval again. ${abortHint}`;
     default:
       return assertNever(effect);
   }

@@ -23,17 +23,17 @@ export function listNotices(
   const { ended } = operation;
   const mentions =
     ended === undefined ? '' : formatMentionPrefix(listPeopleToNotify(operation, config, { phase: 'ended', ended }));
-  const blocked = events.findLast((event) => event.type === 'intent-blocked');
-  const back = findHomeBack(operation, events);
+  const blockedEvent = events.findLast((event) => event.type === 'intent-blocked');
+  const homeBackEvent = findHomeBack(operation, events);
   const notices = [
-    blocked && {
-      seq: blocked.seq,
+    blockedEvent && {
+      seq: blockedEvent.seq,
       message: {
-        text: `${mentions}${quoteText(blocked.data.says, 500)} Type \`${blocked.data.command}\`.`,
+        text: `${mentions}${quoteText(blockedEvent.data.says, 500)} Type \`${blockedEvent.data.command}\`.`,
         blocks: [],
       },
     },
-    back && { seq: back.seq, message: renderHomeBack(operation, back, mentions) },
+    homeBackEvent && { seq: homeBackEvent.seq, message: renderHomeBack(operation, homeBackEvent, mentions) },
   ];
   return notices.flatMap((notice) => (notice !== undefined && notice.seq > afterSeq ? [notice] : []));
 }
@@ -41,8 +41,8 @@ export function listNotices(
 /** A database is back when it follows again. A detached one never will, so there it is enough that home answers. */
 export function findHomeBack({ ended, plan }: Operation, events: readonly LedgerEvent[]): LedgerEvent | undefined {
   if (ended?.outcome !== 'succeeded' || !plan.forced) return undefined;
-  const rejoined = events.find((event) => event.type === 'fence-lifted' && event.data.cause === 'rejoined');
-  if (getMoveRules(plan).oldSide === 'follows') return rejoined;
+  const rejoinedEvent = events.find((event) => event.type === 'fence-lifted' && event.data.cause === 'rejoined');
+  if (getMoveRules(plan).oldSide === 'follows') return rejoinedEvent;
   const fences = events.flatMap((event) => (event.type === 'fence-observed' ? [event] : []));
   const silentAt = fences.find(({ data }) => data.fence === 'unreachable')?.at;
   const isBack = ({ at, data }: (typeof fences)[number]): boolean => at > ended.at && isFenceConfirmed(data.fence);
@@ -51,9 +51,9 @@ export function findHomeBack({ ended, plan }: Operation, events: readonly Ledger
 
 function renderHomeBack({ application, plan }: Operation, { type }: LedgerEvent, mentions: string): Message {
   const state = type === 'fence-lifted' ? 'is back and in sync' : 'answers again';
-  const rebuild =
+  const rebuildNote =
     getMoveRules(plan).oldSide === 'stale' ? ' Its database is stale, so the failback creates it again.' : '';
-  const text = `${mentions}*${plan.from} ${state}.* ${application} stays in ${plan.to} until you move it home: \`/dr failback ${application}\`.${rebuild}`;
+  const text = `${mentions}*${plan.from} ${state}.* ${application} stays in ${plan.to} until you move it home: \`/dr failback ${application}\`.${rebuildNote}`;
   const button = {
     type: 'button',
     action_id: 'modal:open-failback',

@@ -19,7 +19,8 @@ export function formatApprovalPage(
   why: string,
 ): { readonly subject: string; readonly text: string } {
   const round = getCurrentRound(operation);
-  const wanted = round === undefined ? [] : listPendingApprovers(operation, config, round).map((person) => person.name);
+  const pendingApprovers =
+    round === undefined ? [] : listPendingApprovers(operation, config, round).map((person) => person.name);
   const channel = `https://slack.com/app_redirect?team=${config.slack.team_id}&channel=${config.slack.channel}`;
   const announcement = formatAnnouncement(operation);
   if (announcement !== undefined) {
@@ -35,7 +36,7 @@ export function formatApprovalPage(
       summary,
       `To answer in Slack: ${channel}`,
       `Without Slack, in a terminal: npx muster approve ${operation.id} (docs/operate.md, section "Slack is down")`,
-      `You are paged because ${why}. Can approve: ${wanted.join(', ') || 'no one else is configured'}.`,
+      `You are paged because ${why}. Can approve: ${pendingApprovers.join(', ') || 'no one else is configured'}.`,
       ...(round === undefined ? [] : formatSoloOption(operation, round).map((line) => line.replaceAll('`', ''))),
       'Without an answer, nothing moves.',
     ].join('\n'),
@@ -48,11 +49,11 @@ function formatSoloApprovalPage(
   config: Config,
   { identity, reason = '' }: Vote,
 ): { readonly subject: string; readonly text: string } {
-  const who = formatNamesById(config, [identity]);
+  const approverName = formatNamesById(config, [identity]);
   return {
-    subject: `Muster: ${who} moves ${application} ALONE`,
+    subject: `Muster: ${approverName} moves ${application} ALONE`,
     text: [
-      `${who} approved ${id} alone, because no one else answered: ${reason}`,
+      `${approverName} approved ${id} alone, because no one else answered: ${reason}`,
       `To stop it before the database moves: /dr abort ${application} in Slack, or npx muster abort ${id}`,
       `To follow it: npx muster watch ${id}`,
     ].join('\n'),

@@ -43,7 +43,7 @@ function formatFactLines(operation: Operation): readonly string[] {
   const { plan, facts } = operation;
   if (!isMove(plan)) return formatEffectLines(facts);
   const sourceDependencies = formatSourceDependencies(plan);
-  const bound =
+  const lossLimitNote =
     plan.maxLoss_s === null || plan.maxLoss_s === 0
       ? ''
       : ` Muster asks again if more than ${formatDuration(plan.maxLoss_s)} may be lost.`;
@@ -53,7 +53,7 @@ function formatFactLines(operation: Operation): readonly string[] {
     `• *Database:* ${formatMethod(plan, '', '. ')}${quoteText(facts.why)}`,
     willWaitForStores(operation)
       ? `• *Data loss:* none. Muster waits until ${plan.to} has all data. Behind now: ${formatStoreLosses(facts.data, true)}.`
-      : `• *Data loss:* ${formatLoss(plan, facts, getPlannedAt(operation), true)}.${bound}`,
+      : `• *Data loss:* ${formatLoss(plan, facts, getPlannedAt(operation), true)}.${lossLimitNote}`,
     ...formatTableLags(operation),
     `• *Downtime:* ${formatDowntime(facts)}, from the approval to the first served write.`,
     `• *Point of no return:* ${formatPointOfNoReturn(plan)}.`,
@@ -69,8 +69,12 @@ function formatFactLines(operation: Operation): readonly string[] {
 
 /** After the loss of a region, the latency that readiness noted is all that is known of a table. */
 function formatTableLags({ facts, request: { readiness } }: Operation): readonly string[] {
-  const open = (facts.data ?? []).filter(({ kind, loss }) => kind === 'dynamodb-table' && loss === 'not-measured');
-  const recordedLags = (readiness?.tables ?? []).filter(({ table }) => open.some(({ name }) => name === table));
+  const unmeasuredTables = (facts.data ?? []).filter(
+    ({ kind, loss }) => kind === 'dynamodb-table' && loss === 'not-measured',
+  );
+  const recordedLags = (readiness?.tables ?? []).filter(({ table }) =>
+    unmeasuredTables.some(({ name }) => name === table),
+  );
   const lags = recordedLags.map(
     ({ table, lag_ms, at }) => `${table} ${formatDuration(lag_ms / 1000)} (${formatSlackDateTime(at)})`,
   );
@@ -83,19 +87,19 @@ function formatReadinessNotice(notice: ReadinessNotice | undefined, application:
   const { fails, counts, lookedAt } = notice;
   const command = `\`/dr readiness ${application}\``;
   if (lookedAt === null) return ['• *Readiness:* the standby was not checked yet.'];
-  const more = [
+  const otherFindingsText = [
     ...(counts.fail > fails.length ? [`${counts.fail - fails.length} more problems`] : []),
     ...(counts.unknown === 0 ? [] : [`${counts.unknown} could not be told`]),
     ...(counts.warn === 0 ? [] : [`${counts.warn} warning${counts.warn === 1 ? '' : 's'}`]),
   ].join(', ');
   if (fails.length === 0) {
     return [
-      `• *Readiness, checked ${formatSlackDateTime(lookedAt)}:* no problem${more === '' ? '' : `; ${more}: ${command}`}.`,
+      `• *Readiness, checked ${formatSlackDateTime(lookedAt)}:* no problem${otherFindingsText === '' ? '' : `; ${otherFindingsText}: ${command}`}.`,
     ];
   }
   return [
     ...fails.map((what) => `• :x: *Not ready:* ${quoteText(what, 300)}.`),
-    `• *Readiness, checked ${formatSlackDateTime(lookedAt)}:* ${more === '' ? '' : `${more}; `}what fixes it: ${command}.`,
+    `• *Readiness, checked ${formatSlackDateTime(lookedAt)}:* ${otherFindingsText === '' ? '' : `${otherFindingsText}; `}what fixes it: ${command}.`,
   ];
 }
 
@@ -108,17 +112,19 @@ function formatStepLines(operation: Operation): readonly string[] {
     .flatMap(({ step, description }) => (description.applies ? [{ step, does: description }] : []))
     .map(({ step, does }, index) => {
       const calls = does.calls.map((call) => `\`${call}\``).join(', ') || 'no change in AWS';
-      const last = does.irreversible ? ' *Point of no return.*' : '';
+      const noReturnNote = does.irreversible ? ' *Point of no return.*' : '';
       const note = does.note === '' ? '' : ` (${step.point === undefined ? does.note : quoteText(does.note, 500)})`;
       const beside = does.calls.length === 0 ? '' : formatNeighbours(step, does.region, operation);
-      return `${index + 1}. *${quoteText(step.title)}*, ${does.region}: ${calls}${note}${last}${beside}`;
+      return `${index + 1}. *${quoteText(step.title)}*, ${does.region}: ${calls}${note}${noReturnNote}${beside}`;
     });
-  const idle = steps.flatMap(({ step, description }) =>
+  const inapplicableSteps = steps.flatMap(({ step, description }) =>
     description.applies ? [] : [`${step.title} (${description.why})`],
   );
-  const left =
-    KIND_TRAITS[plan.kind].needsApproval || idle.length === 0 ? [] : [`*Not part of it:* ${idle.join('; ')}`];
-  return ['*Steps and their AWS calls*', ...lines, ...left];
+  const inapplicableLines =
+    KIND_TRAITS[plan.kind].needsApproval || inapplicableSteps.length === 0
+      ? []
+      : [`*Not part of it:* ${inapplicableSteps.join('; ')}`];
+  return ['*Steps and their AWS calls*', ...lines, ...inapplicableLines];
 }
 
 /** The applications that use what a step changes too, and what it means for them. */

@@ -11,11 +11,11 @@ import { renderPlanSections } from './plan-lines.ts';
 
 /** Returns the text of `/dr plan`: what the dialog of the move would show. It asks for no approval. Pure. */
 export function formatPlan(choices: readonly [PlanChoice, ...PlanChoice[]], at: string, terms: Terms): string {
-  const drafted = createPreviewDraft(choices, at, terms);
-  const { application, plan, planHash } = drafted;
+  const draft = createPreviewDraft(choices, at, terms);
+  const { application, plan, planHash } = draft;
   return [
     `*${planTitle(plan)}, if you requested it now.* Nothing has started, and no one was asked.`,
-    ...[...renderPlanSections(drafted), ...renderAlternatives(drafted, '*Other methods*')].flatMap(getBlockText),
+    ...[...renderPlanSections(draft), ...renderAlternatives(draft, '*Other methods*')].flatMap(getBlockText),
     `Plan \`${planHash.slice(0, 12)}\`. To ask for approval: \`${formatCommand(plan.kind, application)}\`.`,
   ].join('\n');
 }
@@ -33,9 +33,9 @@ function createPreviewDraft(choices: readonly [PlanChoice, ...PlanChoice[]], at:
     id,
     at,
   );
-  const drafted = foldOperation(id, [event], [], []);
-  if (drafted === undefined) throw new Error('a draft makes an operation');
-  return drafted;
+  const draft = foldOperation(id, [event], [], []);
+  if (draft === undefined) throw new Error('a draft makes an operation');
+  return draft;
 }
 
 const getBlockText = (block: Block): readonly string[] => (block.type === 'section' ? [block.text.text] : []);

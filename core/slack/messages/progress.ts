@@ -25,11 +25,11 @@ export function listApplicableSteps(operation: Operation): readonly StepId[] {
 
 /** Returns one line for each running step: its number, its usual duration, and what it last saw. */
 export function formatProgressLines(operation: Operation, steps: readonly StepState[]): readonly string[] {
-  const all = listApplicableSteps(operation);
-  const formatPosition = (id: StepId): string => `Step ${all.indexOf(id) + 1} of ${all.length}`;
-  const shown = all.flatMap((id) => steps.filter(({ step }) => step === id));
-  if (shown.length > 0) {
-    return shown.map(({ step, startedAt, looked }) => {
+  const applicableSteps = listApplicableSteps(operation);
+  const formatPosition = (id: StepId): string => `Step ${applicableSteps.indexOf(id) + 1} of ${applicableSteps.length}`;
+  const shownSteps = applicableSteps.flatMap((id) => steps.filter(({ step }) => step === id));
+  if (shownSteps.length > 0) {
+    return shownSteps.map(({ step, startedAt, looked }) => {
       const lastProgress =
         looked === undefined
           ? ''
@@ -37,14 +37,14 @@ export function formatProgressLines(operation: Operation, steps: readonly StepSt
       return `*${formatPosition(step)}: ${quoteStepTitle(step, operation)}*${formatTypicalDuration(operation, step)}, since ${formatSlackTime(startedAt)}.${lastProgress}`;
     });
   }
-  const next = findNextStep(operation, all);
+  const next = findNextStep(operation, applicableSteps);
   return next === undefined
     ? ['Muster is writing the report.']
     : [`*${formatPosition(next)}: ${quoteStepTitle(next, operation)}* begins.`];
 }
 
-const findNextStep = ({ steps }: Operation, all: readonly StepId[]): StepId | undefined =>
-  all[all.findLastIndex((id) => steps.has(id)) + 1];
+const findNextStep = ({ steps }: Operation, applicableSteps: readonly StepId[]): StepId | undefined =>
+  applicableSteps[applicableSteps.findLastIndex((id) => steps.has(id)) + 1];
 
 /** While people are asked about another plan, it is the approved one that runs. */
 function formatTypicalDuration(operation: Operation, id: StepId): string {

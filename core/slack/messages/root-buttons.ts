@@ -31,11 +31,11 @@ const button = (operation: Operation, action_id: string, text: string, step?: St
  */
 export function renderDecisionButtons(operation: Operation, phase: Phase): readonly Block[] {
   if (phase.phase === 'ended' || phase.phase === 'aborting') return [];
-  const asking = findOpenApproval(phase);
+  const openApproval = findOpenApproval(phase);
   if (phase.phase === 'decided' && phase.what !== 'approved') return [];
   return actions([
-    ...(asking !== undefined ? [approveButton(operation), declineButton(operation)] : []),
-    ...(asking !== undefined && countExtensions(asking.round) < MAX_EXTENSIONS && !findVetoWindow(operation)
+    ...(openApproval !== undefined ? [approveButton(operation), declineButton(operation)] : []),
+    ...(openApproval !== undefined && countExtensions(openApproval.round) < MAX_EXTENSIONS && !findVetoWindow(operation)
       ? [button(operation, 'extend', `Extend ${EXTENSION_MINUTES} minutes`)]
       : []),
     ...(operation.noReturn === undefined ? [abortButton(operation)] : []),

@@ -80,13 +80,13 @@ function formatPlacement(operation: Operation): string {
     getEarlyRoutingState(operation) === undefined &&
     method !== 'adopt' &&
     (database === undefined || database.writer === plan.from);
-  const restarted = formatRestartNote(operation);
+  const restartNote = formatRestartNote(operation);
   const outage = describeRemainingOutage(operation)?.sentence;
   const outageNote = outage === undefined ? '' : `*${outage}* `;
   if (isUnchanged)
-    return `${outageNote}Muster moved ${method === 'none' ? 'no users' : 'neither the database nor users'}.${restarted}`;
+    return `${outageNote}Muster moved ${method === 'none' ? 'no users' : 'neither the database nor users'}.${restartNote}`;
   const { writer, traffic } = formatLocations(operation);
-  return `${outageNote}${method === 'none' ? '' : `*Database writer:* ${writer}. `}*Users:* ${traffic}.${restarted}`;
+  return `${outageNote}${method === 'none' ? '' : `*Database writer:* ${writer}. `}*Users:* ${traffic}.${restartNote}`;
 }
 
 /** Returns that users wait for tasks that Muster had stopped, or nothing if it had stopped none. */
@@ -116,7 +116,7 @@ const formatToDoList = (items: readonly string[]): readonly string[] =>
 function listToDos(operation: Operation, { report }: Ended, { deployment }: Config): readonly string[] {
   const { plan, undone } = operation;
   // What the guard holds back is not for people to do. Muster calls them if it lasts.
-  const stuck = undone?.left.filter((adjustment) => !isRefusedByGuard(adjustment)) ?? [];
+  const failedRollbacks = undone?.left.filter((adjustment) => !isRefusedByGuard(adjustment)) ?? [];
   const { fence, fenceLifted } = operation.home;
   const notes = report?.toDo ?? [];
   const followUps = listFollowUps([operation]);
@@ -131,23 +131,25 @@ function listToDos(operation: Operation, { report }: Ended, { deployment }: Conf
     fenceLifted === undefined &&
     fence !== undefined &&
     isFenceConfirmed(fence.fence);
-  const left = [
+  const toDos = [
     ...format('fence'),
     ...(isStillFenced
       ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]
       : []),
-    ...stuck
+    ...failedRollbacks
       .slice(0, 2)
       .map((adjustment) => `*Restore this yourself:* ${quoteText(formatFailedAdjustment(adjustment), 160)}.`),
-    ...(stuck.length > 2 ? [`Restore ${stuck.length - 2} more resources. The thread names them.`] : []),
+    ...(failedRollbacks.length > 2
+      ? [`Restore ${failedRollbacks.length - 2} more resources. The thread names them.`]
+      : []),
     ...notes.slice(0, 2).map((note) => withFullStop(capitalize(firstSentence(note, 200)))),
     ...(notes.length > 2 ? [`Read ${notes.length - 2} more in the report in the thread.`] : []),
     ...format('code', 'snapshot', 'pin'),
   ];
   const [noStandby] = format('standby');
   if (noStandby !== undefined)
-    return [...left, needsNoFollowUp(operation) ? noStandby : `${noStandby} ${formatNextCommand(operation)}`];
-  return left.length > 0 && needsNoFollowUp(operation) ? left : [...left, formatNextCommand(operation)];
+    return [...toDos, needsNoFollowUp(operation) ? noStandby : `${noStandby} ${formatNextCommand(operation)}`];
+  return toDos.length > 0 && needsNoFollowUp(operation) ? toDos : [...toDos, formatNextCommand(operation)];
 }
 
 /** Returns whether no command has to follow the operation: it moved nothing, or the application is home. */
@@ -191,14 +193,14 @@ function formatDrillLines(operation: Operation): readonly string[] {
   ];
 }
 
-const formatDrillResult = (failed: number, missing: number, all: number): string =>
+const formatDrillResult = (failed: number, missing: number, total: number): string =>
   failed > 0
-    ? `${failed} of ${all} checks failed.`
+    ? `${failed} of ${total} checks failed.`
     : missing > 0
-      ? `${missing} of ${all} checks did not run.`
-      : all === 1
+      ? `${missing} of ${total} checks did not run.`
+      : total === 1
         ? 'The check passed.'
-        : `All ${all} checks passed.`;
+        : `All ${total} checks passed.`;
 
 const formatDrillMeaning = ({ application, plan }: Operation, failed: number, missing: number): string =>
   failed > 0

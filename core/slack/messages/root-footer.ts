@@ -17,14 +17,14 @@ export function formatFooter(
   isShort: boolean,
 ): string {
   const { id, ended, planHash, rounds } = operation;
-  const asking = findOpenApproval(phase);
+  const openApproval = findOpenApproval(phase);
   const people =
-    asking === undefined || isShort
+    openApproval === undefined || isShort
       ? []
-      : [...formatParticipants(operation, config, phase), ...formatSoloOption(operation, asking.round)];
+      : [...formatParticipants(operation, config, phase), ...formatSoloOption(operation, openApproval.round)];
   const round = rounds.length > 1 ? `, round ${rounds.length}` : '';
-  const at = ended === undefined ? `updated ${formatSlackTime(now)}` : `ended ${formatSlackTime(ended.at)}`;
-  const identifiers = `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${round} · ${at}`;
+  const timeText = ended === undefined ? `updated ${formatSlackTime(now)}` : `ended ${formatSlackTime(ended.at)}`;
+  const identifiers = `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${round} · ${timeText}`;
   if (people.length === 0) return `${identifiers} · details in the thread`;
   // When people are asked again, the last line is the longest anyway, and each line above it counts.
   return rounds.length > 1
@@ -35,30 +35,31 @@ export function formatFooter(
 /** Returns the parts of it that a decision needs, for a notification. */
 export function formatRequestSummary(operation: Operation, config: Config, phase: Phase): readonly string[] {
   if (findOpenApproval(phase) === undefined) return [];
-  const how = formatMethod(operation.plan, ': ');
-  return [...formatParticipants(operation, config, phase), `Plan ${operation.planHash.slice(0, 12)}${how}.`];
+  const methodText = formatMethod(operation.plan, ': ');
+  return [...formatParticipants(operation, config, phase), `Plan ${operation.planHash.slice(0, 12)}${methodText}.`];
 }
 
 function formatParticipants(operation: Operation, config: Config, phase: Phase): readonly string[] {
   const { rounds } = operation;
   const { requester, reason, notCounted } = operation.request;
-  const asking = findOpenApproval(phase);
+  const openApproval = findOpenApproval(phase);
   const approvals =
-    asking?.votes ?? rounds.findLast(({ decision }) => decision?.what === 'approved')?.decision?.by ?? [];
-  const others = approvals.filter((id) => id !== requester);
-  const isOwn = approvals.includes(requester);
+    openApproval?.votes ?? rounds.findLast(({ decision }) => decision?.what === 'approved')?.decision?.by ?? [];
+  const otherApprovers = approvals.filter((id) => id !== requester);
+  const hasRequesterApproved = approvals.includes(requester);
   // Said above the buttons, where nothing else says why.
-  const isReasonShown = asking !== undefined && asking.round.why === null && formatHomeOutage(operation) === undefined;
+  const isReasonShown =
+    openApproval !== undefined && openApproval.round.why === null && formatHomeOutage(operation) === undefined;
   const why = isReasonShown ? '' : `: ${quoteText(reason, 120) || 'no reason given'}`;
   return [
-    `Requested${isOwn ? ' and approved' : ''} by ${formatPersonName(config, requester)}${why}.`,
-    ...(others.length === 0
+    `Requested${hasRequesterApproved ? ' and approved' : ''} by ${formatPersonName(config, requester)}${why}.`,
+    ...(otherApprovers.length === 0
       ? []
-      : [`${isOwn ? 'Also approved' : 'Approved'} by ${formatPersonNames(config, others)}.`]),
+      : [`${hasRequesterApproved ? 'Also approved' : 'Approved'} by ${formatPersonNames(config, otherApprovers)}.`]),
     // Only the group below can be why.
-    ...(asking === undefined || notCounted === undefined ? [] : ['The request is not an approval.']),
+    ...(openApproval === undefined || notCounted === undefined ? [] : ['The request is not an approval.']),
     // Those who are asked again know it.
-    ...(asking === undefined || rounds.length > 1 || config.slack.approverGroup === undefined
+    ...(openApproval === undefined || rounds.length > 1 || config.slack.approverGroup === undefined
       ? []
       : [`Approvers are members of \`${config.slack.approverGroup}\`.`]),
   ];

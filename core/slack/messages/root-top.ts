@@ -41,8 +41,8 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
         ...formatSoloWarning(operation, config),
       ];
     case 'running': {
-      const past = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';
-      return [...userLines, ...formatProgressLines(operation, phase.steps), `No action is needed.${past}`];
+      const noAbortNote = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';
+      return [...userLines, ...formatProgressLines(operation, phase.steps), `No action is needed.${noAbortNote}`];
     }
     case 'ended':
       return formatEndedLines(operation, phase.ended, config);
@@ -59,9 +59,9 @@ function formatApprovalLines(
   config: Config,
   { missing, round }: ApprovalPhase,
 ): readonly string[] {
-  const by = formatSlackTime(round.deadline);
+  const deadlineText = formatSlackTime(round.deadline);
   const approvalCount = missing === 1 ? 'One approval is' : `${missing} approvals are`;
-  const force = operation.plan.forced ? ' *By force.*' : '';
+  const forceNote = operation.plan.forced ? ' *By force.*' : '';
   const why = round.hold ? [`${formatHold(quoteText(round.hold.says, 80))}.`] : formatWhy(operation, round.why);
   const announcement = formatAnnouncement(operation);
   if (announcement !== undefined) {
@@ -69,7 +69,7 @@ function formatApprovalLines(
     return [`*${announcement}. Press Decline to prevent it.*`, ...lines];
   }
   return [
-    `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${by}.` : `${approvalCount} needed by ${by}.`}${force}`,
+    `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${approvalCount} needed by ${deadlineText}.`}${forceNote}`,
     ...why,
     ...fitDecisionLines(operation, config, PHONE_ROWS - countPhoneRows(why)),
   ];
@@ -116,11 +116,11 @@ export function formatSoloWarning({ rounds }: Operation, config: Config): readon
 
 /** Returns what happens without a decision, and when. Nothing does after the point of no return. */
 function formatPauseDeadline(operation: Operation, state: StepState): string {
-  const ends = getPauseDeadline(operation, state);
-  if (ends === undefined) return '';
+  const deadline = getPauseDeadline(operation, state);
+  if (deadline === undefined) return '';
   return getStepRules(state.step).pauseTimeout_minutes === undefined
-    ? ` Decide by ${formatSlackTime(ends)}, or the operation ends.`
-    : ` Without a decision, Muster continues at ${formatSlackTime(ends)}.`;
+    ? ` Decide by ${formatSlackTime(deadline)}, or the operation ends.`
+    : ` Without a decision, Muster continues at ${formatSlackTime(deadline)}.`;
 }
 
 /** Users first, then the cause, then the choice. */
@@ -129,22 +129,26 @@ function formatPausedLines(operation: Operation, state: StepState, users: string
   const { step, region, pause } = state;
   const outage = users === undefined ? '' : `*${users}* `;
   // The sentence of AWS says more than its code.
-  const whole = (pause?.why ?? 'it waits').replace(/\b\w+(?:Exception|Fault): /g, '').replace(/\.(\)?)\.?$/, '$1');
-  const shown = firstSentences(whole, 110);
-  const skip = formatSkipEffect(state, plan);
+  const fullReason = (pause?.why ?? 'it waits').replace(/\b\w+(?:Exception|Fault): /g, '').replace(/\.(\)?)\.?$/, '$1');
+  const shortReason = firstSentences(fullReason, 110);
+  const skipEffect = formatSkipEffect(state, plan);
   if (pause?.isQuestion) {
     return [
       `${outage}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why)}*${formatPauseDeadline(operation, state)}`,
       `• *Confirm* ${CONFIRM_TEXT}`,
-      `• *Skip* ${skip}`,
+      `• *Skip* ${skipEffect}`,
     ];
   }
   // What people have to do first often stands at the end.
-  const first =
-    pause?.commands !== undefined ? ' The thread has the commands.' : shown === whole ? '' : ' Read the thread first.';
+  const threadHint =
+    pause?.commands !== undefined
+      ? ' The thread has the commands.'
+      : shortReason === fullReason
+        ? ''
+        : ' Read the thread first.';
   return [
-    `${outage}"${quoteStepTitle(step, operation)}" in ${region} is paused: ${withFullStop(quoteText(shown))}${formatPauseDeadline(operation, state)}`,
-    `• *Retry* ${formatRetryEffect(step, plan)}${first}`,
-    ...(skip === undefined ? [] : [`• *Skip* ${skip}`]),
+    `${outage}"${quoteStepTitle(step, operation)}" in ${region} is paused: ${withFullStop(quoteText(shortReason))}${formatPauseDeadline(operation, state)}`,
+    `• *Retry* ${formatRetryEffect(step, plan)}${threadHint}`,
+    ...(skipEffect === undefined ? [] : [`• *Skip* ${skipEffect}`]),
   ];
 }

@@ -42,22 +42,22 @@ import {
  * Returns the message of an operation, from the request to its end. In at most twelve lines, it says what happened,
  * what it means for users, and what the reader must decide. The thread has everything else (thread.ts).
  */
-export function renderRootMessage(stored: Operation, config: Config, now: string): Message {
-  const operation = withPendingPlan(stored);
+export function renderRootMessage(storedOperation: Operation, config: Config, now: string): Message {
+  const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
   const mentions = formatMentions(operation, config, phase);
   const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
-  const top = prependMentions(mentions, formatTopLines(operation, config, phase));
+  const topLines = prependMentions(mentions, formatTopLines(operation, config, phase));
   const next = formatNextDecisions(operation, phase);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
-    withClaims(section(top.join('\n')), getClaims(operation, phase)),
+    withClaims(section(topLines.join('\n')), getClaims(operation, phase)),
     ...renderPauseButtons(operation, phase),
     ...renderDecisionButtons(operation, phase),
     ...next.map((line) => context(line)),
     ...(phase.phase === 'ended' ? renderMoveBackButton(operation, now) : []),
     ...renderStepStrip(operation, phase),
-    context(formatFooter(operation, config, phase, now, countRows([...top, ...next]) > MAX_ROWS)),
+    context(formatFooter(operation, config, phase, now, countRows([...topLines, ...next]) > MAX_ROWS)),
   ];
   return {
     text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),
@@ -86,8 +86,8 @@ const prependMentions = (mentions: string, [first = '', ...rest]: readonly strin
 ];
 
 /** Returns the same in one line, for a terminal. */
-export function formatPlainSummary(stored: Operation, config: Config, now: string): string {
-  const operation = withPendingPlan(stored);
+export function formatPlainSummary(storedOperation: Operation, config: Config, now: string): string {
+  const operation = withPendingPlan(storedOperation);
   return unescapeMrkdwn(formatNotificationText(operation, config, getPhase(operation, config, now)));
 }
 
@@ -96,14 +96,14 @@ export function formatPlainSummary(stored: Operation, config: Config, now: strin
  * notification itself only counts what is left to do.
  */
 export function renderNotificationReply(
-  stored: Operation,
+  storedOperation: Operation,
   config: Config,
   now: string,
-  belowEnd: (operation: Operation) => readonly Block[],
+  renderEndBlocks: (operation: Operation) => readonly Block[],
 ): Message {
-  const operation = withPendingPlan(stored);
+  const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
-  if (phase.phase === 'asking') return renderApprovalReply(stored, config, now);
+  if (phase.phase === 'asking') return renderApprovalReply(storedOperation, config, now);
   const mentions = formatMentions(operation, config, phase);
   const text = truncateMrkdwn(
     formatNotificationText(operation, config, phase, mentions, collapseToDoList),
@@ -116,14 +116,14 @@ export function renderNotificationReply(
     text,
     blocks: [
       withClaims(section([title, ...lines].join('\n')), getClaims(operation, phase)),
-      ...(hasReport(operation) ? belowEnd(operation) : []),
+      ...(hasReport(operation) ? renderEndBlocks(operation) : []),
     ],
   };
 }
 
 /** Returns a later request for approval, as a reply. It reads like the first one, which may be far up by then. */
-export function renderApprovalReply(stored: Operation, config: Config, now: string): Message {
-  const operation = withPendingPlan(stored);
+export function renderApprovalReply(storedOperation: Operation, config: Config, now: string): Message {
+  const operation = withPendingPlan(storedOperation);
   const phase = getPhase(operation, config, now);
   const mentions = formatMentions(operation, config, phase);
   const title = `*${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan)}*`;
@@ -139,8 +139,10 @@ export function renderApprovalReply(stored: Operation, config: Config, now: stri
 }
 
 function collapseToDoList(lines: readonly string[]): readonly string[] {
-  const from = lines.indexOf(TO_DO_HEADING);
-  return from < 0 ? lines : [...lines.slice(0, from), `${lines.length - from - 1} things are left to do.`];
+  const headingIndex = lines.indexOf(TO_DO_HEADING);
+  return headingIndex < 0
+    ? lines
+    : [...lines.slice(0, headingIndex), `${lines.length - headingIndex - 1} things are left to do.`];
 }
 
 /** Returns the same lines for a notification, which does not render markup. */

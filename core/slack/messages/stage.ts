@@ -20,14 +20,16 @@ export function getApprovalStage({ plan, rounds, steps, request }: Operation): A
   const total = plans.some((candidate) => getRebuild(candidate)?.stale != null) ? 3 : 2;
   const readyAt = steps.get('preflight')?.startedAt;
   if (readyAt === undefined) {
-    const short = `*Approval ${getDeletion(plan) === undefined ? 1 : 2} of ${total}.* Users notice nothing yet.`;
+    const shortLine = `*Approval ${getDeletion(plan) === undefined ? 1 : 2} of ${total}.* Users notice nothing yet.`;
     const line =
-      getDeletion(plan) === undefined ? `*Approval 1 of ${total}: prepares ${plan.to}.* Users notice nothing.` : short;
-    return { line, short, isLast: false };
+      getDeletion(plan) === undefined
+        ? `*Approval 1 of ${total}: prepares ${plan.to}.* Users notice nothing.`
+        : shortLine;
+    return { line, short: shortLine, isLast: false };
   }
   // A question that is repeated with another plan says what has changed instead.
-  const [first, ...later] = rounds.filter(({ askedAt }) => askedAt >= readyAt);
-  if (first === undefined || later.length > 0) return undefined;
-  const short = `*Approval ${total} of ${total}: moves users.*`;
-  return { line: `${short} ${plan.to} is ready.`, short, isLast: true };
+  const [first, ...laterRounds] = rounds.filter(({ askedAt }) => askedAt >= readyAt);
+  if (first === undefined || laterRounds.length > 0) return undefined;
+  const shortLine = `*Approval ${total} of ${total}: moves users.*`;
+  return { line: `${shortLine} ${plan.to} is ready.`, short: shortLine, isLast: true };
 }

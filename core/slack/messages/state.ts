@@ -53,28 +53,28 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
   const paused = listPausedSteps(operation);
   const round = getCurrentRound(operation);
   const decision = round?.decision;
-  const open =
+  const quorumPhase =
     round === undefined || decision !== undefined
       ? undefined
       : quorumToPhase(evaluateQuorum(createBallot(config, operation), round, now), round);
   // People decide one thing at a time. An approval expires, so it comes before a pause in a parallel branch.
-  if (open?.phase === 'asking') return open;
-  const answer = decision ?? (open?.phase === 'decided' ? open : undefined);
+  if (quorumPhase?.phase === 'asking') return quorumPhase;
+  const answer = decision ?? (quorumPhase?.phase === 'decided' ? quorumPhase : undefined);
   const isClosing = answer?.what === 'declined' && getDeclineEffect(operation) === 'ends';
   if (paused.length > 0 && !isClosing) return { phase: 'paused', steps: paused };
   if (round === undefined && steps.length > 0 && !KIND_TRAITS[operation.plan.kind].needsApproval) {
     return { phase: 'running', steps: steps.filter(({ status }) => status === 'running') };
   }
-  if (decision === undefined) return open ?? { phase: 'starting' };
+  if (decision === undefined) return quorumPhase ?? { phase: 'starting' };
   // The work that people approved first has begun. If they are asked again in the middle, it goes on, unless a decline
   // ends it.
   const hasBegun = !isClosing && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
   if (decision.what === 'approved' || decision.what === 'not-needed' || hasBegun) {
     const running = steps.filter((step) => step.status === 'running' && step.step !== 'request-approval');
     // Preflight continues in the next round, so its end counts as well as a beginning.
-    const moved =
+    const hasProgressed =
       hasBegun || steps.some(({ startedAt, endedAt = '' }) => startedAt > decision.at || endedAt > decision.at);
-    return decision.what === 'approved' && running.length === 0 && !moved
+    return decision.what === 'approved' && running.length === 0 && !hasProgressed
       ? { phase: 'decided', what: 'approved', by: decision.by, at: decision.at }
       : { phase: 'running', steps: running };
   }
@@ -113,9 +113,9 @@ export const formatMentions = (people: Mentionable, max = 20): string =>
 
 /** Returns how a text for these people begins: with their mentions or names, or with nothing if there are none. */
 export function formatMentionPrefix(people: Mentionable, max?: number): string {
-  const who = formatMentions(people, max);
-  if (who === '') return '';
-  return who.endsWith('>') ? `${who} ` : `${who}: `;
+  const mentions = formatMentions(people, max);
+  if (mentions === '') return '';
+  return mentions.endsWith('>') ? `${mentions} ` : `${mentions}: `;
 }
 
 /** Returns how a text for the on-call group begins, or nothing if there is none. Slack resolves the group itself. */
@@ -124,16 +124,16 @@ export const mentionOnCall = ({ slack: { onCallGroup } }: Config): string =>
 
 /** Returns the people who must act now. At the end, returns those who asked and approved. */
 export function listPeopleToNotify(operation: Operation, config: Config, phase: Phase): readonly Identity[] {
-  const asking = findOpenApproval(phase);
+  const openApproval = findOpenApproval(phase);
   if (phase.phase === 'paused') return listEligibleApprovers(config, operation);
-  if (asking !== undefined) return listPendingApprovers(operation, config, asking.round);
+  if (openApproval !== undefined) return listPendingApprovers(operation, config, openApproval.round);
   if (phase.phase !== 'ended') return [];
   if (isArmedRequest(operation)) return listEligibleApprovers(config, operation);
-  const involved = [
+  const involvedIds = [
     operation.request.requester,
     ...operation.rounds.flatMap(({ votes }) => votes.map((vote) => vote.identity)),
   ];
-  return listIdentities(config).filter(({ id }) => involved.includes(id));
+  return listIdentities(config).filter(({ id }) => involvedIds.includes(id));
 }
 
 export const formatPersonName = (config: Config, id: string): string => quoteText(formatNamesById(config, [id]), 80);
@@ -147,11 +147,11 @@ export const formatPersonNames = (config: Config, ids: readonly string[]): strin
 
 /** Returns when and how one person may decide alone, if muster.yaml allows it. */
 export function formatSoloOption(operation: Operation, round: ApprovalRound): readonly string[] {
-  const from = getSoloApprovalTime(getApprovalRule(operation), operation, round);
-  return from === undefined || getDeclineEffect(operation) !== 'ends'
+  const soloAllowedAt = getSoloApprovalTime(getApprovalRule(operation), operation, round);
+  return soloAllowedAt === undefined || getDeclineEffect(operation) !== 'ends'
     ? []
     : [
-        `From ${formatUtcTime(from)}, one approver can decide alone if no one answers: \`/dr approve-alone ${operation.application}\`.`,
+        `From ${formatUtcTime(soloAllowedAt)}, one approver can decide alone if no one answers: \`/dr approve-alone ${operation.application}\`.`,
       ];
 }
 

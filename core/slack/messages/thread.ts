@@ -69,11 +69,11 @@ export function buildThreadUpdate(
     const line = formatEvent(event, operation, config);
     return line === undefined ? [] : `${formatSlackDateTime(event.at)} ${line}`.split('\n');
   });
-  const upTo = {
+  const nextCursor = {
     opSeq: Math.max(cursor.opSeq, ...events.map((event) => event.seq)),
     voteSeq: Math.max(cursor.voteSeq, ...votes.map((event) => event.seq)),
   };
-  if (KIND_TRAITS[operation.plan.kind].isInternal) return { lines: [], notification: undefined, cursor: upTo };
+  if (KIND_TRAITS[operation.plan.kind].isInternal) return { lines: [], notification: undefined, cursor: nextCursor };
   const shouldNotify = ({ at }: LedgerEvent): boolean =>
     rootMessageState !== undefined && Date.parse(at) > rootMessageState.posted_ms;
   const notifyingEvent =
@@ -86,7 +86,7 @@ export function buildThreadUpdate(
   return {
     lines,
     notification: notifyingEvent && { seq: notifyingEvent.seq, shouldNotify: shouldNotify(notifyingEvent) },
-    cursor: upTo,
+    cursor: nextCursor,
   };
 }
 
@@ -172,8 +172,8 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
       return `*${quoteStepTitle(event.data.step, operation)}:* ${event.data.choice} by ${formatPersonName(config, event.data.by)}`;
     case 'approval-paged': {
       const { round, stage, stages, why } = event.data;
-      const which = `${stage} of ${stages}${round === 1 ? '' : `, round ${round}`}`;
-      return `*Muster paged the approvers* (${which}): ${quoteText(why, 300)}`;
+      const stageText = `${stage} of ${stages}${round === 1 ? '' : `, round ${round}`}`;
+      return `*Muster paged the approvers* (${stageText}): ${quoteText(why, 300)}`;
     }
     case 'approval-page-failed':
       return `Muster could not send page ${event.data.stage}: ${quoteText(event.data.error, 300)}. *Call the approvers by phone.*`;
@@ -269,58 +269,58 @@ const humanizeCode = (code: string): string => quoteText(code.replaceAll('-', ' 
 
 function formatApprovalRequested({ why, deadline, round, planHash }: EventData['approval-asked']): string {
   const what = why === null ? 'Approval is needed' : '*Approval is needed again*';
-  const because = why === null ? '' : ` Why: ${quoteText(why, 500).replace(/\.$/, '')}.`;
-  return `${what} until ${formatSlackDateTime(deadline)} (round ${round}, plan \`${planHash.slice(0, 12)}\`).${because}`;
+  const reasonText = why === null ? '' : ` Why: ${quoteText(why, 500).replace(/\.$/, '')}.`;
+  return `${what} until ${formatSlackDateTime(deadline)} (round ${round}, plan \`${planHash.slice(0, 12)}\`).${reasonText}`;
 }
 
 /** Returns the full plan of the first round. For a later one, returns the differences from the round before. */
 function formatPlanDiff(operation: Operation, number: number): readonly string[] {
-  const [before, round] = [number - 1, number].map((roundNumber) =>
+  const [previousRound, round] = [number - 1, number].map((roundNumber) =>
     operation.rounds.find(({ round }) => round === roundNumber),
   );
   if (round === undefined) return [];
   const formatRound = ({ plan, facts }: Pick<Operation, 'plan' | 'facts'>): readonly string[] =>
     formatPlanLines({ ...operation, plan, facts });
-  if (before === undefined) return formatRound(round);
-  const known = new Set(formatRound(before));
-  const changed = formatRound(round).filter((line) => !known.has(line));
-  return changed.length === 0 ? [] : [`*Changed in the plan since round ${number - 1}:*`, ...changed];
+  if (previousRound === undefined) return formatRound(round);
+  const previousLines = new Set(formatRound(previousRound));
+  const changedLines = formatRound(round).filter((line) => !previousLines.has(line));
+  return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${number - 1}:*`, ...changedLines];
 }
 
 function formatRollback({ done, left }: Adjustments): string {
   const restored = done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
   const formatAdjustments = (adjustments: typeof left): string =>
     adjustments.map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300)).join('; ');
-  const [missing, held] = [
+  const [failedText, heldBackText] = [
     formatAdjustments(left.filter((adjustment) => !isRefusedByGuard(adjustment))),
     formatAdjustments(left.filter(isRefusedByGuard)),
   ];
-  const waiting = held === '' ? '' : ` *Not safe yet*, so Muster waits: ${held}.`;
-  return `${restored === '' ? 'Nothing was rolled back' : `Rolled back: ${restored}`}.${missing === '' ? '' : ` *NOT rolled back, check this yourself:* ${missing}.`}${waiting}`;
+  const waitingNote = heldBackText === '' ? '' : ` *Not safe yet*, so Muster waits: ${heldBackText}.`;
+  return `${restored === '' ? 'Nothing was rolled back' : `Rolled back: ${restored}`}.${failedText === '' ? '' : ` *NOT rolled back, check this yourself:* ${failedText}.`}${waitingNote}`;
 }
 
 function formatVote(data: EventData['vote'], at: string, operation: Operation, config: Config): string {
-  const who = data.identity === null ? `<@${data.slackUser}>` : formatPersonName(config, data.identity);
+  const voter = data.identity === null ? `<@${data.slackUser}>` : formatPersonName(config, data.identity);
   const isConfirmed = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
   const what = `${isConfirmed ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
   const why = data.reason === undefined || data.reason === '' ? '' : `: ${quoteText(data.reason, 400)}`;
   const round = operation.rounds.find((r) => r.round === data.round);
   if (data.accepted && round !== undefined && isVoteTooLate(data.choice, at, round))
-    return `${who}: ${what} was not counted: it came too late`;
+    return `${voter}: ${what} was not counted: it came too late`;
   if (data.choice === 'armed') {
-    const held = `*${formatHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
-    return `${formatMentions(listEligibleApprovers(config, operation))} ${data.accepted ? '*Muster approved it by itself*, because no one declined' : held}`;
+    const heldBackText = `*${formatHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
+    return `${formatMentions(listEligibleApprovers(config, operation))} ${data.accepted ? '*Muster approved it by itself*, because no one declined' : heldBackText}`;
   }
   if (data.accepted && data.choice === 'extend') {
-    return `${who} *extended* round ${data.round} by ${EXTENSION_MINUTES} minutes; its deadline is now ${formatSlackDateTime(round?.deadline ?? '')}`;
+    return `${voter} *extended* round ${data.round} by ${EXTENSION_MINUTES} minutes; its deadline is now ${formatSlackDateTime(round?.deadline ?? '')}`;
   }
   if (data.accepted && data.choice === 'approve-alone') {
-    return `${formatMentions(listEligibleApprovers(config, operation))} *${who} DECIDED ALONE*, because no one else answered (round ${data.round})${why}. Until the point of no return \`/dr abort ${operation.application}\` stops it`;
+    return `${formatMentions(listEligibleApprovers(config, operation))} *${voter} DECIDED ALONE*, because no one else answered (round ${data.round})${why}. Until the point of no return \`/dr abort ${operation.application}\` stops it`;
   }
   return data.accepted
-    ? `${who}: *${what}* (round ${data.round})${why}`
+    ? `${voter}: *${what}* (round ${data.round})${why}`
     : truncateMrkdwn(
-        `${who}: ${what} was not counted (${humanizeCode(data.refusal ?? 'refused')})${why}`,
+        `${voter}: ${what} was not counted (${humanizeCode(data.refusal ?? 'refused')})${why}`,
         SLACK_LIMITS.section,
       );
 }

@@ -25,9 +25,9 @@ export interface UndeliveredRequest {
 
 /** Tells the channel about a request that had no answer: who sent what and when, what it means, and what to do. */
 export function renderUndeliveredMessage(request: UndeliveredRequest): Message {
-  const who = /^[UW][A-Z0-9]{1,20}$/.test(request.slackUser) ? `<@${request.slackUser}>` : 'a person';
+  const sender = /^[UW][A-Z0-9]{1,20}$/.test(request.slackUser) ? `<@${request.slackUser}>` : 'a person';
   const text = [
-    `*NOT CARRIED OUT:* ${who} sent ${escapeInline(truncateText(request.what, 200))} at ${formatSlackDateTime(request.at)}${request.operation === undefined ? '' : ` for \`${quoteText(request.operation, 120)}\``}.`,
+    `*NOT CARRIED OUT:* ${sender} sent ${escapeInline(truncateText(request.what, 200))} at ${formatSlackDateTime(request.at)}${request.operation === undefined ? '' : ` for \`${quoteText(request.operation, 120)}\``}.`,
     request.ran
       ? `Muster failed while it handled this (${quoteText(request.error, 300) || 'no reason given'}). It may have had an effect.`
       : 'Muster never started on it. Nothing was changed.',

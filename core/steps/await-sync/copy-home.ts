@@ -45,11 +45,11 @@ export function findCopyGap(
   const createCommand = formatJobCommand(source, { region: from, account, owner: operation, since });
   const gaps = listCopyFaults(bucket).filter((fault) => lacksObjects(fault) && fault.kind !== 'failed');
   if (gaps.length > 0) {
-    const restore = gaps.some(({ kind }) => kind === 'archive')
+    const restoreHint = gaps.some(({ kind }) => kind === 'archive')
       ? ' No job replaces archived copies: restore them.'
       : '';
     return {
-      why: `${formatFaults(gaps)}, so ${to} lacks new objects.${restore} Run the first command in the thread: it adds a rule, whose role must be allowed to use the KMS keys of both buckets. Wait 5 minutes until S3 applies it, run the second command, then press Retry`,
+      why: `${formatFaults(gaps)}, so ${to} lacks new objects.${restoreHint} Run the first command in the thread: it adds a rule, whose role must be allowed to use the KMS keys of both buckets. Wait 5 minutes until S3 applies it, run the second command, then press Retry`,
       commands: [formatRuleCommand(bucket, from, olderObjects?.replicaKey ?? 'REPLICA_KEY_ARN'), createCommand],
     };
   }

@@ -24,9 +24,9 @@ const METRIC_DELAY_MINUTES = 2;
 export function describeRecentClients(clients: ConnectionSamples): string | undefined {
   const recent = clients.filter(({ age_s }) => age_s <= (IDLE_MINUTES + METRIC_DELAY_MINUTES) * 60);
   const peak = Math.max(0, ...recent.map(({ count }) => count));
-  const last = recent.find(({ count }) => count > 0);
-  if (last !== undefined) {
-    return `up to ${peak} client${peak === 1 ? ' was' : 's were'} connected in the last ${IDLE_MINUTES} minutes, the last ${formatDuration(Math.max(60, Math.round(last.age_s / 60) * 60))} ago`;
+  const lastConnected = recent.find(({ count }) => count > 0);
+  if (lastConnected !== undefined) {
+    return `up to ${peak} client${peak === 1 ? ' was' : 's were'} connected in the last ${IDLE_MINUTES} minutes, the last ${formatDuration(Math.max(60, Math.round(lastConnected.age_s / 60) * 60))} ago`;
   }
   return recent.length >= IDLE_MINUTES - METRIC_DELAY_MINUTES
     ? undefined
@@ -100,8 +100,8 @@ function findSnapshotBlocker(
   operation: Operation,
 ): string | undefined {
   if (snapshot === undefined) return 'its snapshot is not there';
-  const fault = findSnapshotProblem(snapshot, home, operation);
-  if (fault !== undefined) return fault;
+  const problem = findSnapshotProblem(snapshot, home, operation);
+  if (problem !== undefined) return problem;
   if (snapshot.status !== 'available') return `the snapshot ${snapshot.id} is ${snapshot.status}`;
   return snapshot.encrypted === true && keyState !== 'Enabled'
     ? `the key of the snapshot ${snapshot.id} is ${keyState ?? 'unknown'}: it could not be restored`

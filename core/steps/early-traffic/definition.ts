@@ -56,8 +56,8 @@ function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefi
   const { method } = database;
   if (!app.traffic.early) return 'muster.yaml says traffic.early: false';
   if (oneRegion !== undefined) return 'users move when nothing writes in the old region any more';
-  const isMoved = forced ? method === 'failover' || method === 'detach' : method === 'switchover';
-  if (!isMoved) return 'users are served at home until the writer moves';
+  const movesWriter = forced ? method === 'failover' || method === 'detach' : method === 'switchover';
+  if (!movesWriter) return 'users are served at home until the writer moves';
   if (hasMaintenancePage({ forced }, app)) return undefined;
   const obstacle = getDatabaseRules(app).findEarlyObstacle(forced);
   if (obstacle !== undefined) return obstacle;

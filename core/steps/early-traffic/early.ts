@@ -46,8 +46,8 @@ export function findPendingEarlyCondition(
   const scaleOut = steps.get('scale-out');
   const isSkipped = [scaleOut, steps.get('own-capacity')].some((step) => step?.outcome === 'skipped');
   if (scaleOut?.status !== 'done' || isSkipped) return 'the standby is still scaling out';
-  const own = findOwnCapacityBlocker(operation);
-  if (own !== undefined) return own;
+  const ownCapacityBlocker = findOwnCapacityBlocker(operation);
+  if (ownCapacityBlocker !== undefined) return ownCapacityBlocker;
   const { database } = plan;
   if (observed === undefined) return 'the database was not seen';
   // AWS can still cancel an accepted move before that (RDS API reference, FailoverState: `pending` is being verified).
@@ -73,9 +73,10 @@ export function getEarlyRoutingState({
 }: Operation): 'away' | 'home-again' | undefined {
   const acted = steps.get('early-traffic')?.acted ?? [];
   if (acted.length === 0 || steps.has('switch-traffic')) return undefined;
-  const done = [...(undone?.done ?? []), ...(homeRestored?.done ?? [])];
+  const restoredResources = [...(undone?.done ?? []), ...(homeRestored?.done ?? [])];
   const isBack = acted.every(
-    ({ change }) => change !== undefined && done.some(({ resource }) => isSameResource(resource, change.resource)),
+    ({ change }) =>
+      change !== undefined && restoredResources.some(({ resource }) => isSameResource(resource, change.resource)),
   );
   return isBack ? 'home-again' : 'away';
 }

@@ -45,8 +45,8 @@ export const fence: StepDefinition<'fence', FenceData> = {
     const note = plan.forced
       ? `${listenerNote}sets ${plan.from} to 0, best effort: what does not answer is not fenced; it is tried again every minute until ${until}`
       : planned;
-    const close = listeners.length === 0 ? [] : ['elasticloadbalancing:CreateRule'];
-    return mutating(plan.from, [...close, ...listFenceCalls(services)], note);
+    const closeCalls = listeners.length === 0 ? [] : ['elasticloadbalancing:CreateRule'];
+    return mutating(plan.from, [...closeCalls, ...listFenceCalls(services)], note);
   },
 };
 

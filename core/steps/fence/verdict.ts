@@ -19,21 +19,24 @@ export interface FenceVerdict {
 
 /** Returns the newest verdict on home's fence, or undefined if this operation has none. */
 export function getLatestFenceVerdict(operation: Operation): FenceVerdict | undefined {
-  const later = operation.home.fence;
-  if (later !== undefined && later.at > (operation.home.openedAt ?? '')) return { ...later, later: true };
-  const tasks = getFenceStepVerdict(operation);
-  const workers = operation.steps.get('switch-workers');
+  const reconcilerVerdict = operation.home.fence;
+  if (reconcilerVerdict !== undefined && reconcilerVerdict.at > (operation.home.openedAt ?? ''))
+    return { ...reconcilerVerdict, later: true };
+  const stepVerdict = getFenceStepVerdict(operation);
+  const workersStep = operation.steps.get('switch-workers');
   if (
     operation.plan.forced &&
     mayWorkersRunAtHome(operation) &&
-    (tasks === undefined || isFenceConfirmed(tasks.fence))
+    (stepVerdict === undefined || isFenceConfirmed(stepVerdict.fence))
   ) {
     // Stopped tasks are not enough, because crons and consumers may work in both regions.
-    return { fence: 'unknown', detail: workers?.detail ?? '', at: workers?.endedAt ?? '', later: false };
+    return { fence: 'unknown', detail: workersStep?.detail ?? '', at: workersStep?.endedAt ?? '', later: false };
   }
   // Workers that were stopped after the tasks may have written until then.
-  const workersAt = workers?.outcome === 'not-needed' ? undefined : workers?.endedAt;
-  return tasks !== undefined && workersAt !== undefined && workersAt > tasks.at ? { ...tasks, at: workersAt } : tasks;
+  const workersAt = workersStep?.outcome === 'not-needed' ? undefined : workersStep?.endedAt;
+  return stepVerdict !== undefined && workersAt !== undefined && workersAt > stepVerdict.at
+    ? { ...stepVerdict, at: workersAt }
+    : stepVerdict;
 }
 
 /** Returns whether a worker at home was not seen disabled, or the step ended before it could check. */

@@ -28,13 +28,13 @@ const defineOwnStep = <Point extends OwnPoint>(
   describe: (plan, app) => {
     const step = findOwnStep(point, app, plan);
     if (step === undefined) return notApplicable(`muster.yaml has no steps.${point} for a ${plan.kind}`);
-    const more = `${step.undo ? '; undone if nothing moves' : ''}${effect === undefined ? '' : `; ${effect}`}`;
+    const noteSuffix = `${step.undo ? '; undone if nothing moves' : ''}${effect === undefined ? '' : `; ${effect}`}`;
     return step.function === undefined
-      ? readOnly(plan.to, `asks people "${step.ask}"${more}`)
+      ? readOnly(plan.to, `asks people "${step.ask}"${noteSuffix}`)
       : mutating(
           plan.to,
           ['lambda:Invoke'],
-          `your function ${step.function}, for up to ${step.within_minutes} min${more}`,
+          `your function ${step.function}, for up to ${step.within_minutes} min${noteSuffix}`,
         );
   },
 });

@@ -15,10 +15,10 @@ export function getAwsShare_s({ request, rounds, steps }: Operation, { since, un
   ];
   const until_ms = Date.parse(until);
   let at_ms = Math.max(Date.parse(since), Date.parse(request.requestedAt ?? since));
-  let own_ms = 0;
+  let musterWork_ms = 0;
   for (const [from, to = until] of [...waits.toSorted(([a], [b]) => a.localeCompare(b)), [until, until] as const]) {
-    own_ms += Math.max(0, Math.min(Date.parse(from), until_ms) - at_ms);
+    musterWork_ms += Math.max(0, Math.min(Date.parse(from), until_ms) - at_ms);
     at_ms = Math.max(at_ms, Date.parse(to));
   }
-  return Math.max(0, muster_s - Math.round(own_ms / 1000));
+  return Math.max(0, muster_s - Math.round(musterWork_ms / 1000));
 }

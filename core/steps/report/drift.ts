@@ -31,8 +31,10 @@ export function computeDrift(changes: readonly Change[], currentValues: Readonly
 
 export function isUnchanged(before: unknown, now: unknown): boolean {
   if (isCapacity(before) && isCapacity(now)) return isSameCapacity(before, now);
-  const [was, is] = [getWriter(before), getWriter(now)];
-  return was !== undefined || is !== undefined ? was === is : normalizeState(before) === normalizeState(now);
+  const [writerBefore, writerNow] = [getWriter(before), getWriter(now)];
+  return writerBefore !== undefined || writerNow !== undefined
+    ? writerBefore === writerNow
+    : normalizeState(before) === normalizeState(now);
 }
 
 const isCapacity = (value: unknown): value is Capacity =>

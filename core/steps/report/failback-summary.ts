@@ -14,12 +14,12 @@ import { snapshotStale } from '../snapshot-stale/definition.ts';
  * one is the move away. Empty if `operation` is not a return. Pure.
  */
 export function listOperationsSinceMove(newestFirst: readonly Operation[], operation: Operation): readonly Operation[] {
-  const before = newestFirst.slice(newestFirst.findIndex(({ id }) => id === operation.id) + 1);
+  const earlierOperations = newestFirst.slice(newestFirst.findIndex(({ id }) => id === operation.id) + 1);
   const { from, to } = operation.plan;
-  const away = before.findIndex(
+  const away = earlierOperations.findIndex(
     (earlier) => earlier.plan.from === to && earlier.plan.to === from && mayHaveMovedApplication(earlier),
   );
-  return away === -1 ? [] : before.slice(0, away + 1).toReversed();
+  return away === -1 ? [] : earlierOperations.slice(0, away + 1).toReversed();
 }
 
 /** Returns whether the region that was left does not follow the new writer yet, as far as the ledger tells. */
@@ -36,10 +36,10 @@ export const getAwaySince = ({ steps, ended, request: { draftedAt } }: Operation
  */
 export function summarizeFailback(
   operation: Operation,
-  since: readonly Operation[],
-  data: readonly StoreLoss[] | undefined,
+  operationsSinceMove: readonly Operation[],
+  storeLosses: readonly StoreLoss[] | undefined,
 ): readonly string[] {
-  const [away] = since;
+  const [away] = operationsSinceMove;
   const report = away?.ended?.report;
   if (away === undefined) return [];
   const from = report?.noStandbySince ?? undefined;
@@ -48,24 +48,24 @@ export function summarizeFailback(
     from === undefined || until === undefined
       ? 'No time without a standby is known'
       : `Without a standby for ${formatDuration(Math.max(0, secondsBetween(from, until)))}: ${formatUtc(from)} until ${formatUtc(until)}`,
-    `Lost on the way home: ${formatFailbackLoss(operation, data)}. Lost when ${away.plan.from} was left (\`${away.id}\`): ${formatPromoteLoss(away)}`,
+    `Lost on the way home: ${formatFailbackLoss(operation, storeLosses)}. Lost when ${away.plan.from} was left (\`${away.id}\`): ${formatPromoteLoss(away)}`,
     formatRescue(operation, away),
   ];
 }
 
 /** Returns when the region that was left was first seen to follow again. */
 function findResyncTime({ steps, notes }: Operation, { home: { fenceLifted } }: Operation): string | undefined {
-  const lifted = fenceLifted?.cause === 'rejoined' ? fenceLifted.at : undefined;
-  const noted = notes.find(({ step }) => step === 'await-sync')?.at ?? steps.get('await-sync')?.endedAt;
-  return [lifted, noted].filter((at) => at !== undefined).toSorted()[0];
+  const rejoinedAt = fenceLifted?.cause === 'rejoined' ? fenceLifted.at : undefined;
+  const syncedAt = notes.find(({ step }) => step === 'await-sync')?.at ?? steps.get('await-sync')?.endedAt;
+  return [rejoinedAt, syncedAt].filter((at) => at !== undefined).toSorted()[0];
 }
 
-function formatFailbackLoss({ plan }: Operation, data: readonly StoreLoss[] | undefined): string {
-  const storesText = formatStoreLosses(data);
+function formatFailbackLoss({ plan }: Operation, storeLosses: readonly StoreLoss[] | undefined): string {
+  const storesText = formatStoreLosses(storeLosses);
   if (storesText !== '') return storesText;
   const { whyComplete } = getMoveRules(plan);
   if (whyComplete !== null) return `nothing, ${whyComplete}`;
-  return data === undefined ? `not measured, ${NO_STORE_REASON}` : 'nothing';
+  return storeLosses === undefined ? `not measured, ${NO_STORE_REASON}` : 'nothing';
 }
 
 function formatPromoteLoss({ plan, ended }: Operation): string {
@@ -82,11 +82,11 @@ function formatRescue(operation: Operation, away: Operation): string {
   const stale = getMoveRules(away.plan).mayRescueWrites ? undefined : getStepData(operation, snapshotStale)?.snapshot;
   if (stale != null) return `Kept: the snapshot ${stale} in ${away.plan.from}, with all that the old database had`;
   if (!away.plan.forced) return 'No snapshot was kept, and none is needed';
-  const kept =
+  const keptSnapshot =
     getStepData(operation, rescueSnapshot)?.copy ??
     (away.home.rescue?.state === 'kept' ? away.home.rescue.snapshot : null);
   const { from } = away.plan;
-  return kept === null
+  return keptSnapshot === null
     ? `No snapshot of what only the old writer had is kept so far; Muster says in the thread of \`${away.id}\` when one comes`
-    : `Kept: the snapshot ${kept} in ${from}, with the writes that were not replicated. Delete it when you no longer need what was written there before ${formatUtc(away.request.draftedAt)}`;
+    : `Kept: the snapshot ${keptSnapshot} in ${from}, with the writes that were not replicated. Delete it when you no longer need what was written there before ${formatUtc(away.request.draftedAt)}`;
 }

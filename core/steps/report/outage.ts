@@ -40,16 +40,20 @@ export function measureOutage(operation: Operation, watchRecords: WatchRecords =
   if (until == null || outageStart === undefined || until < outageStart.since) return null;
   const { since, bound } = outageStart;
   const isUpperBound = bound === 'at-most';
-  const later = observed.filter(({ at }) => at >= since);
-  const end = isUpperBound ? until : getLastKnownDown(operation, later, outageStart, until);
-  const served = isUpperBound
-    ? listCertainlyServed(operation, later)
-    : listServedSpans(operation, later, outageStart, end);
+  const duringOutage = observed.filter(({ at }) => at >= since);
+  const end = isUpperBound ? until : getLastKnownDown(operation, duringOutage, outageStart, until);
+  const servedSpans = isUpperBound
+    ? listCertainlyServed(operation, duringOutage)
+    : listServedSpans(operation, duringOutage, outageStart, end);
   const isNoticed = bound === 'seen' && watchRecords.notifiedAt !== undefined && watchRecords.notifiedAt >= since;
   const outage = {
     ...outageStart,
     until,
-    ...splitOutage(operation, { since, until: end, served }, isNoticed ? watchRecords.notifiedAt : undefined),
+    ...splitOutage(
+      operation,
+      { since, until: end, served: servedSpans },
+      isNoticed ? watchRecords.notifiedAt : undefined,
+    ),
   };
   return { ...outage, aws_s: getAwsShare_s(operation, outage) };
 }
@@ -85,10 +89,10 @@ export function findOutageStart(
     const isLostMeanwhile = plan.forced && !request.choices.some((choice) => choice.plan.forced);
     if (isLostMeanwhile) return { since: interruptedAt, bound: 'seen' };
     // An outage between the plan and the first change counts too, from the observation before it.
-    const earlier = observed.find(
+    const earlierOutage = observed.find(
       (observation, index) => index > draftIndex && observation.at < interruptedAt && isOutage(observation),
     );
-    const since = earlier && new Date(Date.parse(earlier.at) - OBSERVATION_INTERVAL_MS).toISOString();
+    const since = earlierOutage && new Date(Date.parse(earlierOutage.at) - OBSERVATION_INTERVAL_MS).toISOString();
     return { since: since ?? interruptedAt, bound: 'at-most' };
   }
   const lastServedIndex = observed.findLastIndex((observation, index) => index < outageIndex && !isOutage(observation));
@@ -116,20 +120,20 @@ function getLastKnownDown(
   const isRoutedEarlier = newest?.routedTo.includes(plan.to) === true || traffic?.outcome !== 'done';
   const ready_ms = Date.parse(traffic?.endedAt ?? until) - ROUTING_DETECTION_DELAY_MS;
   const writable_ms = Date.parse(steps.get('promote-database')?.endedAt ?? since) - ROUTING_DETECTION_DELAY_MS;
-  const known_ms = [
+  const lowerBounds_ms = [
     Date.parse(observed.findLast(isOutage)?.at ?? since),
     // An estimate takes the likely end, and a lower bound the earliest.
     isRoutedEarlier && bound === 'at-least' ? ready_ms - OBSERVATION_INTERVAL_MS : ready_ms,
     steps.get('promote-database')?.outcome === 'done' ? writable_ms : 0,
   ];
-  return new Date(Math.min(Math.max(...known_ms), Date.parse(until))).toISOString();
+  return new Date(Math.min(Math.max(...lowerBounds_ms), Date.parse(until))).toISOString();
 }
 
 /** Returns the time between the end of an earlier outage and Muster's first change, which an upper bound leaves out. */
 function listCertainlyServed(operation: Operation, observed: readonly UsersObserved[]): readonly Span[] {
   const [interruptedAt = ''] = listInterruptions(operation);
-  const before = observed.filter(({ at }) => at < interruptedAt);
-  const recovery = before[before.findLastIndex(isOutage) + 1];
+  const beforeInterruption = observed.filter(({ at }) => at < interruptedAt);
+  const recovery = beforeInterruption[beforeInterruption.findLastIndex(isOutage) + 1];
   return recovery === undefined ? [] : [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(interruptedAt) }];
 }
 

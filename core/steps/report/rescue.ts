@@ -8,10 +8,10 @@ import { promoteDatabase } from '../promote-database/definition.ts';
 /** Returns the writes that a forced failover left behind. `copy` is one that a failback has made. */
 export function findRescue(operation: Operation, copy: string | null): Rescue | undefined {
   const { id, home, plan, steps } = operation;
-  const by = getStepData(operation, promoteDatabase)?.by;
+  const method = getStepData(operation, promoteDatabase)?.by;
   const outcome = steps.get('promote-database')?.outcome;
   // Aurora takes this snapshot only in a managed failover.
-  const hasFailedOver = (outcome === 'done' || outcome === 'adopted') && by !== 'detach' && by !== 'switchover';
+  const hasFailedOver = (outcome === 'done' || outcome === 'adopted') && method !== 'detach' && method !== 'switchover';
   const state = home.rescue?.state;
   if (!getMoveRules(plan).mayRescueWrites) return undefined;
   if (!plan.forced || !mayHaveMovedApplication(operation) || !hasFailedOver || state === 'deleted') return undefined;

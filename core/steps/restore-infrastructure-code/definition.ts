@@ -11,17 +11,17 @@ export const restoreInfrastructureCode: StepDefinition<'restore-infrastructure-c
   side: 'to',
   permissions: ['plan-infrastructure-code'],
   describe: ({ to }, app) => {
-    const variables = listCodeVariables(app, to).length;
-    const plans = app.infrastructureCode?.plans.length ?? 0;
-    if (plans > 0) {
+    const variableCount = listCodeVariables(app, to).length;
+    const planCount = app.infrastructureCode?.plans.length ?? 0;
+    if (planCount > 0) {
       return mutating(
         to,
         ['codebuild:StartBuild'],
-        `plans of ${formatCount(plans, 'stack')}, which change nothing: only "no changes" passes`,
+        `plans of ${formatCount(planCount, 'stack')}, which change nothing: only "no changes" passes`,
       );
     }
-    return variables === 0
+    return variableCount === 0
       ? notApplicable('no infrastructure code is configured (infrastructureCode)')
-      : readOnly(to, `asks people to set ${variables} variables of the infrastructure code`);
+      : readOnly(to, `asks people to set ${variableCount} variables of the infrastructure code`);
   },
 };

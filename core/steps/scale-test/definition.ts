@@ -8,8 +8,8 @@ type Services = Pick<ApplicationConfig, 'services'>;
 
 /** Returns the services behind the load balancer. If muster.yaml names no target group, any of them may be. */
 function listLoadBalancedServices({ services }: Services): Services['services'] {
-  const balanced = services.filter(({ standby }) => standby.targetGroupArn !== undefined);
-  return balanced.length > 0 ? balanced : services;
+  const loadBalanced = services.filter(({ standby }) => standby.targetGroupArn !== undefined);
+  return loadBalanced.length > 0 ? loadBalanced : services;
 }
 
 /** Returns the names of the services behind the load balancer that run no task while the region stands by. */

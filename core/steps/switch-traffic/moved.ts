@@ -23,10 +23,11 @@ export const hasRecordsLeft = (operation: Operation): boolean =>
  * nothing. Pure.
  */
 export function findLastMove(newestFirst: readonly Operation[]): Topology['moved'] {
-  const last = findDecidingOperation(newestFirst.filter(({ plan }) => isMove(plan)));
+  const lastMove = findDecidingOperation(newestFirst.filter(({ plan }) => isMove(plan)));
   // The reconciler saw users at home again, so another tool has moved them back.
-  if (last?.ended?.outcome !== 'succeeded' || last.home.fenceLifted?.cause === 'users-led-back') return undefined;
-  return { to: last.plan.to, hasRecordsLeft: hasRecordsLeft(last) };
+  if (lastMove?.ended?.outcome !== 'succeeded' || lastMove.home.fenceLifted?.cause === 'users-led-back')
+    return undefined;
+  return { to: lastMove.plan.to, hasRecordsLeft: hasRecordsLeft(lastMove) };
 }
 
 /** The reconciler has seen the pin hold. */

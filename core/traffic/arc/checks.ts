@@ -27,7 +27,7 @@ import { listControlProblems } from './rules.ts';
  */
 const MAX_IN_MAINTENANCE = 2;
 
-const answer = v.pipe(
+const ControlStateResponse = v.pipe(
   v.object({ RoutingControlState: v.string() }),
   v.transform(({ RoutingControlState }) => RoutingControlState),
 );
@@ -48,16 +48,16 @@ const routingControls: ReadinessCheck = {
     if (isClusterUnreachable(answers)) {
       return [fail('no-endpoint', 'no endpoint of the routing controls answers', COMPARE_ENDPOINTS_FIX)];
     }
-    const faults = listEndpointProblems(endpoints, answers);
-    const silent = faults.filter(({ isRefusal }) => !isRefusal).map(({ endpoint }) => endpoint);
-    const fewEndpointsText = `${silent.length} of ${endpoints.length} endpoints of the routing controls do not answer: ${silent.join(', ')}`;
+    const problems = listEndpointProblems(endpoints, answers);
+    const silentEndpoints = problems.filter(({ isRefusal }) => !isRefusal).map(({ endpoint }) => endpoint);
+    const fewEndpointsText = `${silentEndpoints.length} of ${endpoints.length} endpoints of the routing controls do not answer: ${silentEndpoints.join(', ')}`;
     return [
       ...(await checkEach([...SIDES.entries()], async ([index, side]) => {
-        const best = pickBestResponse(answers[index] ?? []);
-        if (best?.ok === false) throw best.error;
-        return pass(`the routing control of ${app[side]} is ${best?.state}`);
+        const bestResponse = pickBestResponse(answers[index] ?? []);
+        if (bestResponse?.ok === false) throw bestResponse.error;
+        return pass(`the routing control of ${app[side]} is ${bestResponse?.state}`);
       })),
-      ...faults.flatMap(({ endpoint, why, isRefusal }) =>
+      ...problems.flatMap(({ endpoint, why, isRefusal }) =>
         isRefusal
           ? [
               warn(
@@ -68,7 +68,9 @@ const routingControls: ReadinessCheck = {
             ]
           : [],
       ),
-      ...(silent.length > MAX_IN_MAINTENANCE ? [warn('few-endpoints', fewEndpointsText, COMPARE_ENDPOINTS_FIX)] : []),
+      ...(silentEndpoints.length > MAX_IN_MAINTENANCE
+        ? [warn('few-endpoints', fewEndpointsText, COMPARE_ENDPOINTS_FIX)]
+        : []),
     ];
   },
 };
@@ -85,7 +87,7 @@ async function readControlState(
       region: parseArcEndpointRegion(endpoint),
       endpoint,
       input: { RoutingControlArn },
-      answer,
+      answer: ControlStateResponse,
       missing: {
         what: `there is no routing control ${RoutingControlArn}`,
         fix: `fix traffic.controls.${side} or traffic.endpoints in muster.yaml`,

@@ -52,11 +52,12 @@ export function listControlProblems(
   sets: readonly RecordSetSummary[],
 ): readonly RecordSetProblem[] {
   const findSetTo = ({ target }: TrafficConfig['home']) => sets.find((set) => set.target === normalizeHostName(target));
-  const faults: RecordSetProblem[] = [];
-  if (findSetTo(standby) === undefined) faults.push({ says: `no record set leads to ${standby.target}`, stops: true });
+  const problems: RecordSetProblem[] = [];
+  if (findSetTo(standby) === undefined)
+    problems.push({ says: `no record set leads to ${standby.target}`, stops: true });
   if (findSetTo(home) !== undefined && findSetTo(home)?.healthCheckId === undefined) {
     const says = `the record set to ${home.target} has no health check, which its routing control would switch off`;
-    faults.push({ says, stops: true });
+    problems.push({ says, stops: true });
   }
-  return faults;
+  return problems;
 }

@@ -11,7 +11,7 @@ const Zone = v.object({
   Name: v.string(),
   Features: v.optional(v.object({ AcceleratedRecoveryStatus: v.optional(v.string()) }), {}),
 });
-const answer = v.pipe(
+const ZoneResponse = v.pipe(
   v.object({ HostedZone: Zone }),
   v.transform(({ HostedZone }) => HostedZone),
 );
@@ -27,7 +27,7 @@ const acceleratedRecovery: ReadinessCheck = {
       action: 'route53:GetHostedZone',
       region: 'us-east-1',
       input: { Id },
-      answer,
+      answer: ZoneResponse,
       missing: formatMissingZone(Id),
     });
     const status = Features.AcceleratedRecoveryStatus ?? 'DISABLED';
@@ -84,22 +84,22 @@ const routing: ReadinessCheck = {
     app.traffic.strategy === 'record' ? checkRouting(app.traffic, await readTrafficRecords(read, app)) : [],
 };
 
-export function checkRouting(traffic: RecordTraffic, all: readonly RecordSetSummary[]): readonly CheckOutcome[] {
+export function checkRouting(traffic: RecordTraffic, allSets: readonly RecordSetSummary[]): readonly CheckOutcome[] {
   const { record, routing: configured } = traffic;
-  const sets = listSetsOf(record, all).filter(({ type }) => type !== 'AAAA');
+  const sets = listSetsOf(record, allSets).filter(({ type }) => type !== 'AAAA');
   const foreignSets = listForeignSets(traffic, sets);
-  const found = findRouting(
+  const actualRouting = findRouting(
     sets.map((set) => ({ routing: set.routing, isCname: set.type === 'CNAME', isOwn: !foreignSets.includes(set) })),
   );
   // Left out, it says only that Route 53 does not choose among several sets.
-  if (sets.length === 0 || (configured === undefined && (sets.length === 1 || found === undefined))) return [];
-  if (found === configured) return [pass(`${record} has the routing ${configured}`)];
-  const what = `${record} has the routing ${found ?? sets[0]?.routing}, and traffic.routing is ${configured ?? 'left out'}`;
+  if (sets.length === 0 || (configured === undefined && (sets.length === 1 || actualRouting === undefined))) return [];
+  if (actualRouting === configured) return [pass(`${record} has the routing ${configured}`)];
+  const what = `${record} has the routing ${actualRouting ?? sets[0]?.routing}, and traffic.routing is ${configured ?? 'left out'}`;
   return [
     warn(
       'routing',
       what,
-      found === undefined ? 'remove traffic.routing' : `set traffic.routing: ${found} in muster.yaml`,
+      actualRouting === undefined ? 'remove traffic.routing' : `set traffic.routing: ${actualRouting} in muster.yaml`,
     ),
   ];
 }

@@ -36,8 +36,8 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
           : 'this plan leaves it as it is: users whom Route 53 sends there stay there';
         return `${formatRecordTarget(set)}. That is no load balancer of muster.yaml, and ${effect}.`;
       });
-      const where = from === ROUTE_53_REGION ? 'us-east-1, the region being left' : 'us-east-1';
-      const notice = `Traffic moves by a Route 53 record change: that control plane is in ${where}. If it is lost, the change waits: about 60 minutes where the zone has accelerated recovery.`;
+      const apiLocation = from === ROUTE_53_REGION ? 'us-east-1, the region being left' : 'us-east-1';
+      const notice = `Traffic moves by a Route 53 record change: that control plane is in ${apiLocation}. If it is lost, the change waits: about 60 minutes where the zone has accelerated recovery.`;
       return { warnings, notices: [notice], isDowntimeOpen: false };
     },
   }),

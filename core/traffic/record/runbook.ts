@@ -14,16 +14,16 @@ import type { RecordTraffic } from './rules.ts';
  */
 export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig, to: Side): TrafficRunbook {
   const { target, zoneId } = traffic[to];
-  const zone = `--region us-east-1 --hosted-zone-id ${traffic.hostedZoneId}`;
-  const list = `aws route53 list-resource-record-sets ${zone} --output json`;
+  const zoneArguments = `--region us-east-1 --hosted-zone-id ${traffic.hostedZoneId}`;
+  const listCommand = `aws route53 list-resource-record-sets ${zoneArguments} --output json`;
   return {
     commands: [
       formatAssignments({ SETS: buildSelectQuery(traffic, getOtherSide(to)) }),
       formatAssignments({ MOVED: buildChangeQuery(traffic, to) }),
       '# Keep records-before.json: the way back needs these record sets, with their health checks.',
-      `${list} --query "$SETS" | tee -a records-before.json`,
-      `${list} --query "{Changes:$SETS.$MOVED}" | grep -v ': null,$' > records-moved.json`,
-      `aws route53 change-resource-record-sets ${zone} --query ChangeInfo.Id --change-batch file://records-moved.json`,
+      `${listCommand} --query "$SETS" | tee -a records-before.json`,
+      `${listCommand} --query "{Changes:$SETS.$MOVED}" | grep -v ': null,$' > records-moved.json`,
+      `aws route53 change-resource-record-sets ${zoneArguments} --query ChangeInfo.Id --change-batch file://records-moved.json`,
     ],
     otherwise:
       'Route 53’s own API is in us-east-1: without an answer, try again. If the list is `[]`, no record set is left to move. If Route 53 refuses the change, make it in the console.',
@@ -49,8 +49,8 @@ const TARGET = '(AliasTarget.DNSName||ResourceRecords[0].Value)';
 const DROPPED = toJmesPathLiteral({ HealthCheckId: null, TTL: null, ResourceRecords: null, AliasTarget: null });
 
 function buildOwnSetsFilter(traffic: RecordTraffic): string {
-  const listed = listRecordNames(traffic).map((name) => `${escapeRecordName(name)}.`);
-  return `contains(${toJmesPathLiteral(listed)},Name)&&contains(${toJmesPathLiteral(['A', 'AAAA', 'CNAME'])},Type)`;
+  const absoluteNames = listRecordNames(traffic).map((name) => `${escapeRecordName(name)}.`);
+  return `contains(${toJmesPathLiteral(absoluteNames)},Name)&&contains(${toJmesPathLiteral(['A', 'AAAA', 'CNAME'])},Type)`;
 }
 
 /** Returns the expression for the columns that bash.ts reads. */
@@ -60,15 +60,15 @@ const buildRowsQuery = (traffic: RecordTraffic): string =>
 /** Returns the expression for the sets that move, by the rule of `shouldMoveSet` (core/aws/record-sets.ts). */
 function buildSelectQuery(traffic: RecordTraffic, from: Side): string {
   const names = listRecordNames(traffic).map(escapeRecordName);
-  const listed = names.map((name) => `${name}.`);
+  const absoluteNames = names.map((name) => `${name}.`);
   const sourceTarget = normalizeHostName(traffic[from].target);
   const region = parseLoadBalancerRegion(sourceTarget);
-  const marks = region === undefined ? [sourceTarget] : [`.${region}.elb.`, `.elb.${region}.`];
-  const moves = [
-    `!SetIdentifier&&!contains(${toJmesPathLiteral([...names, ...listed])},${TARGET})`,
-    ...marks.map((mark) => `contains(${TARGET},${toJmesPathLiteral(mark)})`),
+  const targetMarkers = region === undefined ? [sourceTarget] : [`.${region}.elb.`, `.elb.${region}.`];
+  const moveConditions = [
+    `!SetIdentifier&&!contains(${toJmesPathLiteral([...names, ...absoluteNames])},${TARGET})`,
+    ...targetMarkers.map((mark) => `contains(${TARGET},${toJmesPathLiteral(mark)})`),
   ];
-  return `ResourceRecordSets[?${buildOwnSetsFilter(traffic)}&&(${moves.join('||')})]`;
+  return `ResourceRecordSets[?${buildOwnSetsFilter(traffic)}&&(${moveConditions.join('||')})]`;
 }
 
 /**

@@ -7,10 +7,10 @@ type TrafficNames = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>
 
 /** Returns why Muster cannot write the record sets of these names, or undefined if it can. */
 export function findRecordProblem(traffic: TrafficNames, sets: readonly RecordSetSummary[]): string | undefined {
-  const faults = listRecordNames(traffic).flatMap(
+  const problems = listRecordNames(traffic).flatMap(
     (name) => findNameProblem(name, listSetsOf(name, sets), traffic) ?? [],
   );
-  return faults.length === 0 ? undefined : faults.join('; ');
+  return problems.length === 0 ? undefined : problems.join('; ');
 }
 
 /** Policies whose sets Muster cannot write. */
@@ -22,14 +22,16 @@ const UNSUPPORTED_POLICIES: Readonly<Record<string, string>> = {
 function findNameProblem(name: string, sets: readonly RecordSetSummary[], traffic: TrafficNames): string | undefined {
   const policySets = sets.filter(({ routing }) => routing !== undefined);
   if (policySets.length === 0) return undefined;
-  const listed = policySets.map(formatRecordSet).join(', ');
+  const setsText = policySets.map(formatRecordSet).join(', ');
   const unsupported = policySets.find(({ routing = '' }) => routing in UNSUPPORTED_POLICIES)?.routing;
   if (unsupported !== undefined)
-    return `the record sets of ${name} are of the kind ${unsupported}, and ${UNSUPPORTED_POLICIES[unsupported]} (${listed})`;
-  const isKnown = policySets.some(
+    return `the record sets of ${name} are of the kind ${unsupported}, and ${UNSUPPORTED_POLICIES[unsupported]} (${setsText})`;
+  const hasKnownTarget = policySets.some(
     ({ target }) => target === normalizeHostName(traffic.standby.target) || isAtHome(target, traffic),
   );
-  return isKnown ? undefined : `none of the record sets of ${name} leads to a load balancer of muster.yaml: ${listed}`;
+  return hasKnownTarget
+    ? undefined
+    : `none of the record sets of ${name} leads to a load balancer of muster.yaml: ${setsText}`;
 }
 
 /** Returns a fault if two names differ only in a region or side, and each leads to its own region. */
@@ -40,17 +42,17 @@ export function findRegionalNameProblem(
   const listNames = ({ target }: TrafficNames['home']): readonly string[] =>
     sets.filter((set) => set.routing === undefined && set.target === normalizeHostName(target)).map(({ name }) => name);
   for (const name of listNames(standby)) {
-    const twin = listNames(home).find(
+    const homeName = listNames(home).find(
       (other) => other !== name && removeLocationLabels(other) === removeLocationLabels(name),
     );
-    if (twin !== undefined)
-      return `${twin} and ${name} lead to one region each, and a region's own name never moves: keep only the names that users resolve in traffic.record and traffic.names`;
+    if (homeName !== undefined)
+      return `${homeName} and ${name} lead to one region each, and a region's own name never moves: keep only the names that users resolve in traffic.record and traffic.names`;
   }
   return undefined;
 }
 
 /** Returns the record sets that lead to no load balancer of muster.yaml, and to no other name of the application. */
 export function listForeignSets(traffic: TrafficNames, sets: readonly RecordSetSummary[]): readonly RecordSetSummary[] {
-  const own = [traffic.home.target, traffic.standby.target, ...listRecordNames(traffic)].map(normalizeHostName);
-  return sets.filter(({ target }) => !own.includes(target));
+  const ownTargets = [traffic.home.target, traffic.standby.target, ...listRecordNames(traffic)].map(normalizeHostName);
+  return sets.filter(({ target }) => !ownTargets.includes(target));
 }

@@ -28,12 +28,12 @@ function evaluateHealthCheck(
   { healthCheckId: id, interval_s, threshold }: Pick<StopTraffic, 'healthCheckId' | 'interval_s' | 'threshold'>,
   found: v.InferOutput<typeof HealthCheckConfig>,
 ): readonly CheckOutcome[] {
-  const update = `aws route53 update-health-check --health-check-id ${id}`;
+  const updateCommand = `aws route53 update-health-check --health-check-id ${id}`;
   if (!found.Inverted) {
     // `force-home.sh` leaves it disabled too. Inverting it would then lead all users to the standby.
     const fix = found.Disabled
       ? 'it holds users at home: `/dr failback` deletes the flag and restores it'
-      : `${update} --inverted`;
+      : `${updateCommand} --inverted`;
     return [fail(`not-inverted ${id}`, `the health check ${id} is not inverted`, fix)];
   }
   // A disabled check counts as healthy, and an inverted one then as unhealthy. A promote pins it in this way
@@ -43,7 +43,7 @@ function evaluateHealthCheck(
       warn(
         `disabled ${id}`,
         `the health check ${id} is disabled, so users stay in the standby`,
-        `\`/dr failback\` enables it again. If users are home already: ${update} --no-disabled`,
+        `\`/dr failback\` enables it again. If users are home already: ${updateCommand} --no-disabled`,
       ),
     ];
   }
@@ -51,7 +51,7 @@ function evaluateHealthCheck(
     ...(found.RequestInterval === interval_s ? [] : [`asks every ${found.RequestInterval} s, not ${interval_s}`]),
     ...(found.FailureThreshold === threshold ? [] : [`has the threshold ${found.FailureThreshold}, not ${threshold}`]),
   ];
-  const fix = `correct traffic in muster.yaml, or: ${update} --failure-threshold ${threshold}`;
+  const fix = `correct traffic in muster.yaml, or: ${updateCommand} --failure-threshold ${threshold}`;
   return mismatches.length === 0
     ? [pass(`health check ${id} is inverted, every ${interval_s} s, threshold ${threshold}`)]
     : [
@@ -89,13 +89,13 @@ export async function checkCalculatedHealthCheck(
   sets: readonly RecordSetSummary[],
 ): Promise<readonly CheckOutcome[]> {
   if (homeCheckId === undefined) return [];
-  const wanted = [healthCheckId, homeCheckId];
+  const requiredChildren = [healthCheckId, homeCheckId];
   const found = listHealthCheckIds(sets.filter(({ routing }) => routing === 'failover PRIMARY')).map(async (id) => {
     const { Type, HealthThreshold, ChildHealthChecks } = await readHealthCheck(context.read, id, CalculatedHealthCheck);
-    const hasAllChildren = wanted.every((child) => ChildHealthChecks.includes(child));
+    const hasAllChildren = requiredChildren.every((child) => ChildHealthChecks.includes(child));
     if (Type === 'CALCULATED' && hasAllChildren && HealthThreshold === ChildHealthChecks.length) return [];
-    const what = `the health check ${id} of PRIMARY does not need both ${wanted.join(' and ')} to be healthy: the flag would not move users`;
-    const fix = `aws route53 update-health-check --health-check-id ${id} --child-health-checks ${wanted.join(' ')} --health-threshold 2`;
+    const what = `the health check ${id} of PRIMARY does not need both ${requiredChildren.join(' and ')} to be healthy: the flag would not move users`;
+    const fix = `aws route53 update-health-check --health-check-id ${id} --child-health-checks ${requiredChildren.join(' ')} --health-threshold 2`;
     return [fail(`not-calculated ${id}`, what, fix)];
   });
   return (await Promise.all([checkRoutingHealthChecks(context, [homeCheckId]), ...found])).flat();
@@ -111,10 +111,10 @@ const flagBucket: ReadinessCheck = {
     const label = `flag bucket ${bucket}`;
     const fix = `create it in ${region}, or fix traffic.flag.bucket`;
     const request = { region, input: { Bucket: bucket }, missing: { what: `there is no ${label} in ${region}`, fix } };
-    const answer = v.object({ BucketRegion: v.optional(v.string(), region), Status: v.optional(v.string()) });
-    const { BucketRegion } = await read({ action: 's3:ListBucket', ...request, answer });
+    const schema = v.object({ BucketRegion: v.optional(v.string(), region), Status: v.optional(v.string()) });
+    const { BucketRegion } = await read({ action: 's3:ListBucket', ...request, answer: schema });
     if (BucketRegion !== region) return [fail(`elsewhere ${bucket}`, `${label} is in ${BucketRegion}`, fix)];
-    const { Status } = await read({ action: 's3:GetBucketVersioning', ...request, answer });
+    const { Status } = await read({ action: 's3:GetBucketVersioning', ...request, answer: schema });
     if (Status === 'Enabled') return [pass(`${label} is in ${region} and keeps versions`)];
     return [warn(`unversioned ${bucket}`, `${label} keeps no versions`, 'enable versioning')];
   },

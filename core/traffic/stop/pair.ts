@@ -69,14 +69,16 @@ function findBlocker(sets: readonly RecordSet[], traffic: StopTraffic): string |
   if (!traffic.ipv6 && sets.some(({ Type }) => Type === 'AAAA')) {
     return 'it has AAAA records, whose users a promote would leave behind. Set traffic.ipv6: true in muster.yaml';
   }
-  const home = sets.filter((set) => routesHome(set, traffic));
-  const others = sets.filter((set) => !home.includes(set));
-  const foreign = others.filter((set) => summarizeRecordSet(set).target !== normalizeHostName(traffic.standby.target));
-  if (foreign.length > 0) {
-    return `the pair would replace ${formatSets(foreign)}, which is no load balancer of muster.yaml. Correct traffic.home.target, change that set first, or use the strategy record`;
+  const homeSets = sets.filter((set) => routesHome(set, traffic));
+  const others = sets.filter((set) => !homeSets.includes(set));
+  const foreignSets = others.filter(
+    (set) => summarizeRecordSet(set).target !== normalizeHostName(traffic.standby.target),
+  );
+  if (foreignSets.length > 0) {
+    return `the pair would replace ${formatSets(foreignSets)}, which is no load balancer of muster.yaml. Correct traffic.home.target, change that set first, or use the strategy record`;
   }
   const isReserve = ({ Failover, Weight }: RecordSet): boolean => Failover === 'SECONDARY' || Weight === 0;
-  return others.length > 0 && home.every(isReserve)
+  return others.length > 0 && homeSets.every(isReserve)
     ? `users are in the standby (${formatSets(others)}), and the pair would send them home. Run \`/dr failback\` first`
     : undefined;
 }
@@ -89,28 +91,28 @@ export function listPairProblems(traffic: StopTraffic, sets: readonly RecordSetS
   const findSet = (role: string): RecordSetSummary | undefined =>
     sets.find(({ routing }) => routing === `failover ${role}`);
   const [primary, secondary] = [findSet('PRIMARY'), findSet('SECONDARY')];
-  const faults: RecordSetProblem[] = [];
+  const problems: RecordSetProblem[] = [];
   if (primary?.target !== normalizeHostName(traffic.home.target)) {
-    faults.push({ says: `PRIMARY does not lead to ${traffic.home.target}` });
+    problems.push({ says: `PRIMARY does not lead to ${traffic.home.target}` });
   }
   if (secondary?.target !== normalizeHostName(traffic.standby.target)) {
-    faults.push({ says: `SECONDARY does not lead to ${traffic.standby.target}`, stops: true });
+    problems.push({ says: `SECONDARY does not lead to ${traffic.standby.target}`, stops: true });
   }
   const own = primary?.healthCheckId;
   if (traffic.homeCheckId === undefined && own !== traffic.healthCheckId) {
-    faults.push({ says: `PRIMARY does not use the health check ${traffic.healthCheckId}`, stops: true });
+    problems.push({ says: `PRIMARY does not use the health check ${traffic.healthCheckId}`, stops: true });
   }
   // Which checks it calculates with, only Route 53's API tells (checks.ts).
   if (traffic.homeCheckId !== undefined && (own === undefined || own === traffic.homeCheckId)) {
-    faults.push({ says: `PRIMARY does not use a CALCULATED check that has ${traffic.healthCheckId}`, stops: true });
+    problems.push({ says: `PRIMARY does not use a CALCULATED check that has ${traffic.healthCheckId}`, stops: true });
   }
   if (secondary?.healthCheckId !== undefined) {
-    faults.push({ says: 'SECONDARY has a health check: Route 53 would answer PRIMARY when it fails' });
+    problems.push({ says: 'SECONDARY has a health check: Route 53 would answer PRIMARY when it fails' });
   }
   if ([primary, secondary].some((set) => set?.evaluatesHealth === true)) {
-    faults.push({ says: 'evaluate target health is on: it would fail over without a promote' });
+    problems.push({ says: 'evaluate target health is on: it would fail over without a promote' });
   }
-  return faults;
+  return problems;
 }
 
 /** Returns the seconds until a health check that was enabled again has a new result, and resolvers have its answer. */

@@ -7,11 +7,13 @@ import { getSettleTime_s, type StopTraffic } from './pair.ts';
 /** Sets or removes the flag in the standby, and the pin of the health check that watches it. */
 export function createStopRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Side): TrafficRunbook {
   const { flag, healthCheckId } = traffic;
-  const object = `--region ${app.standby} --bucket ${shellQuote(flag.bucket)} --key ${shellQuote(flag.key)}`;
+  const objectArguments = `--region ${app.standby} --bucket ${shellQuote(flag.bucket)} --key ${shellQuote(flag.key)}`;
   const isAway = to === 'standby';
   return {
     commands: [
-      isAway ? `aws s3api put-object ${object} --content-type text/plain` : `aws s3api delete-object ${object}`,
+      isAway
+        ? `aws s3api put-object ${objectArguments} --content-type text/plain`
+        : `aws s3api delete-object ${objectArguments}`,
       `aws route53 update-health-check --region us-east-1 --health-check-id ${shellQuote(healthCheckId)} ${isAway ? '--disabled' : '--no-disabled'} --inverted --query HealthCheck.Id`,
     ],
     otherwise: 'Route 53’s own API is in us-east-1: try again until it answers.',

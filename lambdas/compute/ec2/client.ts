@@ -31,33 +31,33 @@ export function createEc2Client(
   side: Side,
   clientOptions: ClientOptions,
 ): ComputeClient {
-  const groups = getAutoScalingClient(region, clientOptions);
+  const autoScaling = getAutoScalingClient(region, clientOptions);
   const { group: AutoScalingGroupName, targetGroupArn } = service[side];
 
   const observe: ComputeClient['observe'] = async (scope) => {
     const { told, untold } = createOptionalReader(scope);
     const [answer, targets] = await Promise.all([
-      groups.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
+      autoScaling.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
       scope === 'left' || targetGroupArn === undefined
         ? undefined
         : told('health', observeServiceTargets(region, clientOptions, scope, [targetGroupArn])),
     ]);
-    const found = answer.AutoScalingGroups?.[0];
-    if (found === undefined)
+    const group = answer.AutoScalingGroups?.[0];
+    if (group === undefined)
       throw createNotFoundError(`Auto Scaling group ${AutoScalingGroupName} in ${region} is missing`);
-    const instances = found.Instances ?? [];
+    const instances = group.Instances ?? [];
     return {
       name: service.name,
       region,
-      min: found.MinSize,
-      max: found.MaxSize,
-      desired: found.DesiredCapacity ?? 0,
+      min: group.MinSize,
+      max: group.MaxSize,
+      desired: group.DesiredCapacity ?? 0,
       running: countCapacityUnits(
         instances.filter(({ LifecycleState }) =>
           scope === 'left' ? LifecycleState !== 'Terminated' : LifecycleState === 'InService',
         ),
       ),
-      suspended: listSuspendedProcesses(found.SuspendedProcesses),
+      suspended: listSuspendedProcesses(group.SuspendedProcesses),
       healthy:
         targets &&
         countCapacityUnits(
@@ -74,8 +74,8 @@ export function createEc2Client(
     // Name the processes in both calls, because an empty list means all of them. Suspend what would undo the change
     // before it, and resume the rest afterwards.
     if (toSuspend.length > 0)
-      await groups.send(new SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toSuspend }));
-    await groups.send(
+      await autoScaling.send(new SuspendProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toSuspend }));
+    await autoScaling.send(
       new UpdateAutoScalingGroupCommand({
         AutoScalingGroupName,
         ...(capacity.min === undefined ? {} : { MinSize: capacity.min }),
@@ -84,7 +84,7 @@ export function createEc2Client(
       }),
     );
     if (toResume.length > 0)
-      await groups.send(new ResumeProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toResume }));
+      await autoScaling.send(new ResumeProcessesCommand({ AutoScalingGroupName, ScalingProcesses: toResume }));
   };
 
   return {
@@ -93,16 +93,16 @@ export function createEc2Client(
     deployments: null,
     set,
     setBounds: async ({ min, max }) => {
-      await groups.send(new UpdateAutoScalingGroupCommand({ AutoScalingGroupName, MinSize: min, MaxSize: max }));
+      await autoScaling.send(new UpdateAutoScalingGroupCommand({ AutoScalingGroupName, MinSize: min, MaxSize: max }));
     },
     schedules: async () => {
-      const answer = await groups.send(new DescribeScheduledActionsCommand({ AutoScalingGroupName }));
+      const answer = await autoScaling.send(new DescribeScheduledActionsCommand({ AutoScalingGroupName }));
       return (answer.ScheduledUpdateGroupActions ?? []).map((action) =>
         parseGroupScheduledAction(service.name, action),
       );
     },
     activities: async (MaxRecords) => {
-      const answer = await groups.send(new DescribeScalingActivitiesCommand({ AutoScalingGroupName, MaxRecords }));
+      const answer = await autoScaling.send(new DescribeScalingActivitiesCommand({ AutoScalingGroupName, MaxRecords }));
       return answer.Activities ?? [];
     },
   };

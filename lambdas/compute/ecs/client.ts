@@ -26,33 +26,36 @@ export function createEcsClient(
 ): ComputeClient {
   const ecs = getEcsClient(region, clientOptions);
   const scaling = scalingClient(region, clientOptions);
-  const place = service[side];
+  const serviceRef = service[side];
   const describe = async (services: readonly string[]): Promise<readonly Service[]> =>
-    (await ecs.send(new DescribeServicesCommand({ cluster: place.cluster, services: [...services] }))).services ?? [];
+    (await ecs.send(new DescribeServicesCommand({ cluster: serviceRef.cluster, services: [...services] }))).services ??
+    [];
 
-  const observe: ComputeClient['observe'] = async (scope, last) => {
+  const observe: ComputeClient['observe'] = async (scope, previous) => {
     const { told, untold } = createOptionalReader(scope);
     const [services, target] = await Promise.all([
-      describe([place.service]),
-      last === undefined || last.untold?.bounds !== undefined ? told('bounds', scaling.target(place)) : undefined,
+      describe([serviceRef.service]),
+      previous === undefined || previous.untold?.bounds !== undefined
+        ? told('bounds', scaling.target(serviceRef))
+        : undefined,
     ]);
-    const found = requireActiveService(services[0], place, region);
-    const { targetGroupArn } = place;
+    const ecsService = requireActiveService(services[0], serviceRef, region);
+    const { targetGroupArn } = serviceRef;
     const targets =
       scope === 'left' || targetGroupArn === undefined
         ? undefined
         : await told(
             'health',
-            observeServiceTargets(region, clientOptions, scope, listBlueGreenGroups(found, targetGroupArn)),
+            observeServiceTargets(region, clientOptions, scope, listBlueGreenGroups(ecsService, targetGroupArn)),
           );
     const counts = {
-      desired: found.desiredCount ?? 0,
-      running: found.runningCount ?? 0,
+      desired: ecsService.desiredCount ?? 0,
+      running: ecsService.runningCount ?? 0,
       healthy: targets && countHealthy(targets),
     };
-    if (last !== undefined && last.untold?.bounds === undefined) {
-      const { untold: _, ...kept } = last;
-      return { ...kept, ...counts, ...untold() };
+    if (previous !== undefined && previous.untold?.bounds === undefined) {
+      const { untold: _, ...previousFields } = previous;
+      return { ...previousFields, ...counts, ...untold() };
     }
     return {
       name: service.name,
@@ -60,7 +63,7 @@ export function createEcsClient(
       min: target?.MinCapacity,
       max: target?.MaxCapacity,
       ...counts,
-      ...(found.schedulingStrategy === 'DAEMON' ? { isDaemon: true } : {}),
+      ...(ecsService.schedulingStrategy === 'DAEMON' ? { isDaemon: true } : {}),
       ...(target === undefined ? {} : { suspended: listSuspendedFlags(target.SuspendedState) }),
       ...untold(),
     };
@@ -68,20 +71,25 @@ export function createEcsClient(
 
   const set: ComputeClient['set'] = async (capacity) => {
     // Set the bounds first, in both directions. Scaling undoes a desired count outside them.
-    const [bounds] = await Promise.allSettled([scaling.setBounds(place, capacity)]);
+    const [bounds] = await Promise.allSettled([scaling.setBounds(serviceRef, capacity)]);
     // Tasks start and stop without them, and the next look shows that they are missing.
     await ecs.send(
-      new UpdateServiceCommand({ cluster: place.cluster, service: place.service, desiredCount: capacity.desired }),
+      new UpdateServiceCommand({
+        cluster: serviceRef.cluster,
+        service: serviceRef.service,
+        desiredCount: capacity.desired,
+      }),
     );
     if (bounds.status === 'rejected') throw Object.assign(bounds.reason as Error, { lacksOnlyBounds: true });
   };
 
   const observeCounts = async (names: readonly string[]): Promise<readonly (ServiceObserved | Error)[]> => {
-    const all = await describe(names);
+    const described = await describe(names);
     return names.map((name) => {
-      const found = all.find(({ serviceName }) => serviceName === name);
-      if (found?.status !== 'ACTIVE') return createMissingError(found, { ...place, service: name }, region);
-      const { desiredCount: desired = 0, runningCount: running = 0 } = found;
+      const ecsService = described.find(({ serviceName }) => serviceName === name);
+      if (ecsService?.status !== 'ACTIVE')
+        return createMissingError(ecsService, { ...serviceRef, service: name }, region);
+      const { desiredCount: desired = 0, runningCount: running = 0 } = ecsService;
       return { name, region, min: undefined, max: undefined, desired, running, healthy: undefined };
     });
   };
@@ -89,32 +97,37 @@ export function createEcsClient(
   return {
     observe,
     observeInBatch: async (batches) => {
-      const key = `ecs ${place.cluster}`;
+      const key = `ecs ${serviceRef.cluster}`;
       const batch = batches.get(key) ?? batchCalls(MAX_SERVICES_PER_CALL, observeCounts);
       batches.set(key, batch);
-      return { ...(await batch(place.service)), name: service.name };
+      return { ...(await batch(serviceRef.service)), name: service.name };
     },
     deployments: {
-      listTargetGroups: async () => (await describe([place.service])).flatMap(listServiceTargetGroups),
-      findAlternates: async (configured) => {
-        const found = requireActiveService((await describe([place.service]))[0], place, region);
+      listTargetGroups: async () => (await describe([serviceRef.service])).flatMap(listServiceTargetGroups),
+      findAlternates: async (configuredArn) => {
+        const ecsService = requireActiveService((await describe([serviceRef.service]))[0], serviceRef, region);
         // CodeDeploy, which has task sets, rewrites the listener itself.
-        return { groups: listBlueGreenGroups(found, configured), needsAll: (found.taskSets ?? []).length === 0 };
+        return {
+          groups: listBlueGreenGroups(ecsService, configuredArn),
+          needsAll: (ecsService.taskSets ?? []).length === 0,
+        };
       },
     },
     set,
-    setBounds: (bounds) => scaling.setBounds(place, bounds),
+    setBounds: (bounds) => scaling.setBounds(serviceRef, bounds),
     schedules: async () =>
-      (await scaling.schedules(place)).map((action) => parseEcsScheduledAction(service.name, action)),
-    activities: (max) => scaling.activities(place, max),
+      (await scaling.schedules(serviceRef)).map((action) => parseEcsScheduledAction(service.name, action)),
+    activities: (max) => scaling.activities(serviceRef, max),
   };
 }
 
 /** Throws if the service no longer exists. A service that is being deleted (`DRAINING`) starts no tasks. */
-function requireActiveService(found: Service | undefined, place: EcsServiceRef, region: string): Service {
-  if (found?.status === 'ACTIVE') return found;
-  throw createMissingError(found, place, region);
+function requireActiveService(ecsService: Service | undefined, serviceRef: EcsServiceRef, region: string): Service {
+  if (ecsService?.status === 'ACTIVE') return ecsService;
+  throw createMissingError(ecsService, serviceRef, region);
 }
 
-const createMissingError = (found: Service | undefined, place: EcsServiceRef, region: string): Error =>
-  createNotFoundError(`ECS service ${place.cluster}/${place.service} in ${region} is ${found?.status ?? 'missing'}`);
+const createMissingError = (ecsService: Service | undefined, serviceRef: EcsServiceRef, region: string): Error =>
+  createNotFoundError(
+    `ECS service ${serviceRef.cluster}/${serviceRef.service} in ${region} is ${ecsService?.status ?? 'missing'}`,
+  );

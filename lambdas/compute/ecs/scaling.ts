@@ -22,12 +22,12 @@ export interface EcsServiceRef {
 /** The scaling of ECS services in one region. ECS alone starts and stops tasks, so no call waits long for it. */
 export interface ScalingClient {
   /** Returns undefined if the service has no scaling target. */
-  target(place: EcsServiceRef): Promise<ScalableTarget | undefined>;
+  target(serviceRef: EcsServiceRef): Promise<ScalableTarget | undefined>;
   /** Does nothing where the capacity names no bounds. */
-  setBounds(place: EcsServiceRef, capacity: Omit<Capacity, 'desired'>): Promise<void>;
-  schedules(place: EcsServiceRef): Promise<readonly ScheduledAction[]>;
+  setBounds(serviceRef: EcsServiceRef, capacity: Omit<Capacity, 'desired'>): Promise<void>;
+  schedules(serviceRef: EcsServiceRef): Promise<readonly ScheduledAction[]>;
   /** Newest first. */
-  activities(place: EcsServiceRef, maxResults: number): Promise<readonly ScalingActivity[]>;
+  activities(serviceRef: EcsServiceRef, maxResults: number): Promise<readonly ScalingActivity[]>;
 }
 
 const getScalingClient = cachePerRegion(
@@ -37,28 +37,28 @@ const getScalingClient = cachePerRegion(
 export function scalingClient(region: string, clientOptions: ClientOptions): ScalingClient {
   const scaling = getScalingClient(region, withShortTimeout(clientOptions));
   return {
-    target: async (place) => {
-      const { ResourceId, ...dimension } = toScalableDimension(place);
+    target: async (serviceRef) => {
+      const { ResourceId, ...dimension } = toScalableDimension(serviceRef);
       const answer = await scaling.send(
         new DescribeScalableTargetsCommand({ ...dimension, ResourceIds: [ResourceId] }),
       );
       return answer.ScalableTargets?.[0];
     },
-    setBounds: async (place, { min, max, suspended }) => {
+    setBounds: async (serviceRef, { min, max, suspended }) => {
       if (min === undefined || max === undefined) return;
       await scaling.send(
         new RegisterScalableTargetCommand({
-          ...toScalableDimension(place),
+          ...toScalableDimension(serviceRef),
           MinCapacity: min,
           MaxCapacity: max,
           ...(suspended === undefined ? {} : { SuspendedState: toSuspendedState(suspended) }),
         }),
       );
     },
-    schedules: async (place) =>
-      (await scaling.send(new DescribeScheduledActionsCommand(toScalableDimension(place)))).ScheduledActions ?? [],
-    activities: async (place, MaxResults) =>
-      (await scaling.send(new DescribeScalingActivitiesCommand({ ...toScalableDimension(place), MaxResults })))
+    schedules: async (serviceRef) =>
+      (await scaling.send(new DescribeScheduledActionsCommand(toScalableDimension(serviceRef)))).ScheduledActions ?? [],
+    activities: async (serviceRef, MaxResults) =>
+      (await scaling.send(new DescribeScalingActivitiesCommand({ ...toScalableDimension(serviceRef), MaxResults })))
         .ScalingActivities ?? [],
   };
 }

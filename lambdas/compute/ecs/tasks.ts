@@ -29,9 +29,9 @@ export function createEcsTaskClient(
     const pages = paginateListTasks({ client: ecs }, { cluster, serviceName: service, desiredStatus: 'RUNNING' });
     for await (const page of pages) arns.push(...(page.taskArns ?? []));
     const tasks: Task[] = [];
-    for (let at = 0; at < arns.length; at += MAX_TASKS_PER_CALL) {
+    for (let offset = 0; offset < arns.length; offset += MAX_TASKS_PER_CALL) {
       const answer = await ecs.send(
-        new DescribeTasksCommand({ cluster, tasks: arns.slice(at, at + MAX_TASKS_PER_CALL) }),
+        new DescribeTasksCommand({ cluster, tasks: arns.slice(offset, offset + MAX_TASKS_PER_CALL) }),
       );
       tasks.push(...(answer.tasks ?? []));
     }
@@ -45,15 +45,15 @@ export function createEcsTaskClient(
         ecs.send(new DescribeServicesCommand({ cluster, services: [service] })),
         listTasks(),
       ]);
-      const found = services.services?.[0];
-      if (found?.status !== 'ACTIVE') {
-        throw new Error(`ECS service ${cluster}/${service} in ${region} is ${found?.status ?? 'missing'}`);
+      const ecsService = services.services?.[0];
+      if (ecsService?.status !== 'ACTIVE') {
+        throw new Error(`ECS service ${cluster}/${service} in ${region} is ${ecsService?.status ?? 'missing'}`);
       }
-      const deployments = (found.deployments ?? []).flatMap((deployment) =>
+      const deployments = (ecsService.deployments ?? []).flatMap((deployment) =>
         deployment.createdAt === undefined ? [] : [+deployment.createdAt],
       );
       return {
-        controller: found.deploymentController?.type ?? 'ECS',
+        controller: ecsService.deploymentController?.type ?? 'ECS',
         deployedAt_ms: deployments.length === 0 ? undefined : Math.max(...deployments),
         tasks: tasks.flatMap((task) =>
           task.taskArn === undefined

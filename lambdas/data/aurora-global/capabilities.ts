@@ -45,11 +45,11 @@ export async function readRegionCapabilities(
 }
 
 async function listIfOrderable(rds: RDSClient, Engine: string, EngineVersion: string, DBInstanceClass: string) {
-  const wanted = { Engine, EngineVersion, DBInstanceClass, MaxRecords: 20 };
-  const { OrderableDBInstanceOptions: found = [] } = await rds.send(
-    new DescribeOrderableDBInstanceOptionsCommand(wanted),
+  const input = { Engine, EngineVersion, DBInstanceClass, MaxRecords: 20 };
+  const { OrderableDBInstanceOptions: orderable = [] } = await rds.send(
+    new DescribeOrderableDBInstanceOptionsCommand(input),
   );
-  return found.length > 0 ? [DBInstanceClass] : [];
+  return orderable.length > 0 ? [DBInstanceClass] : [];
 }
 
 async function describeGroup(rds: RDSClient, { kind, name }: DatabaseGroup): Promise<readonly DatabaseGroup[]> {

@@ -18,10 +18,10 @@ export function createAuroraClient(database: Aurora, { home, standby }: Regions,
   const observeMembers = (region: string, clientOptions: ClientOptions) =>
     getReader(region, clientOptions).globalCluster(globalCluster);
   return {
-    observe: (clientOptions, { now_ms, lagWithin_ms, home: atHome } = {}) =>
+    observe: (clientOptions, { now_ms, lagWithin_ms, home: homeOptions } = {}) =>
       observeDatabase(
         getReader(standby, clientOptions),
-        atHome && getReader(home, atHome),
+        homeOptions && getReader(home, homeOptions),
         database,
         now_ms,
         lagWithin_ms,
@@ -81,7 +81,7 @@ function describeLagMetric(
   { standby, maxLoss_s, addInstance }: Aurora,
   region: string,
 ): DatabaseClient['lagMetrics'][number] {
-  const plain: SeriesSelector = {
+  const selector: SeriesSelector = {
     namespace: 'AWS/RDS',
     name: 'AuroraGlobalDBReplicationLag',
     dimensions: { DBClusterIdentifier: standby },
@@ -89,9 +89,9 @@ function describeLagMetric(
   };
   const fix = `check the instances of ${standby}, and the load of the writer`;
   return {
-    series: [plain, { ...plain, others: ['SourceRegion'] }],
-    evaluate: async (found, clientOptions) => {
-      const [newest, before] = found.flat(2).toSorted((a, b) => a.age_s - b.age_s);
+    series: [selector, { ...selector, others: ['SourceRegion'] }],
+    evaluate: async (lagSeries, clientOptions) => {
+      const [newest, previous] = lagSeries.flat(2).toSorted((a, b) => a.age_s - b.age_s);
       if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) {
         // A standby that is headless on purpose may have no metric. Its membership still shows whether it follows.
         const cluster = addInstance && (await tryCall(databaseClient(region, clientOptions).cluster(standby)));
@@ -102,7 +102,7 @@ function describeLagMetric(
         };
       }
       // A peak of some minutes may be in two reads, and then it is over in one of these.
-      const lag_s = Math.min(newest.value, before?.value ?? newest.value) / 1000;
+      const lag_s = Math.min(newest.value, previous?.value ?? newest.value) / 1000;
       const says = `${formatDuration(lag_s)} of writes are not in ${region}. muster.yaml accepts ${formatDuration(maxLoss_s)}`;
       return lag_s > maxLoss_s ? { says, fix } : undefined;
     },

@@ -100,17 +100,17 @@ export function toClusterObservation(
   };
 }
 
-export function toGlobalObservation(found: GlobalCluster): Membership {
-  const { FailoverState: state } = found;
+export function toGlobalObservation(described: GlobalCluster): Membership {
+  const { FailoverState: state } = described;
   return {
-    status: found.Status ?? 'unknown',
-    globalVersion: found.EngineVersion,
+    status: described.Status ?? 'unknown',
+    globalVersion: described.EngineVersion,
     // The object is empty where nothing is under way (RDS API reference, GlobalCluster).
     failover:
       state?.Status === undefined
         ? undefined
         : { status: state.Status, toArn: state.ToDbClusterArn, dataLossAllowed: state.IsDataLossAllowed },
-    members: (found.GlobalClusterMembers ?? []).map((member) => ({
+    members: (described.GlobalClusterMembers ?? []).map((member) => ({
       clusterArn: member.DBClusterArn ?? '',
       region: getArnRegion(member.DBClusterArn ?? ''),
       isWriter: member.IsWriter === true,
@@ -129,7 +129,7 @@ export const ignoreNotFound = <T>(resource: string, call: Promise<T>): Promise<T
 
 /** No real account has `maxPages` pages of databases. */
 export async function readAllPages<Page extends { readonly Marker?: string | undefined }>(
-  read: (from: { readonly Marker?: string }) => Promise<Page>,
+  read: (cursor: { readonly Marker?: string }) => Promise<Page>,
   maxPages = 20,
 ): Promise<readonly Page[]> {
   const pages = [await read({})];
@@ -153,11 +153,11 @@ export async function readLags(
   clusterIds: readonly string[],
   now_ms: number,
 ): Promise<readonly Observed<LagPoint>[]> {
-  const wanted = clusterIds.flatMap((id) => [
+  const selectors = clusterIds.flatMap((id) => [
     lagMetric('AuroraGlobalDBReplicationLag', id),
     lagMetric('AuroraGlobalDBRPOLag', id),
   ]);
-  const points = await readNewestPoints(metrics, wanted, now_ms);
+  const points = await readNewestPoints(metrics, selectors, now_ms);
   return clusterIds.map((_, index) => {
     const [replication, rpo] = [points[2 * index], points[2 * index + 1]];
     if (replication === undefined) return unknown('no data point in the last 30 minutes');
@@ -222,7 +222,7 @@ export async function observeDatabase(
       return undefined;
     return toLag(await tryCall(home.lag(names.home, now_ms)));
   };
-  const [global, cluster, lag, atHome, homeLag] = await Promise.all([
+  const [global, cluster, lag, homeCluster, homeLag] = await Promise.all([
     globalResult,
     tryCall(standby.cluster(names.standby)),
     tryCallWithin(lagWithin_ms, 'CloudWatch', now_ms === undefined ? NOT_OBSERVED : standby.lag(names.standby, now_ms)),
@@ -234,8 +234,10 @@ export async function observeDatabase(
     globalCluster: names.globalCluster,
     ...(global.value ?? { status: NO_GLOBAL_CLUSTER, members: [] }),
     standbyCluster: toObserved(cluster),
-    homeVersion: atHome?.ok ? known(atHome.value.engineVersion) : unknown('home was not asked or did not answer'),
-    homeInstance: atHome?.ok ? findLargest(atHome.value.instances.map(({ size }) => size)) : undefined,
+    homeVersion: homeCluster?.ok
+      ? known(homeCluster.value.engineVersion)
+      : unknown('home was not asked or did not answer'),
+    homeInstance: homeCluster?.ok ? findLargest(homeCluster.value.instances.map(({ size }) => size)) : undefined,
     lag: toLag(lag),
     ...(homeLag && { homeLag }),
   });

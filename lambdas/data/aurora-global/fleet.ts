@@ -31,10 +31,12 @@ function createBatchedDatabaseClient(region: string, clientOptions: ClientOption
   const rds = getRdsClient(region, clientOptions);
   const MaxRecords = MAX_CLUSTERS_PER_CALL;
   const metrics = getMetricsClient(region, clientOptions);
-  const global = batchCalls(Number.POSITIVE_INFINITY, async (ids: readonly string[]) => {
-    const pages = await readAllPages((from) => rds.send(new DescribeGlobalClustersCommand({ MaxRecords, ...from })));
-    const all = pages.flatMap((page) => page.GlobalClusters ?? []);
-    const found = ids.map((id) => all.find(({ GlobalClusterIdentifier: name }) => name === id));
+  const loadGlobal = batchCalls(Number.POSITIVE_INFINITY, async (ids: readonly string[]) => {
+    const pages = await readAllPages((cursor) =>
+      rds.send(new DescribeGlobalClustersCommand({ MaxRecords, ...cursor })),
+    );
+    const globalClusters = pages.flatMap((page) => page.GlobalClusters ?? []);
+    const found = ids.map((id) => globalClusters.find(({ GlobalClusterIdentifier: name }) => name === id));
     return found.map((globalCluster) => ({
       seen: globalCluster === undefined ? undefined : toGlobalObservation(globalCluster),
     }));
@@ -42,16 +44,16 @@ function createBatchedDatabaseClient(region: string, clientOptions: ClientOption
   const cluster = batchCalls(MAX_CLUSTERS_PER_CALL, async (ids: readonly string[]) => {
     const Filters = [{ Name: 'db-cluster-id', Values: [...ids] }];
     const [clusterPages, instancePages] = await Promise.all([
-      readAllPages((from) => rds.send(new DescribeDBClustersCommand({ Filters, MaxRecords, ...from }))),
-      readAllPages((from) => rds.send(new DescribeDBInstancesCommand({ Filters, MaxRecords, ...from }))),
+      readAllPages((cursor) => rds.send(new DescribeDBClustersCommand({ Filters, MaxRecords, ...cursor }))),
+      readAllPages((cursor) => rds.send(new DescribeDBInstancesCommand({ Filters, MaxRecords, ...cursor }))),
     ]);
     const clusters = clusterPages.flatMap((page) => page.DBClusters ?? []);
     const instances = instancePages.flatMap((page) => page.DBInstances ?? []);
     return ids.map((id) => {
       const found = clusters.find(({ DBClusterIdentifier: name }) => name === id);
       if (found === undefined) return new Error(`RDS in ${region} has no cluster ${id}`);
-      const own = instances.filter(({ DBClusterIdentifier: name }) => name === id);
-      return toClusterObservation(region, id, found, own);
+      const clusterInstances = instances.filter(({ DBClusterIdentifier: name }) => name === id);
+      return toClusterObservation(region, id, found, clusterInstances);
     });
   });
   const lag = batchCalls(MAX_LAGS_PER_CALL, (requests: readonly { readonly id: string; readonly now_ms: number }[]) =>
@@ -61,5 +63,9 @@ function createBatchedDatabaseClient(region: string, clientOptions: ClientOption
       Math.max(...requests.map(({ now_ms }) => now_ms)),
     ),
   );
-  return { globalCluster: async (id) => (await global(id)).seen, cluster, lag: (id, now_ms) => lag({ id, now_ms }) };
+  return {
+    globalCluster: async (id) => (await loadGlobal(id)).seen,
+    cluster,
+    lag: (id, now_ms) => lag({ id, now_ms }),
+  };
 }

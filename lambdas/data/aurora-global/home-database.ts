@@ -12,9 +12,9 @@ export async function describeClusterDetails(
   options: ClientOptions,
   name: string,
 ): Promise<ClusterDetails | undefined> {
-  const found = await ignoreNotFound('DBCluster', describeCluster(getRdsClient(region, options), name));
-  if (found === undefined) return undefined;
-  const [cluster = {}, members] = found;
+  const described = await ignoreNotFound('DBCluster', describeCluster(getRdsClient(region, options), name));
+  if (described === undefined) return undefined;
+  const [cluster = {}, members] = described;
   const { arn, id = '', status, memberOf, instances } = toClusterObservation(region, name, cluster, members);
   const [isProtected, encrypted] = [cluster.DeletionProtection === true, cluster.StorageEncrypted === true];
   return { arn, id, status, memberOf, isProtected, encrypted, instances, shape: toDatabaseShape(cluster, members) };
@@ -30,11 +30,11 @@ export async function readConnectionCounts(
   name: string,
   now_ms: number,
 ): Promise<ConnectionSamples> {
-  const wanted = {
+  const selector = {
     ...CONNECTIONS,
     dimensions: { DBClusterIdentifier: name },
     since_ms: now_ms - CONNECTIONS_WINDOW_MS,
   };
-  const series = await readSeries(getMetricsClient(region, options), [wanted], now_ms);
+  const series = await readSeries(getMetricsClient(region, options), [selector], now_ms);
   return series.flat(2).map(({ value, age_s }) => ({ count: value, age_s }));
 }

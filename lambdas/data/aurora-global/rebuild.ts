@@ -51,12 +51,12 @@ export function createAuroraRebuild(database: Aurora, app: Regions, clientOption
     takeSnapshot: (id, operation) => snapshots.create(name, id, operation),
     findObstacle: async ({ instances, shape }, version, deployed) => {
       if (deployed?.kind === 'aurora-global') {
-        const others = listUnpermittedInstances(
+        const unpermitted = listUnpermittedInstances(
           deployed,
           instances.map(({ id }) => id),
         );
-        const line = `Write "${formatHomeInstancesSetting(deployed, others)}" under database in muster.yaml, and deploy Muster`;
-        if (others.length > 0) return `Muster's roles may not delete ${others.join(', ')}. ${line}`;
+        const remedy = `Write "${formatHomeInstancesSetting(deployed, unpermitted)}" under database in muster.yaml, and deploy Muster`;
+        if (unpermitted.length > 0) return `Muster's roles may not delete ${unpermitted.join(', ')}. ${remedy}`;
       }
       // If people or their code create the cluster, they check this themselves.
       if (database.recreate === 'by-hand' || typeof database.recreate === 'object') return undefined;
@@ -95,11 +95,11 @@ function listDeletions(client: RDSClient, home: ClusterDetails): readonly Rebuil
   const { arn, memberOf: globalCluster } = home;
   const cluster = parseClusterName(arn);
   if (globalCluster !== undefined) {
-    const leave = new RemoveFromGlobalClusterCommand({
+    const leaveCommand = new RemoveFromGlobalClusterCommand({
       GlobalClusterIdentifier: globalCluster,
       DbClusterIdentifier: arn,
     });
-    return [{ act: { kind: 'leave-global-cluster', cluster, globalCluster }, apply: () => client.send(leave) }];
+    return [{ act: { kind: 'leave-global-cluster', cluster, globalCluster }, apply: () => client.send(leaveCommand) }];
   }
   if (home.isProtected) {
     const unprotect = new ModifyDBClusterCommand({ DBClusterIdentifier: cluster, DeletionProtection: false });
@@ -113,8 +113,8 @@ function listDeletions(client: RDSClient, home: ClusterDetails): readonly Rebuil
     }));
   }
   // The step has seen a snapshot, so no final one is needed.
-  const remove = new DeleteDBClusterCommand({ DBClusterIdentifier: cluster, SkipFinalSnapshot: true });
-  return [{ act: { kind: 'delete-cluster', cluster }, apply: () => client.send(remove) }];
+  const deleteCommand = new DeleteDBClusterCommand({ DBClusterIdentifier: cluster, SkipFinalSnapshot: true });
+  return [{ act: { kind: 'delete-cluster', cluster }, apply: () => client.send(deleteCommand) }];
 }
 
 /** Deletes the rest of the old global cluster, because the new one needs its name. */
@@ -127,8 +127,8 @@ function planCleanUp(client: RDSClient, active: ActiveDatabase): RebuildProgress
     return { do: 'pause', why };
   }
   if (status === 'deleting') return { do: 'wait', why: `the old global cluster ${globalCluster} is being deleted` };
-  const remove = new DeleteGlobalClusterCommand({ GlobalClusterIdentifier: globalCluster });
-  return toChangeProgress({ kind: 'delete-global-cluster', globalCluster }, () => client.send(remove));
+  const deleteCommand = new DeleteGlobalClusterCommand({ GlobalClusterIdentifier: globalCluster });
+  return toChangeProgress({ kind: 'delete-global-cluster', globalCluster }, () => client.send(deleteCommand));
 }
 
 /** Creates the global cluster from the writer, in the writer's region. */
@@ -137,8 +137,8 @@ function planSource(client: RDSClient, active: ActiveDatabase): RebuildProgress 
   const source = parseClusterName(writer.arn);
   if (status === NO_GLOBAL_CLUSTER) {
     const input = { GlobalClusterIdentifier: globalCluster, SourceDBClusterIdentifier: writer.arn };
-    const create = new CreateGlobalClusterCommand(input);
-    return toChangeProgress({ kind: 'create-global-cluster', globalCluster, source }, () => client.send(create));
+    const createCommand = new CreateGlobalClusterCommand(input);
+    return toChangeProgress({ kind: 'create-global-cluster', globalCluster, source }, () => client.send(createCommand));
   }
   if (findMember(active, writer.arn)?.isWriter === true) return undefined;
   return { do: 'wait', why: `${source} is not the writer of the global cluster ${globalCluster} yet (${status})` };
@@ -158,9 +158,9 @@ function createCluster(
     GlobalClusterIdentifier: active.globalCluster,
     EngineVersion: active.writer.engineVersion,
   };
-  const create = new CreateDBClusterCommand(input as CreateDBClusterMessage);
+  const createCommand = new CreateDBClusterCommand(input as CreateDBClusterMessage);
   return toChangeProgress({ kind: 'create-cluster', cluster: name, source: parseClusterName(active.writer.arn) }, () =>
-    client.send(create),
+    client.send(createCommand),
   );
 }
 
@@ -170,31 +170,33 @@ function planInstances(
   home: ClusterDetails,
   shape: DatabaseShape | undefined,
 ): RebuildProgress | undefined {
-  const broken = [{ id: name, status: home.status }, ...home.instances].filter(({ status }) => isFailedStatus(status));
-  if (broken.length > 0) {
-    const what = broken.map(({ id, status }) => `${id} is ${status}`).join(', ');
-    const why = `AWS did not bring it up: ${what}. Delete it by hand (docs/steps.md, section "recreate-home"); Retry makes it again`;
+  const failedParts = [{ id: name, status: home.status }, ...home.instances].filter(({ status }) =>
+    isFailedStatus(status),
+  );
+  if (failedParts.length > 0) {
+    const statusText = failedParts.map(({ id, status }) => `${id} is ${status}`).join(', ');
+    const why = `AWS did not bring it up: ${statusText}. Delete it by hand (docs/steps.md, section "recreate-home"); Retry makes it again`;
     return { do: 'pause', why };
   }
-  const wanted = shape?.instances ?? [];
-  const missing = wanted.filter(
+  const instanceShapes = shape?.instances ?? [];
+  const missing = instanceShapes.filter(
     (instanceShape) => !home.instances.some(({ id }) => id === instanceShape['DBInstanceIdentifier']),
   );
   // Compares the number of instances too, because instances that were created by hand may have other names.
-  if (home.instances.length < wanted.length && missing.length > 0) {
+  if (home.instances.length < instanceShapes.length && missing.length > 0) {
     const changes = missing.map((instanceShape) => {
       const input = {
         ...omitDefaultGroups(instanceShape),
         DBClusterIdentifier: name,
         Engine: String(shape?.cluster['Engine']),
       };
-      const create = new CreateDBInstanceCommand(input as CreateDBInstanceMessage);
+      const createCommand = new CreateDBInstanceCommand(input as CreateDBInstanceMessage);
       const act = {
         kind: 'create-instance',
         instance: String(instanceShape['DBInstanceIdentifier']),
         cluster: name,
       } as const;
-      return { act, action: { act, apply: () => client.send(create) } };
+      return { act, action: { act, apply: () => client.send(createCommand) } };
     });
     return { do: 'change', changes };
   }

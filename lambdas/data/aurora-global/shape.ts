@@ -8,11 +8,12 @@ import type { DatabaseShape } from '../../../core/data/shape.ts';
  */
 export function toDatabaseShape(cluster: DBCluster, instances: readonly DBInstance[]): DatabaseShape {
   // Aurora's own scaling adds its replicas again, once it is registered for the new cluster.
-  const own = instances.filter(({ DBInstanceIdentifier: id = '' }) => !isAutoscaledReplica(id));
-  const scaling = own.length === instances.length ? [] : ['the scaling of its replicas (Application Auto Scaling)'];
+  const provisioned = instances.filter(({ DBInstanceIdentifier: id = '' }) => !isAutoscaledReplica(id));
+  const scaling =
+    provisioned.length === instances.length ? [] : ['the scaling of its replicas (Application Auto Scaling)'];
   return {
     cluster: toClusterShape(cluster),
-    instances: own.map(toInstanceShape),
+    instances: provisioned.map(toInstanceShape),
     left: [...listUnrestoredSettings(cluster), ...scaling],
   };
 }

@@ -40,7 +40,7 @@ export function snapshotClient(region: string, clientOptions: ClientOptions): Sn
   return {
     of: async (cluster) => {
       const pages = await readAllPages(
-        (from) => rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterIdentifier: cluster, ...from })),
+        (cursor) => rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterIdentifier: cluster, ...cursor })),
         Number.POSITIVE_INFINITY,
       );
       return pages

@@ -38,12 +38,12 @@ const sum = (series: Series = []): number => series.flat().reduce((total, { valu
 export async function countFailedCopies(
   source: string,
   selector: SeriesSelector,
-  found: Observed<readonly Series[]>,
+  failures: Observed<readonly Series[]>,
   { app, region, reach, now_ms, hadFailed = false }: SourceContext,
 ): Promise<Observed<FailedCopies>> {
-  if (!found.known) return found;
-  const allFailures = known({ count: sum(found.value[0]), hasJob: false });
-  if (sum(found.value[0]) === 0 && !hadFailed) return allFailures;
+  if (!failures.known) return failures;
+  const allFailures = known({ count: sum(failures.value[0]), hasJob: false });
+  if (sum(failures.value[0]) === 0 && !hadFailed) return allFailures;
   const jobs = await tryCall(listBatchJobs(region, getAccountId(app, readEnvironment()), reach));
   const job = jobs.ok ? findCompleteJob(jobs.value, source) : undefined;
   if (job === undefined || job.created_ms < (selector.since_ms ?? 0)) return allFailures;

@@ -77,8 +77,8 @@ export async function pauseStep(
 ): Promise<StepResult> {
   const { pauseTimeout_minutes } = getStepRules(step);
   const pause_s = pauseTimeout_minutes === undefined ? PAUSE_TIMEOUT_S : pauseTimeout_minutes * 60;
-  const end = { deadline: toIsoTime(now_ms + pause_s * 1000), nonce: deps.nonce() };
-  const data = { step, why, ...end, ...options };
+  const expiry = { deadline: toIsoTime(now_ms + pause_s * 1000), nonce: deps.nonce() };
+  const data = { step, why, ...expiry, ...options };
   // If the step runs twice at the same time, the other run may have ended it.
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     isStepDone(records, step) || hasEnded(records) ? undefined : { type: 'step-paused', by: `step:${step}`, data },
@@ -95,14 +95,14 @@ export async function recordStepNote(
   operation: Operation,
   step: StepId,
   note: Note,
-  refused?: Act,
+  refusedAct?: Act,
 ): Promise<void> {
-  const isKnown = operation.notes.some((entry) => entry.step === step && isSameData(entry.note, note));
-  if (isKnown && refused === undefined) return;
+  const isRecorded = operation.notes.some((entry) => entry.step === step && isSameData(entry.note, note));
+  if (isRecorded && refusedAct === undefined) return;
   await appendUnlessEnded(deps, operation, {
     type: 'step-noted',
     by: `step:${step}`,
-    data: { step, note, ...(refused === undefined ? {} : { refused }) },
+    data: { step, note, ...(refusedAct === undefined ? {} : { refused: refusedAct }) },
   });
 }
 

@@ -94,8 +94,8 @@ async function applyDecision<Observation, Action, Data>(
         for (const { act, closesAbort } of decision.changes) {
           if (closesAbort === true) await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect');
         }
-        const tried = decision.changes.map(({ act }) => formatAct(act)).join('; ');
-        return giveUp(attempt, `not finished after ${formatElapsed(context)} of trying: ${tried}`);
+        const actsText = decision.changes.map(({ act }) => formatAct(act)).join('; ');
+        return giveUp(attempt, `not finished after ${formatElapsed(context)} of trying: ${actsText}`);
       }
       return performChanges(step, deps, context, decision.changes, (why, options) => giveUp(attempt, why, options));
     default:

@@ -26,10 +26,10 @@ export async function reactToLostRegion<Observation, Action, Data>(
   }
   const { resumedAt = '' } = context.state ?? {};
   if (resumedAt > since && secondsSince(resumedAt, now_ms) < RETRY_FOR_S) return undefined;
-  const next =
+  const advice =
     noReturn === undefined
       ? `Abort keeps ${application} in ${plan.from}`
       : `To serve users in ${plan.from}, type /dr promote ${application}`;
-  const why = `${region} does not answer. ${next}. Otherwise Muster continues when it answers`;
+  const why = `${region} does not answer. ${advice}. Otherwise Muster continues when it answers`;
   return pauseStep(deps, operation, step.definition.id, why, now_ms, { lostRegion: region });
 }

@@ -19,27 +19,27 @@ export async function passNoReturn(
   operation: Operation,
   step: StepId,
   act: Act,
-  how: NoReturnCause,
+  cause: NoReturnCause,
   { isFirstTry = false }: { readonly isFirstTry?: boolean } = {},
 ): Promise<boolean> {
   const { ledger } = deps;
-  const { records } = await ledger.append(ledger.abort(operation.id), (before) => {
-    const events = toEvents(before);
+  const { records } = await ledger.append(ledger.abort(operation.id), (existing) => {
+    const events = toEvents(existing);
     const { isOver, abort } = foldAbort(events);
     // A second try takes a place too. The first may still run in another invocation, which must not withdraw both when
     // AWS refuses its own call. A third place would say nothing new.
-    const isKnown = how === 'ended' ? isOver : countNoReturnEntries(events, act) >= (how === 'called' ? 2 : 1);
+    const isRecorded = cause === 'ended' ? isOver : countNoReturnEntries(events, act) >= (cause === 'called' ? 2 : 1);
     // A first try always takes a place of its own, even if another invocation's call has one. The invocation that
     // withdraws its call then finds this place.
-    if (abort !== undefined || isTooLate(how, isOver) || (isKnown && !isFirstTry)) return undefined;
-    return { type: 'no-return', by: `step:${step}`, data: { step, act, how } };
+    if (abort !== undefined || isTooLate(cause, isOver) || (isRecorded && !isFirstTry)) return undefined;
+    return { type: 'no-return', by: `step:${step}`, data: { step, act, how: cause } };
   });
   const { abort, isOver } = foldAbort(toEvents(records));
-  return abort === undefined && !isTooLate(how, isOver);
+  return abort === undefined && !isTooLate(cause, isOver);
 }
 
 /** After the end of the operation, an invocation that still runs calls nothing. */
-const isTooLate = (how: NoReturnCause, isOver: boolean): boolean => how !== 'ended' && isOver;
+const isTooLate = (cause: NoReturnCause, isOver: boolean): boolean => cause !== 'ended' && isOver;
 
 /**
  * Withdraws a call that certainly had no effect from the order of abort and point of no return. An abort is possible
@@ -53,8 +53,8 @@ export async function withdrawNoReturn(
   why: string,
 ): Promise<void> {
   const { ledger } = deps;
-  await ledger.append(ledger.abort(operation.id), (before) =>
-    foldAbort(toEvents(before)).open.some((entry) => isSameAct(entry.act, act))
+  await ledger.append(ledger.abort(operation.id), (existing) =>
+    foldAbort(toEvents(existing)).open.some((entry) => isSameAct(entry.act, act))
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }
       : undefined,
   );
@@ -93,17 +93,17 @@ export async function withdrawRefusedCall(
   { isFirstTry }: { readonly isFirstTry: boolean },
 ): Promise<boolean> {
   const { ledger } = deps;
-  let isSole = true;
-  await ledger.append(ledger.abort(operation.id), async (before) => {
-    const fresh = await requireOperation(deps, operation.id);
-    const places = countNoReturnEntries(toEvents(before), act);
-    const entries = (fresh.steps.get(step)?.acted ?? []).filter((entry) => isSameAct(entry.act, act)).length;
-    isSole = entries <= 1 && (!isFirstTry || places <= 1);
-    return isSole && places > 0
+  let isSoleAttempt = true;
+  await ledger.append(ledger.abort(operation.id), async (existing) => {
+    const reloaded = await requireOperation(deps, operation.id);
+    const noReturnCount = countNoReturnEntries(toEvents(existing), act);
+    const attemptCount = (reloaded.steps.get(step)?.acted ?? []).filter((entry) => isSameAct(entry.act, act)).length;
+    isSoleAttempt = attemptCount <= 1 && (!isFirstTry || noReturnCount <= 1);
+    return isSoleAttempt && noReturnCount > 0
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }
       : undefined;
   });
-  return isSole;
+  return isSoleAttempt;
 }
 
 /**

@@ -23,8 +23,8 @@ export async function observeAndDecide<Observation, Action, Data>(
   const events = step.eventsToRecord?.(observation, context) ?? [];
   for (const event of events) await appendUnlessEnded(deps, operation, event);
   if (events.length > 0) {
-    const fresh = await requireOperation(deps, operation.id);
-    if (!(await recordExternalPromotion(deps, fresh, step.definition.id)))
+    const reloaded = await requireOperation(deps, operation.id);
+    if (!(await recordExternalPromotion(deps, reloaded, step.definition.id)))
       return { decision: { do: 'stop' }, wroteEvents: true, observation };
   }
   return { decision: step.decide(observation, context), wroteEvents: events.length > 0, observation };

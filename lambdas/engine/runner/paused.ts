@@ -23,30 +23,34 @@ export async function applyPauseVerdict(
   }
   const { choice, vote } = verdict;
   const { pause } = operation.steps.get(step) ?? {};
-  const who = formatNamesById(deps.config, [vote.identity]);
-  const end =
+  const deciderName = formatNamesById(deps.config, [vote.identity]);
+  const completion =
     choice === 'skip'
-      ? ({ outcome: 'skipped', detail: `skipped by ${who}: ${vote.reason ?? ''}` } as const)
-      : pause?.isQuestion && ({ outcome: 'done', detail: `confirmed by ${who}: ${pause.why}` } as const);
+      ? ({ outcome: 'skipped', detail: `skipped by ${deciderName}: ${vote.reason ?? ''}` } as const)
+      : pause?.isQuestion && ({ outcome: 'done', detail: `confirmed by ${deciderName}: ${pause.why}` } as const);
   // An end is a single event. Between two events, another invocation could run the step.
   const isRelease = choice === 'skip' && pause?.isOfWave === true;
-  const decided: NewEvent = isRelease
+  const decisionEvent: NewEvent = isRelease
     ? { type: 'wave-released', by: vote.identity, data: { step } }
-    : end !== undefined
-      ? { type: 'step-done', by: `step:${step}`, data: { step, ...end } }
+    : completion !== undefined
+      ? { type: 'step-done', by: `step:${step}`, data: { step, ...completion } }
       : { type: 'step-resumed', by: vote.identity, data: { step, choice: 'retry', by: vote.identity } };
   const { appended } = await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    isPauseOpen(records, step, pause) ? decided : undefined,
+    isPauseOpen(records, step, pause) ? decisionEvent : undefined,
   );
   return appended?.event.type === 'step-done' ? DONE : repeatIn(1);
 }
 
 /** Returns whether this pause is still open. If the step runs twice at the same time, one decision ends one pause. */
 function isPauseOpen(records: readonly LedgerRecord[], step: StepId, pause: StepState['pause']): boolean {
-  const last = records.findLast(
+  const lastRecord = records.findLast(
     ({ event: { type, data } }) =>
       (type === 'step-paused' || type === 'step-resumed' || type === 'wave-released' || type === 'step-done') &&
       data.step === step,
   );
-  return last?.event.type === 'step-paused' && last.event.at === pause?.at && last.event.data.nonce === pause.nonce;
+  return (
+    lastRecord?.event.type === 'step-paused' &&
+    lastRecord.event.at === pause?.at &&
+    lastRecord.event.data.nonce === pause.nonce
+  );
 }

@@ -20,7 +20,7 @@ import { verifyApprovals } from './verify-votes.ts';
 export const CHANGED: StepResult = { status: 'again', wait_s: 1 };
 
 export const wasTried = <Action>(stepChange: StepChange<Action>, state: StepState | undefined, since = ''): boolean =>
-  state?.acted.some((done) => isSameAct(done.act, stepChange.act) && done.at >= since) === true;
+  state?.acted.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= since) === true;
 
 /** Records the changes of one attempt, makes them in parallel, and records AWS's answers. */
 export async function performChanges<Observation, Action, Data>(
@@ -145,20 +145,20 @@ async function canStillPerform<Action>(
   { operation, state }: StepContext,
   changes: readonly StepChange<Action>[],
 ): Promise<boolean> {
-  const fresh = await requireOperation(deps, operation.id);
-  let isAllowed = fresh.abort === undefined && fresh.ended === undefined;
+  const reloaded = await requireOperation(deps, operation.id);
+  let isAllowed = reloaded.abort === undefined && reloaded.ended === undefined;
   for (const stepChange of changes) {
     if (!isAllowed || !isOrderedWithAbort(stepChange)) continue;
     const isFirstTry = !wasTried(stepChange, state);
     isAllowed = await passNoReturn(deps, operation, id, stepChange.act, 'called', { isFirstTry });
   }
   if (isAllowed) return true;
-  const acted = fresh.steps.get(id)?.acted ?? [];
+  const acted = reloaded.steps.get(id)?.acted ?? [];
   for (const stepChange of changes) {
     // If the step ran twice, the other run's change must still be rolled back.
-    const isSole =
+    const isSoleAttempt =
       isOrderedWithAbort(stepChange) || acted.filter(({ act }) => isSameAct(act, stepChange.act)).length <= 1;
-    if (wasTried(stepChange, state) || !isSole) continue;
+    if (wasTried(stepChange, state) || !isSoleAttempt) continue;
     const data = { step: id, act: stepChange.act, error: 'an abort or the end came first', called: false } as const;
     await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${id}`, data });
   }

@@ -30,29 +30,30 @@ export async function pollStep<Observation, Action, Data>(
 ): Promise<StepResult> {
   const deps = { ...baseDeps, answers: new ResponseCache(baseDeps.now_ms) };
   const invokedAt_ms = deps.now_ms();
-  const isOver = (): boolean => deps.now_ms() - invokedAt_ms >= MAX_POLLING_MS;
+  const isOutOfTime = (): boolean => deps.now_ms() - invokedAt_ms >= MAX_POLLING_MS;
   let readAt_ms = 0;
   let cachedOperation: Operation | undefined;
   let fullObservation: PreviousObservation<Observation> | undefined;
   let consecutiveThrottles = 0;
   for (;;) {
-    const begun_ms = deps.now_ms();
-    const isFresh = cachedOperation !== undefined && begun_ms - readAt_ms < 1000 * ledgerCacheTtl_s(cachedOperation);
-    const last =
-      fullObservation !== undefined && begun_ms - fullObservation.at_ms < OBSERVATION_TTL_MS
+    const pollStart_ms = deps.now_ms();
+    const isFresh =
+      cachedOperation !== undefined && pollStart_ms - readAt_ms < 1000 * ledgerCacheTtl_s(cachedOperation);
+    const previous =
+      fullObservation !== undefined && pollStart_ms - fullObservation.at_ms < OBSERVATION_TTL_MS
         ? fullObservation
         : undefined;
-    const result = await runStep(step, input, deps, { kept: isFresh ? cachedOperation : undefined, last });
-    if (!isFresh) readAt_ms = begun_ms;
+    const result = await runStep(step, input, deps, { kept: isFresh ? cachedOperation : undefined, last: previous });
+    if (!isFresh) readAt_ms = pollStart_ms;
     const { status, wait_s, operation, reusable } = result;
     if (status !== 'again' || operation === undefined) return { status, wait_s };
     cachedOperation = reusable === undefined ? undefined : operation;
     if (reusable === undefined) fullObservation = undefined;
-    else if (last === undefined) fullObservation = { observation: reusable.observation, at_ms: begun_ms };
+    else if (previous === undefined) fullObservation = { observation: reusable.observation, at_ms: pollStart_ms };
     // The execution's history limits how soon the next call may come. This call's time counts.
     const reinvokeIn = (desired_s: number): StepResult => {
-      const left_s = (result.least_s ?? 1) - (deps.now_ms() - invokedAt_ms) / 1000;
-      return { status, wait_s: Math.max(desired_s, Math.ceil(left_s)) };
+      const remaining_s = (result.least_s ?? 1) - (deps.now_ms() - invokedAt_ms) / 1000;
+      return { status, wait_s: Math.max(desired_s, Math.ceil(remaining_s)) };
     };
     if (result.isPaused === true || wait_s > MAX_SLEEP_S) return reinvokeIn(wait_s);
     consecutiveThrottles = result.isThrottled === true ? consecutiveThrottles + 1 : 0;
@@ -62,9 +63,9 @@ export async function pollStep<Observation, Action, Data>(
       consecutiveThrottles === 0 ? 0 : backoff_s(consecutiveThrottles, deps.random(), step.pollInterval_s === 1);
     const pause_s = Math.max(default_s, minInterval_s, throttled_s);
     // A slow check leaves no time for the pause.
-    if (isOver()) return reinvokeIn(Math.ceil(pause_s));
+    if (isOutOfTime()) return reinvokeIn(Math.ceil(pause_s));
     await sleepUntilChange(pause_s, operation, deps);
-    if (isOver()) return reinvokeIn(1);
+    if (isOutOfTime()) return reinvokeIn(1);
   }
 }
 
@@ -86,10 +87,10 @@ function jitteredInterval_s<Observation, Action, Data>(
 async function sleepUntilChange(pause_s: number, operation: Operation, deps: PollDependencies): Promise<void> {
   const until_ms = deps.now_ms() + 1000 * pause_s;
   for (;;) {
-    const left_ms = until_ms - deps.now_ms();
-    if (left_ms <= 0) return;
-    const isLong = left_ms > 1000 * LEDGER_POLL_S;
-    await deps.sleep(isLong ? 1000 * LEDGER_POLL_S : left_ms);
+    const remaining_ms = until_ms - deps.now_ms();
+    if (remaining_ms <= 0) return;
+    const isLong = remaining_ms > 1000 * LEDGER_POLL_S;
+    await deps.sleep(isLong ? 1000 * LEDGER_POLL_S : remaining_ms);
     if (isLong && (await requireOperation(deps, operation.id)).size > operation.size) return;
   }
 }

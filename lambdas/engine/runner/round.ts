@@ -29,7 +29,7 @@ export async function requestNewApproval(
     readonly lostRegion?: string;
   },
 ): Promise<StepResult> {
-  const next = (getCurrentRound(operation)?.round ?? 0) + 1;
+  const nextRound = (getCurrentRound(operation)?.round ?? 0) + 1;
   if (question.isRenewal !== true && countRounds(operation) >= MAX_ROUNDS) {
     return finishStep(
       deps,
@@ -45,7 +45,7 @@ export async function requestNewApproval(
     type: 'approval-asked',
     by: `step:${id}`,
     data: {
-      round: next,
+      round: nextRound,
       planHash: hash,
       deadline,
       why: question.why,
@@ -58,7 +58,7 @@ export async function requestNewApproval(
   };
   // The step may run twice at the same time, but people are asked once.
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.some(({ event }) => event.type === 'approval-asked' && event.data.round >= next) ? undefined : asked,
+    records.some(({ event }) => event.type === 'approval-asked' && event.data.round >= nextRound) ? undefined : asked,
   );
   return id === 'preflight' ? ASK : repeatIn(2);
 }
@@ -88,8 +88,8 @@ export async function renewStaleApproval<Observation, Action, Data>(
   if (getCurrentRound(operation)?.decision === undefined) return repeatIn(2);
   // The call had no effect in all that time, so it no longer prevents an abort.
   for (const act of calls) {
-    const tried = state?.acted.find((entry) => isSameAct(entry.act, act));
-    if (tried === undefined || tried.acceptedAt !== undefined) continue;
+    const actEntry = state?.acted.find((entry) => isSameAct(entry.act, act));
+    if (actEntry === undefined || actEntry.acceptedAt !== undefined) continue;
     await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect until the approval was too old');
   }
   return renewApproval(step, deps, context, why);
@@ -109,9 +109,9 @@ export async function renewApproval<Observation, Action, Data>(
   const { operation, state, now_ms } = context;
   const { id } = step.definition;
   const cause = lostRegion === undefined ? {} : { lostRegion };
-  const last = getCurrentRound(operation);
+  const lastRound = getCurrentRound(operation);
   const { what, at = '' } =
-    (last?.isRenewal === true && last.lostRegion === lostRegion ? last.decision : undefined) ?? {};
+    (lastRound?.isRenewal === true && lastRound.lostRegion === lostRegion ? lastRound.decision : undefined) ?? {};
   if ((what === 'declined' || what === 'expired') && !((state?.resumedAt ?? '') > at)) {
     const outcome = what === 'declined' ? 'declined' : 'not answered in time';
     const request = lostRegion === undefined ? 'to approve it again' : 'to force it';

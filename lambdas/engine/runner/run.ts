@@ -135,8 +135,8 @@ async function evaluateAndRecheck<Observation, Action, Data>(
   const operation = await requireOperation(deps, input.operation);
   const now_ms = deps.now_ms();
   if (evaluateGate(deps.config, operation, step.definition.id, toIsoTime(now_ms)).go !== 'run') return CHANGED;
-  const { reusable: _, ...second } = await evaluateStep({ ...attempt, operation, now_ms, last: undefined });
-  return second;
+  const { reusable: _, ...recheck } = await evaluateStep({ ...attempt, operation, now_ms, last: undefined });
+  return recheck;
 }
 
 /** Returns whether the plan has the approved hash, and the configuration is the plan's. A step runs with no other. */

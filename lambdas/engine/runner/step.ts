@@ -156,7 +156,7 @@ export interface Step<Observation, Action, Data = unknown> {
    * `last` is what an earlier check of this call saw, and when. It serves for parts that cannot end the wait and need
    * not be read each time.
    */
-  observe(context: StepContext, last?: PreviousObservation<Observation>): Promise<Observation>;
+  observe(context: StepContext, previous?: PreviousObservation<Observation>): Promise<Observation>;
   /** Waits for the earlier waves of a group before the step begins. Returns undefined only to leave a pause as it is. */
   awaitTurn?(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined>;
   /** Pure. */

@@ -34,7 +34,7 @@ export async function verifyApprovals(
         `${summary}: ${text}. Nothing was called. This function needs kms:VerifyMac on the ledger's key, and the key must be enabled. Retry verifies again`,
       );
     }
-    const since = operation.notes.find(({ note, ...known }) => known.step === step && note.kind === NOT_VERIFIED)?.at;
+    const since = operation.notes.find(({ note, ...entry }) => entry.step === step && note.kind === NOT_VERIFIED)?.at;
     if (since !== undefined && now_ms - Date.parse(since) >= KMS_RETRY_S * 1000) {
       return pause(`${summary}: ${text}. Nothing was called. Retry verifies again`);
     }
@@ -53,8 +53,8 @@ async function findForgedRecord(
   if (fault !== undefined) return fault;
   const round = findApprovedRound(operation)?.round ?? 0;
   const records = listApprovalRecords({ events, votes }, round);
-  const answers = await Promise.all(records.map((record) => ledger.isGenuine(record)));
-  const forged = records.find((_, index) => answers[index] !== true)?.event;
+  const verdicts = await Promise.all(records.map((record) => ledger.isGenuine(record)));
+  const forged = records.find((_, index) => verdicts[index] !== true)?.event;
   if (forged !== undefined) return `${forged.stream}: event ${forged.seq} was not signed with Muster's key`;
   const selectFrom = (list: readonly LedgerRecord[]) => records.filter((record) => list.includes(record));
   return isApprovalProven(config, operation, { events: selectFrom(events), votes: selectFrom(votes) })
@@ -62,5 +62,5 @@ async function findForgedRecord(
     : `${ledger.vote(operation.id)}: the votes that were signed do not make the quorum for this plan`;
 }
 
-const formatForgery = ({ id }: Operation, what: string): string =>
-  `The record of the approvals is not genuine (${what}). The ledger may have been changed, so Muster called nothing. Before you press Retry, find out who changed it: run npx muster ledger verify ${id} and call your security team. Abort ends the operation`;
+const formatForgery = ({ id }: Operation, faultText: string): string =>
+  `The record of the approvals is not genuine (${faultText}). The ledger may have been changed, so Muster called nothing. Before you press Retry, find out who changed it: run npx muster ledger verify ${id} and call your security team. Abort ends the operation`;

@@ -21,14 +21,14 @@ interface DeploymentLocation {
  */
 export async function exportRunbooks(config: Config, { region, account, prefix }: DeploymentLocation): Promise<void> {
   for (const [application, { home }] of Object.entries(config.applications)) {
-    for (const to of [region, home]) {
-      const isOwn = to === region;
-      const s3 = new S3Client(createClientConfig(to, isOwn ? STANDARD_RETRY : bestEffort(5_000)));
+    for (const bucketRegion of [region, home]) {
+      const isMusterRegion = bucketRegion === region;
+      const s3 = new S3Client(createClientConfig(bucketRegion, isMusterRegion ? STANDARD_RETRY : bestEffort(5_000)));
       try {
         for (const { name, text } of renderRunbook(config, application)) {
           await s3.send(
             new PutObjectCommand({
-              Bucket: runbookBucketName(prefix, account, to),
+              Bucket: runbookBucketName(prefix, account, bucketRegion),
               // Bucket names are global, so a bucket of another account must not get the file.
               ExpectedBucketOwner: account,
               Key: `${application}/${name}`,
@@ -38,8 +38,8 @@ export async function exportRunbooks(config: Config, { region, account, prefix }
           );
         }
       } catch (error) {
-        if (isOwn) throw error;
-        logError('the runbook was not exported', { application, region: to, why: toCallFailure(error).text });
+        if (isMusterRegion) throw error;
+        logError('the runbook was not exported', { application, region: bucketRegion, why: toCallFailure(error).text });
       }
     }
   }

@@ -23,7 +23,7 @@ export async function findTruncation(deps: ArchiveDependencies, operation: strin
   // Read the events before the votes that they refer to, because streams only grow.
   const events = await ledger.read(ledger.op(operation));
   const votes = await ledger.read(ledger.vote(operation));
-  const unanchored = events.flatMap(({ event }) =>
+  const missingVoteProblems = events.flatMap(({ event }) =>
     event.type !== 'approval-decided' || event.data.votes === undefined || containsHead(votes, event.data.votes)
       ? []
       : [
@@ -36,8 +36,10 @@ export async function findTruncation(deps: ArchiveDependencies, operation: strin
     [ledger.vote(operation), votes.at(-1)],
     [ledger.abort(operation), abort.at(-1)],
   ] as const;
-  const problems = await Promise.all(ends.map(([stream, last]) => checkStreamEnd(deps, stream, last?.event.seq ?? 0)));
-  return [...unanchored, ...problems.flat()];
+  const problems = await Promise.all(
+    ends.map(([stream, lastRecord]) => checkStreamEnd(deps, stream, lastRecord?.event.seq ?? 0)),
+  );
+  return [...missingVoteProblems, ...problems.flat()];
 }
 
 async function checkStreamEnd(
@@ -73,8 +75,8 @@ export async function findAllTruncations(deps: ArchiveDependencies, region: stri
   }
   const problems: string[] = [];
   const streams = [...archived];
-  for (let at = 0; at < streams.length; at += PARALLEL_STREAMS) {
-    const batch = streams.slice(at, at + PARALLEL_STREAMS);
+  for (let offset = 0; offset < streams.length; offset += PARALLEL_STREAMS) {
+    const batch = streams.slice(offset, offset + PARALLEL_STREAMS);
     const newest = await Promise.all(batch.map(([stream]) => deps.ledger.newest(stream, 1)));
     for (const [index, [stream, seq]] of batch.entries()) {
       const tableSeq = newest[index]?.at(-1)?.event.seq ?? 0;

@@ -65,11 +65,13 @@ async function loadRunningOperations(
     const holders = await Promise.all(
       Object.keys(config.applications).map(async (name) => (await loadRecentOperations(ledger, name, 1)).recent[0]),
     );
-    const executed = await Promise.all(executions.map((id) => loadOperation(ledger, id)));
-    const known = new Map(
-      [...holders, ...executed].flatMap((operation) => (operation === undefined ? [] : [[operation.id, operation]])),
+    const withExecution = await Promise.all(executions.map((id) => loadOperation(ledger, id)));
+    const operationsById = new Map(
+      [...holders, ...withExecution].flatMap((operation) =>
+        operation === undefined ? [] : [[operation.id, operation]],
+      ),
     );
-    return [...known.values()].filter(({ ended }) => ended === undefined);
+    return [...operationsById.values()].filter(({ ended }) => ended === undefined);
   } catch (error) {
     const failure = toCallFailure(error);
     // The first deployment: there is no ledger yet.

@@ -90,13 +90,13 @@ export async function submitFinding(
   if (isRefusal(authorized)) return replaceWithRefusal(authorized);
   const { person, operation } = authorized;
   const finding = action === 'add' ? `${operation.id}-${viewId.toLowerCase()}` : (ids?.finding ?? '');
-  const about = { finding, operation: operation.id, click: viewId };
-  const event = toFindingEvent(action, values, about, person.id, config, getToday(config, now_ms));
+  const findingRef = { finding, operation: operation.id, click: viewId };
+  const event = toFindingEvent(action, values, findingRef, person.id, config, getToday(config, now_ms));
   if ('refusal' in event) return fieldError(event.block, event.refusal);
   let refusal: Refusal | undefined;
   await ledger.append(ledger.drill(operation.application), (records) => {
-    const found = isSubmissionRecorded(records, viewId) ? undefined : requireOpenFinding(records, action, ids);
-    refusal = found !== undefined && isRefusal(found) ? found : undefined;
+    const openFinding = isSubmissionRecorded(records, viewId) ? undefined : requireOpenFinding(records, action, ids);
+    refusal = openFinding !== undefined && isRefusal(openFinding) ? openFinding : undefined;
     return refusal !== undefined || isSubmissionRecorded(records, viewId) ? undefined : event;
   });
   return refusal === undefined ? null : replaceWithRefusal(refusal);
@@ -108,7 +108,7 @@ const MAX_DUE_DAYS = 365;
 function toFindingEvent(
   action: FindingAction,
   values: SubmissionPayload['values'],
-  about: { readonly finding: string; readonly operation: string; readonly click: string },
+  findingRef: { readonly finding: string; readonly operation: string; readonly click: string },
   by: string,
   { people }: Config,
   today: Day,
@@ -118,14 +118,14 @@ function toFindingEvent(
     if (!Object.hasOwn(people, owner)) return { block: 'owner', refusal: refuse('owner-missing') };
     const refusal = checkDay(due, [today, addDays(today, MAX_DUE_DAYS)], today);
     return refusal === undefined
-      ? { type: 'finding-assigned', by, data: { ...about, owner, due } }
+      ? { type: 'finding-assigned', by, data: { ...findingRef, owner, due } }
       : { block: 'due', refusal };
   }
   const text = (values['reason'] ?? '').trim();
   if (text === '') return { block: 'reason', refusal: refuse('words-missing') };
   return action === 'add'
-    ? { type: 'finding-opened', by, data: { ...about, what: text } }
-    : { type: 'finding-closed', by, data: { ...about, how: text } };
+    ? { type: 'finding-opened', by, data: { ...findingRef, what: text } }
+    : { type: 'finding-closed', by, data: { ...findingRef, how: text } };
 }
 
 export const findingModals: FeatureModalLookup = (name) => {

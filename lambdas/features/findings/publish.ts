@@ -60,14 +60,19 @@ async function publishFindings(
   let publishedSeq: number | undefined;
   for (let round = 1; round <= MAX_ROUNDS; round += 1) {
     const events = toEvents(await ledger.read(stream));
-    const upTo = events.findLast(({ data }) => 'finding' in data && data.operation === operation.id)?.seq ?? 0;
+    const lastSeq = events.findLast(({ data }) => 'finding' in data && data.operation === operation.id)?.seq ?? 0;
     const postedMessage = findFindingsMessage(events, operation.id);
-    if (upTo <= (publishedSeq ?? postedMessage?.upTo ?? 0)) return;
+    if (lastSeq <= (publishedSeq ?? postedMessage?.upTo ?? 0)) return;
     const findings = foldFindings(events).filter((finding) => finding.operation === operation.id);
-    const at = await postOrUpdate(deps, renderFindingsMessage(operation, findings, config), postedMessage, root);
-    if (at === undefined) return;
-    publishedSeq = upTo;
-    const data = { operation: operation.id, ...at, upTo };
+    const messageRef = await postOrUpdate(
+      deps,
+      renderFindingsMessage(operation, findings, config),
+      postedMessage,
+      root,
+    );
+    if (messageRef === undefined) return;
+    publishedSeq = lastSeq;
+    const data = { operation: operation.id, ...messageRef, upTo: lastSeq };
     await ledger.append(stream, () => ({ type: 'findings-drawn', by: 'muster', data }));
   }
 }
@@ -79,9 +84,9 @@ async function postOrUpdate(
   postedMessage: FindingsPosted | undefined,
   root: MessageRef | undefined,
 ): Promise<Pick<FindingsPosted, 'channel' | 'ts' | 'thread'> | undefined> {
-  const place = postedMessage ?? (root === undefined ? undefined : { channel: root.channel, thread: root.ts });
-  if (place === undefined) return undefined;
-  const { channel, thread } = place;
+  const destination = postedMessage ?? (root === undefined ? undefined : { channel: root.channel, thread: root.ts });
+  if (destination === undefined) return undefined;
+  const { channel, thread } = destination;
   const updated = postedMessage === undefined ? undefined : await slack.update(postedMessage, message);
   const result =
     updated === undefined || (!updated.ok && isMessageGone(updated.failure))

@@ -15,32 +15,32 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
   const { id: by } = requirePerson(request);
   const command = request.payload.triggerId;
   const { recent } = await loadOperationsBackTo(ledger, application, undefined, { first: STATUS_OPERATIONS });
-  let open: readonly FollowUp[] = [];
-  let found: FollowUp | undefined;
+  let openFollowUps: readonly FollowUp[] = [];
+  let dismissed: FollowUp | undefined;
   let isRepeated = false;
   await ledger.append(ledger.lock(application), (records) => {
     const events = toEvents(records);
     isRepeated = events.some((event) => event.type === 'follow-up-dismissed' && event.data.command === command);
-    open = listFollowUps(recent, events);
-    found = open.findLast(({ kind }) => kind === normalizeName(entry));
-    if (isRepeated || found === undefined) return undefined;
-    return { type: 'follow-up-dismissed', by, data: { kind: found.kind, operation: found.operation, command } };
+    openFollowUps = listFollowUps(recent, events);
+    dismissed = openFollowUps.findLast(({ kind }) => kind === normalizeName(entry));
+    if (isRepeated || dismissed === undefined) return undefined;
+    return { type: 'follow-up-dismissed', by, data: { kind: dismissed.kind, operation: dismissed.operation, command } };
   });
   // The command was delivered twice, and the first delivery was answered.
   if (isRepeated) return;
-  if (found === undefined) {
-    const [first] = open;
-    const kinds = open.map(({ kind }) => `\`${kind}\``).join(', ');
+  if (dismissed === undefined) {
+    const [firstFollowUp] = openFollowUps;
+    const kinds = openFollowUps.map(({ kind }) => `\`${kind}\``).join(', ');
     const refusal =
-      first === undefined
+      firstFollowUp === undefined
         ? refuse('nothing-to-dismiss', { application })
-        : refuse('entry-unknown', { application, kinds, first: first.kind });
+        : refuse('entry-unknown', { application, kinds, first: firstFollowUp.kind });
     return showRefusal(context, request, refusal);
   }
-  const text = `${formatPersonName(config, by)} took this off the list of ${application}: ${formatFollowUp(found, config.deployment.runbookUrl)}`;
+  const text = `${formatPersonName(config, by)} took this off the list of ${application}: ${formatFollowUp(dismissed, config.deployment.runbookUrl)}`;
   const warning = await postToChannel(context, { text, blocks: [] });
   await respondWithData(context, request, {
-    data: { application, dismissed: found, followUps: open.filter((followUp) => followUp !== found) },
-    text: `${warning}\`${found.kind}\` is off the list of ${application}. Muster changed nothing in AWS.`,
+    data: { application, dismissed, followUps: openFollowUps.filter((followUp) => followUp !== dismissed) },
+    text: `${warning}\`${dismissed.kind}\` is off the list of ${application}. Muster changed nothing in AWS.`,
   });
 };

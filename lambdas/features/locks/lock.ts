@@ -13,8 +13,8 @@ export const handleLock: CommandHandler<'lock'> = async (context, { application,
   const { id: by } = requirePerson(request);
   if (reason === '') return showRefusal(context, request, refuse('reason-missing'));
   const command = request.payload.triggerId;
-  const { records, appended } = await context.ledger.append(context.ledger.lock(application), (before) =>
-    before.some(({ event }) => event.type === 'lock-set' && event.data.command === command)
+  const { records, appended } = await context.ledger.append(context.ledger.lock(application), (existing) =>
+    existing.some(({ event }) => event.type === 'lock-set' && event.data.command === command)
       ? undefined
       : { type: 'lock-set', by, data: { reason, command } },
   );
@@ -45,18 +45,18 @@ async function loadOperationsUnderWay(
   { ledger }: RequestContext,
   records: readonly LedgerRecord[],
 ): Promise<readonly Operation[]> {
-  const passed = records.flatMap(({ event }) =>
+  const passes = records.flatMap(({ event }) =>
     event.type === 'lock-passed' ? [{ id: event.data.operation, at_ms: Date.parse(event.at) }] : [],
   );
-  const newest = passed.slice(-MAX_OPERATIONS);
+  const recentPasses = passes.slice(-MAX_OPERATIONS);
   const loaded = await loadOperations(
     ledger,
-    newest.map(({ id }) => id),
+    recentPasses.map(({ id }) => id),
   );
   const now_ms = Date.parse(records.at(-1)?.event.at ?? '');
   return loaded.filter((operation, index) => {
     if (operation === undefined || operation.ended !== undefined) return false;
-    const age_ms = now_ms - (newest[index]?.at_ms ?? 0);
+    const age_ms = now_ms - (recentPasses[index]?.at_ms ?? 0);
     return operation.request.requestedAt !== undefined || age_ms < REQUEST_GRACE_MS;
   }) as readonly Operation[];
 }

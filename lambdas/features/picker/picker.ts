@@ -12,33 +12,35 @@ import type { SubmissionPayload } from '../../slack/slack-payloads.ts';
 /** The list matters more than its order, so it waits no longer for the ledger. */
 const READ_LIMIT_MS = 1_500;
 /** Slack must first show the loading view of the receiver's answer, or that view would replace a quick refusal. */
-const ACK_MS = 500;
+const ACK_DELAY_MS = 500;
 
 /** Asks a listed person in Slack for the application of a command that names none. Returns false if it shows no dialog. */
 export async function showPicker(context: RequestContext, { payload, viewId }: CommandRequest): Promise<boolean> {
   const { config, ledger, slack, terminal } = context;
   const kind = findUnnamedKind(payload.text);
-  const all = Object.keys(config.applications);
-  if (kind === undefined || all.length < 2 || viewId === undefined || terminal !== undefined) return false;
+  const applicationNames = Object.keys(config.applications);
+  if (kind === undefined || applicationNames.length < 2 || viewId === undefined || terminal !== undefined) return false;
   if (findIdentity(config, payload.user) === undefined) return false;
   const isDown = async (name: string): Promise<boolean> => {
-    const read = await tryCallWithin(
+    const result = await tryCallWithin(
       READ_LIMIT_MS,
       'DynamoDB',
       ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH),
     );
-    const last = read.ok ? listServiceChanges(toEvents(read.value)).at(-1) : undefined;
-    return last !== undefined && isUrgent(last.data);
+    const lastChange = result.ok ? listServiceChanges(toEvents(result.value)).at(-1) : undefined;
+    return lastChange !== undefined && isUrgent(lastChange.data);
   };
-  const flags = await Promise.all(all.map((name) => config.applications[name]?.watch && isDown(name)));
-  const down = all.filter((_, index) => flags[index]);
+  const downFlags = await Promise.all(applicationNames.map((name) => config.applications[name]?.watch && isDown(name)));
+  const downApplications = applicationNames.filter((_, index) => downFlags[index]);
   const groups = findCommand(kind)?.takesGroup ? Object.keys(config.groups ?? {}) : [];
-  return (await slack.viewsUpdate(viewId, renderPickerModal(kind, payload.text, all, down, groups))).ok;
+  return (
+    await slack.viewsUpdate(viewId, renderPickerModal(kind, payload.text, applicationNames, downApplications, groups))
+  ).ok;
 }
 
 /** Returns the command that a submitted picker stands for, once its dialog can be replaced. */
 export async function awaitPickedCommand({ typed = '', values }: SubmissionPayload): Promise<string> {
-  await new Promise<void>((resolve) => setTimeout(resolve, ACK_MS));
+  await new Promise<void>((resolve) => setTimeout(resolve, ACK_DELAY_MS));
   const [, ...args] = typed.trim().split(/\s+/);
   return ['/dr', findUnnamedKind(typed) ?? 'help', values['application'], ...args].join(' ');
 }

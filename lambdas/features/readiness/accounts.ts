@@ -20,14 +20,14 @@ export class AccountReaders {
   }
 
   getReader(app: ApplicationConfig): Promise<CachedReader> {
-    const known = this.#askers.get(app.account?.id) ?? this.#open(app);
-    this.#askers.set(app.account?.id, known);
-    return known;
+    const reader = this.#askers.get(app.account?.id) ?? this.#open(app);
+    this.#askers.set(app.account?.id, reader);
+    return reader;
   }
 
   async calls(): Promise<number> {
-    const all = await Promise.all(this.#askers.values());
-    return all.reduce((sum, { calls }) => sum + calls(), 0);
+    const readers = await Promise.all(this.#askers.values());
+    return readers.reduce((sum, { calls }) => sum + calls(), 0);
   }
 
   async #open(app: ApplicationConfig): Promise<CachedReader> {
@@ -48,6 +48,6 @@ export class AccountReaders {
 function createDeniedReader(account: string, why: string): CachedReader {
   console.error(`account ${account}: ${why}`);
   const fix = `npx cdk deploy ${accessStackName(account)} with credentials of account ${account}`;
-  const refused = new ReadError('denied', account, `Muster may not enter account ${account}`, fix);
-  return { read: () => Promise.reject(refused), calls: () => 0 };
+  const deniedError = new ReadError('denied', account, `Muster may not enter account ${account}`, fix);
+  return { read: () => Promise.reject(deniedError), calls: () => 0 };
 }

@@ -40,12 +40,12 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
   const { config, environment, ledger } = deps;
   const began_ms = Date.now();
   const now = new Date(began_ms).toISOString();
-  const newest = async (stream: Stream, count: number): Promise<readonly LedgerRecord[]> => {
+  const readNewest = async (stream: Stream, count: number): Promise<readonly LedgerRecord[]> => {
     const records = await ledger.newest(stream, count);
     cache.set(stream, records);
     return records;
   };
-  const [last] = await newest(ledger.ready(READINESS_RUNS_STREAM), 1);
+  const [last] = await readNewest(ledger.ready(READINESS_RUNS_STREAM), 1);
   const accounts = new AccountReaders(began_ms + TIME_LIMIT_MS);
   const lastRun = last?.event.type === 'readiness-looked' ? last.event.data : undefined;
   const getReader = async (app: ApplicationConfig) => (await accounts.getReader(app)).read;
@@ -55,9 +55,9 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
   ]);
   const results = await Promise.all(
     Object.entries(config.applications).map(async ([name, app]): Promise<ApplicationReadiness> => {
-      const [{ read }, earlier, { recent }] = await Promise.all([
+      const [{ read }, history, { recent }] = await Promise.all([
         accounts.getReader(app),
-        newest(ledger.ready(name), READINESS_HISTORY_LENGTH).then(toReadinessSnapshots),
+        readNewest(ledger.ready(name), READINESS_HISTORY_LENGTH).then(toReadinessSnapshots),
         loadOperationsBackTo(ledger, name),
       ]);
       const holder = findIntentHolder(recent);
@@ -65,16 +65,16 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
         holder !== undefined && getIntent(holder).users === app.standby && !holder.home.fenceLifted?.restores;
       const { applications: fleet, deployment } = config;
       const result = await runAllChecks({ name, app, fleet, deployment, isAway, load, read, now });
-      const before = getLatestReadiness(earlier);
-      const state = applyCheckResults(before, result, now, last?.event.at ?? now);
-      return { name, before, state, news: findReadinessChanges(state, earlier, now) };
+      const previous = getLatestReadiness(history);
+      const state = applyCheckResults(previous, result, now, last?.event.at ?? now);
+      return { name, before: previous, state, news: findReadinessChanges(state, history, now) };
     }),
   );
   const isNotified = await notifyChanges(deps, results);
   for (const { name, before, state, news } of results) {
     const next = isNotified ? markNotified(state, news) : state;
     if (!isSameReadiness(before, next))
-      await recordEvent(ledger, name, { type: 'readiness-changed', by: BY, data: { state: next } });
+      await recordEvent(ledger, name, { type: 'readiness-changed', by: ACTOR, data: { state: next } });
   }
   const tables = await observeTableLags(config.applications, Date.now(), READINESS_RETRY);
   const data = {
@@ -85,11 +85,11 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
     ...(Object.keys(homeInstances).length === 0 ? {} : { homeInstances }),
     ...(tables.length === 0 ? {} : { tables }),
   };
-  await recordEvent(ledger, READINESS_RUNS_STREAM, { type: 'readiness-looked', by: BY, data });
+  await recordEvent(ledger, READINESS_RUNS_STREAM, { type: 'readiness-looked', by: ACTOR, data });
   await requireChannelAccess(createSlack(await readBotToken(environment), config.slack.command), config.slack.channel);
 }
 
-const BY = 'muster:readiness';
+const ACTOR = 'muster:readiness';
 
 interface ApplicationReadiness {
   readonly name: string;

@@ -17,13 +17,13 @@ export async function observeTableLags(
   now_ms: number,
   retryPolicy: RetryPolicy,
 ): Promise<readonly TableLag[]> {
-  const found = await Promise.all(
+  const lagsByApplication = await Promise.all(
     Object.entries(applications).map(async ([application, app]): Promise<readonly TableLag[]> => {
       const names = listStoresOfKind(app, 'dynamodb-table').map(({ name }) => name);
       if (names.length === 0) return [];
-      const wanted = names.flatMap((name) => tableSeries(name, { to: app.standby }).slice(0, 1));
+      const selectors = names.flatMap((name) => tableSeries(name, { to: app.standby }).slice(0, 1));
       const answer = await tryCall(
-        readSeries(getMetricsClient(app.home, getClientOptions(app, retryPolicy)), wanted, now_ms),
+        readSeries(getMetricsClient(app.home, getClientOptions(app, retryPolicy)), selectors, now_ms),
       );
       if (!answer.ok) return [];
       return names.flatMap((table, index) => {
@@ -34,5 +34,5 @@ export async function observeTableLags(
       });
     }),
   );
-  return found.flat();
+  return lagsByApplication.flat();
 }

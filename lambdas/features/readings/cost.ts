@@ -20,8 +20,9 @@ export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { a
   const costs = await Promise.all(
     names.map(async (name) => {
       const figures = config.applications[name]?.cost;
-      const seen = figures === undefined ? { since: undefined, moves_s: [] } : await loadCostHistory(ledger, name, now);
-      return computeApplicationCost(name, figures, seen, now);
+      const observed =
+        figures === undefined ? { since: undefined, moves_s: [] } : await loadCostHistory(ledger, name, now);
+      return computeApplicationCost(name, figures, observed, now);
     }),
   );
   yield { data: { at: now, applications: costs }, text: formatCostReport(costs, now) };
@@ -48,10 +49,10 @@ function findCurrentOutageStart(
   const isServedAgain = newest.ended === undefined && getStepData(newest, verify)?.writtenAt != null;
   if (isServedAgain) return undefined;
   // An outage that the watch saw before the application was moved ended with the move.
-  const moved = [newest, ...older].find(isDecisive)?.ended?.at ?? '';
-  const seen = detected !== undefined && detected > moved ? detected : undefined;
+  const lastMoveAt = [newest, ...older].find(isDecisive)?.ended?.at ?? '';
+  const observed = detected !== undefined && detected > lastMoveAt ? detected : undefined;
   const operationStart = newest.ended === undefined && newest.plan.forced ? findOutageStart(newest)?.since : undefined;
-  return [seen, operationStart].filter((at) => at !== undefined).toSorted()[0];
+  return [observed, operationStart].filter((at) => at !== undefined).toSorted()[0];
 }
 
 /** Returns the time from the request until users were served. */

@@ -32,8 +32,8 @@ export const queryHistory: Query<'history'> = async function* (context, { applic
 };
 
 /** After a rollback, the ledger may hold events of a newer Muster. They hide only their own operation. */
-const readStarts = (ledger: Ledger, application: string, before?: number): Promise<readonly LedgerRecord[]> =>
-  ledger.newest(ledger.app(application), HISTORY_PAGE_SIZE, before, 'newer-too');
+const readStarts = (ledger: Ledger, application: string, beforeSeq?: number): Promise<readonly LedgerRecord[]> =>
+  ledger.newest(ledger.app(application), HISTORY_PAGE_SIZE, beforeSeq, 'newer-too');
 
 async function loadApplicationHistory(
   { config, ledger }: QueryContext,
@@ -43,35 +43,38 @@ async function loadApplicationHistory(
   const newest = await readStarts(ledger, application);
   const total = newest.at(-1)?.event.seq ?? 0;
   const pages = Math.max(1, Math.ceil(total / HISTORY_PAGE_SIZE));
-  const from = total - HISTORY_PAGE_SIZE * (page - 1);
-  const started = page === 1 ? newest : from < 1 ? [] : await readStarts(ledger, application, from + 1);
-  return { application, page, pages, total, ...(await loadPastOperations(ledger, config, started.toReversed())) };
+  const pageTopSeq = total - HISTORY_PAGE_SIZE * (page - 1);
+  const startRecords =
+    page === 1 ? newest : pageTopSeq < 1 ? [] : await readStarts(ledger, application, pageTopSeq + 1);
+  return { application, page, pages, total, ...(await loadPastOperations(ledger, config, startRecords.toReversed())) };
 }
 
 /** Returns the newest operations of all applications. For older ones, the caller names an application. */
 async function loadFleetHistory({ config, ledger }: QueryContext): Promise<HistoryData> {
-  const each = await Promise.all(Object.keys(config.applications).map((name) => readStarts(ledger, name)));
-  const total = each.reduce((sum, records) => sum + (records.at(-1)?.event.seq ?? 0), 0);
-  const started = each
+  const startsByApplication = await Promise.all(
+    Object.keys(config.applications).map((name) => readStarts(ledger, name)),
+  );
+  const total = startsByApplication.reduce((sum, records) => sum + (records.at(-1)?.event.seq ?? 0), 0);
+  const startRecords = startsByApplication
     .flat()
     .toSorted((a, b) => byTime(b.event, a.event))
     .slice(0, HISTORY_PAGE_SIZE);
-  return { application: null, page: 1, pages: 1, total, ...(await loadPastOperations(ledger, config, started)) };
+  return { application: null, page: 1, pages: 1, total, ...(await loadPastOperations(ledger, config, startRecords)) };
 }
 
 async function loadPastOperations(
   ledger: Ledger,
   config: Config,
-  started: readonly LedgerRecord[],
+  startRecords: readonly LedgerRecord[],
 ): Promise<Pick<HistoryData, 'operations' | 'unreadable'>> {
-  const ids = started.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
-  const all = await ledger.readAll(
+  const ids = startRecords.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
+  const recordsByStream = await ledger.readAll(
     ids.flatMap((id) => [ledger.op(id), ledger.vote(id), ledger.abort(id)]),
     'newer-too',
   );
   const unreadable: string[] = [];
   const operations = ids.flatMap((id, index) => {
-    const [events = [], votes = [], aborts = []] = all.slice(3 * index, 3 * index + 3).map(toEvents);
+    const [events = [], votes = [], aborts = []] = recordsByStream.slice(3 * index, 3 * index + 3).map(toEvents);
     if (findNewerVersionProblem([...events, ...votes, ...aborts]) !== undefined) {
       unreadable.push(id);
       return [];

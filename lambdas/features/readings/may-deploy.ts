@@ -20,13 +20,13 @@ export const queryMayDeploy: Query<'may-deploy'> = async function* (context, { a
   const { config } = context;
   const names = application === undefined ? Object.keys(config.applications) : [application];
   const states = await Promise.all(names.map((name) => loadDeployState(context, name)));
-  const found = states.flatMap((state) => listDeployBlockers(state, (id) => formatNamesById(config, [id])));
-  const data: MayDeployData = { answer: found.length === 0 ? 'yes' : 'no', hindrances: found };
+  const blockers = states.flatMap((state) => listDeployBlockers(state, (id) => formatNamesById(config, [id])));
+  const data: MayDeployData = { answer: blockers.length === 0 ? 'yes' : 'no', hindrances: blockers };
   // In a lock people say why.
   const formatReason = ({ because, why }: DeployBlocker): string =>
     because === 'lock' ? quoteText(why, 600) : escapeEntities(why);
-  const lines = found.map((blocker) => `${blocker.application}: ${formatReason(blocker)}`);
-  yield { data, text: found.length === 0 ? '*Yes.* Nothing hinders a deploy.' : `*No.* ${lines.join('\n')}` };
+  const lines = blockers.map((blocker) => `${blocker.application}: ${formatReason(blocker)}`);
+  yield { data, text: blockers.length === 0 ? '*Yes.* Nothing hinders a deploy.' : `*No.* ${lines.join('\n')}` };
 };
 
 async function loadDeployState({ ledger }: QueryContext, application: string): Promise<DeployState> {

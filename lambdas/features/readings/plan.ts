@@ -41,13 +41,13 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   }
   const previewFrom = (topology: Topology): PlanPreview =>
     createPreview(context, application, app, { ...topology, ...history });
-  const first = previewFrom(observedTopology);
-  const isWaiting = isUnconfirmed(observedTopology.home) && KIND_TRAITS[first.kind].moves.from === 'home';
-  const waiting = `*${formatNoAnswerYet(app.home)}.* The plan follows in a few seconds.`;
-  yield { ...toQueryResult(application, app, first), ...(isWaiting ? { text: waiting } : {}) };
-  if (observedTopology.home.verdict === 'healthy' && !isRefusal(first.choices)) return;
-  const later = previewFrom(await observeFully(application, app, first));
-  if (isWaiting || fingerprint(later) !== fingerprint(first)) yield toQueryResult(application, app, later);
+  const firstPreview = previewFrom(observedTopology);
+  const isWaiting = isUnconfirmed(observedTopology.home) && KIND_TRAITS[firstPreview.kind].moves.from === 'home';
+  const waitingText = `*${formatNoAnswerYet(app.home)}.* The plan follows in a few seconds.`;
+  yield { ...toQueryResult(application, app, firstPreview), ...(isWaiting ? { text: waitingText } : {}) };
+  if (observedTopology.home.verdict === 'healthy' && !isRefusal(firstPreview.choices)) return;
+  const later = previewFrom(await observeFully(application, app, firstPreview));
+  if (isWaiting || fingerprint(later) !== fingerprint(firstPreview)) yield toQueryResult(application, app, later);
 };
 
 /** Returns the plans that `/dr promote` would draft now, and records nothing. */

@@ -28,12 +28,12 @@ export const queryReadiness: Query<'readiness'> = async function* ({ config, led
       return [{ name, app, state: getLatestReadiness(history), history }];
     }),
   ]);
-  const all = perApplication.flat();
+  const applications = perApplication.flat();
   yield {
     data: {
       looked_at: checkedAt ?? null,
       age_s: checkedAt === undefined ? null : Math.round((Date.parse(now) - Date.parse(checkedAt)) / 1000),
-      applications: all.map(({ name, app, state }) => ({
+      applications: applications.map(({ name, app, state }) => ({
         application: name,
         answer: formatReadinessVerdict(state),
         counts: countFindings(state),
@@ -42,6 +42,6 @@ export const queryReadiness: Query<'readiness'> = async function* ({ config, led
         left_out: app.readiness?.leaveOut ?? [],
       })),
     },
-    text: formatReadiness(all, checkedAt, now),
+    text: formatReadiness(applications, checkedAt, now),
   };
 };

@@ -10,10 +10,13 @@ import type { Query } from './query.ts';
 /** The report of one operation, made from the ledger as it is now. People get its summary, and programs all of it. */
 export const queryReport: Query<'report'> = async function* ({ config, ledger }, { operation, newestOf }) {
   const id = operation ?? (await readNewestOperationId(ledger, newestOf ?? ''));
-  const found = id === undefined ? undefined : await loadReport(ledger, config, id);
-  const loaded = found && (await loadOperation(ledger, found.id));
-  if (found !== undefined && loaded !== undefined) {
-    yield { data: found, text: formatReportSummary(found, loaded, await findReportThreadUrl(ledger, found.id)) };
+  const report = id === undefined ? undefined : await loadReport(ledger, config, id);
+  const loadedOperation = report && (await loadOperation(ledger, report.id));
+  if (report !== undefined && loadedOperation !== undefined) {
+    yield {
+      data: report,
+      text: formatReportSummary(report, loadedOperation, await findReportThreadUrl(ledger, report.id)),
+    };
     return;
   }
   const refusal =

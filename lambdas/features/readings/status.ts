@@ -40,18 +40,18 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
   const names = members ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
   const isSingle = names.length === 1;
   const limits = isSingle ? STATUS_LIMITS : createFleetLimits();
-  const [selfTestsResult, commandAt, ...found] = await Promise.all([
+  const [selfTestsResult, commandAt, ...statuses] = await Promise.all([
     tryWithinLimit(limits, loadRecentOperations(context.ledger, SELF_TEST)),
     tryWithinLimit(limits, readLastCommandTime(context.ledger)),
     ...names.map((name) => observeStatus(context, name, limits)),
   ]);
-  const seen = found.filter((status) => status !== undefined).toSorted(compareWorstFirst);
+  const observed = statuses.filter((status) => status !== undefined).toSorted(compareWorstFirst);
   const now = new Date().toISOString();
   const selfTest = selfTestsResult.ok
     ? buildSelfTestStatus(selfTestsResult.value.recent, now, commandAt.ok ? commandAt.value : null)
     : unknownSelfTest(selfTestsResult.failure.text);
-  const data: StatusData = { at: now, applications: seen.map((status) => status.status), selfTest };
-  const singleStatus = isSingle ? seen[0] : undefined;
+  const data: StatusData = { at: now, applications: observed.map((status) => status.status), selfTest };
+  const singleStatus = isSingle ? observed[0] : undefined;
   const isShort = singleStatus !== undefined && details !== true;
   yield {
     data,
@@ -59,20 +59,20 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
       ? formatShortStatus(singleStatus.status, context.config, selfTest)
       : formatFullStatus(context, data, singleStatus, page, group),
   };
-  const again = isSingle ? RECHECK_LIMITS : { ...createFleetLimits(), ...RECHECK_LIMITS, records: 'none' as const };
-  const later = await Promise.all(
-    seen.map((status) => (needsRecheck(status, isSingle) ? recheckStatus(context, status, again) : status)),
+  const recheck = isSingle ? RECHECK_LIMITS : { ...createFleetLimits(), ...RECHECK_LIMITS, records: 'none' as const };
+  const rechecked = await Promise.all(
+    observed.map((status) => (needsRecheck(status, isSingle) ? recheckStatus(context, status, recheck) : status)),
   );
-  if (later.every((status, index) => status === seen[index])) return;
-  const newer = { ...data, applications: later.toSorted(compareWorstFirst).map((status) => status.status) };
-  const [first] = newer.applications;
+  if (rechecked.every((status, index) => status === observed[index])) return;
+  const updated = { ...data, applications: rechecked.toSorted(compareWorstFirst).map((status) => status.status) };
+  const [first] = updated.applications;
   const format = isShort ? formatRecheckedStatus : formatRecheckedDetails;
   yield {
-    data: newer,
+    data: updated,
     text:
       isSingle && first !== undefined
         ? format(first)
-        : `Checked again. ${formatStatusList(newer.applications, page, group)}`,
+        : `Checked again. ${formatStatusList(updated.applications, page, group)}`,
   };
 };
 
@@ -102,8 +102,8 @@ const formatFullStatus = (
  * Limits the time for the ledger, because people do not wait as long as its client. Without it, the rest is still
  * shown.
  */
-const tryWithinLimit = <T>({ all_ms }: ObservationLimits, part: Promise<T>): ReturnType<typeof tryCall<T>> =>
-  withDeadline(startDeadline(all_ms), tryCall(part), {
+const tryWithinLimit = <T>({ all_ms }: ObservationLimits, promise: Promise<T>): ReturnType<typeof tryCall<T>> =>
+  withDeadline(startDeadline(all_ms), tryCall(promise), {
     ok: false,
     failure: { kind: 'silent', text: formatNoAnswer(all_ms) },
   });
@@ -151,7 +151,7 @@ async function observeStatus(
   const [{ recent, url }, lockEvents] = ledgerResult.ok
     ? ledgerResult.value
     : ([{ recent: [], url: undefined }, []] as const);
-  const seen: StatusInput = {
+  const observed: StatusInput = {
     topology: {
       ...topology,
       flag,
@@ -167,7 +167,7 @@ async function observeStatus(
     closer: detailedObservation,
     now: new Date().toISOString(),
   };
-  return { app, observation: seen, status: buildApplicationStatus(app, config, seen) };
+  return { app, observation: observed, status: buildApplicationStatus(app, config, observed) };
 }
 
 /** The newest operations, and where the message is of the one that is under way. */
@@ -190,9 +190,10 @@ async function recheckStatus(
   limits: ObservationLimits,
 ): Promise<ObservedStatus> {
   const { topology } = observation;
-  let later = topology;
-  for await (const again of resampleHome(topology.application, app, topology, observeTopology, limits)) later = again;
-  later = { ...later, flag: topology.flag, since: topology.since };
-  const newer = { ...observation, topology: later, now: new Date().toISOString() };
-  return { app, observation: newer, status: buildApplicationStatus(app, config, newer) };
+  let rechecked = topology;
+  for await (const recheck of resampleHome(topology.application, app, topology, observeTopology, limits))
+    rechecked = recheck;
+  rechecked = { ...rechecked, flag: topology.flag, since: topology.since };
+  const updated = { ...observation, topology: rechecked, now: new Date().toISOString() };
+  return { app, observation: updated, status: buildApplicationStatus(app, config, updated) };
 }

@@ -39,13 +39,13 @@ async function loadProgress(
   config: Config,
   cursor: ThreadCursor,
 ): Promise<{ readonly data: WatchData; readonly text: string } | undefined> {
-  const found = await loadHistory(ledger, id);
-  if (found?.operation.request.requestedAt === undefined) return undefined;
-  const { operation, history } = found;
+  const loaded = await loadHistory(ledger, id);
+  if (loaded?.operation.request.requestedAt === undefined) return undefined;
+  const { operation, history } = loaded;
   const now = new Date().toISOString();
   const update = buildThreadUpdate(operation, history, cursor, config);
   const phase = getPhase(operation, config, now);
-  const says = formatPlainSummary(operation, config, now);
+  const summary = formatPlainSummary(operation, config, now);
   const { opSeq, voteSeq } = update.cursor;
   const data = {
     operation: {
@@ -53,7 +53,7 @@ async function loadProgress(
       application: operation.application,
       kind: operation.plan.kind,
       phase: phase.phase,
-      says,
+      says: summary,
       needsPeople: isAwaitingDecision(phase),
       outcome: operation.ended?.outcome ?? null,
     },
@@ -62,6 +62,6 @@ async function loadProgress(
   };
   return {
     data,
-    text: [`*${escapeEntities(says)}*`, ...packThreadLines(update.lines, operation).slice(-MAX_TEXTS)].join('\n'),
+    text: [`*${escapeEntities(summary)}*`, ...packThreadLines(update.lines, operation).slice(-MAX_TEXTS)].join('\n'),
   };
 }

@@ -62,23 +62,23 @@ async function openReminderModal(
   { user, reminder }: { readonly user: string; readonly reminder: ReminderIds },
   now_ms: number,
 ): Promise<ModalView | undefined> {
-  const [person, found] = await Promise.all([
+  const [person, reminderState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
     requireReminder(context, reminder, now_ms),
   ]);
-  const refusal = isRefusal(person) ? person : isRefusal(found) ? found : undefined;
-  if (refusal !== undefined || isRefusal(found)) return renderRefusalModal(refusal ?? refuse('button-unknown'));
+  const refusal = isRefusal(person) ? person : isRefusal(reminderState) ? reminderState : undefined;
+  if (refusal !== undefined || isRefusal(reminderState)) return renderRefusalModal(refusal ?? refuse('button-unknown'));
   switch (action) {
     case 'start':
       return undefined;
     case 'schedule':
-      return renderScheduleModal(context.config, found);
+      return renderScheduleModal(context.config, reminderState);
     case 'snooze':
-      return renderSnoozeModal(context.config, found);
+      return renderSnoozeModal(context.config, reminderState);
     case 'pass':
-      return found.next === undefined
+      return reminderState.next === undefined
         ? renderRefusalModal(refuse('nobody-else'))
-        : renderPassModal(context.config, { ...found, next: found.next });
+        : renderPassModal(context.config, { ...reminderState, next: reminderState.next });
     default:
       return assertNever(action);
   }
@@ -96,23 +96,24 @@ async function submitReminder(
 ): Promise<SubmissionResponse> {
   const { reminder, user, values, viewId } = payload;
   if (reminder === undefined) return replaceWithRefusal(refuse('button-unknown'));
-  const [person, found] = await Promise.all([
+  const [person, reminderState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
     requireReminder(context, reminder, now_ms),
   ]);
   if (isRefusal(person)) return replaceWithRefusal(person);
-  if (isRefusal(found)) return replaceWithRefusal(found);
+  if (isRefusal(reminderState)) return replaceWithRefusal(reminderState);
   const origin = { after: reminder.after, slackUser: user, click: viewId };
-  const chosen = toChoiceEvent(action, found, values, origin);
-  if ('refusal' in chosen) {
-    const { block, refusal } = chosen;
+  const choiceResult = toChoiceEvent(action, reminderState, values, origin);
+  if ('refusal' in choiceResult) {
+    const { block, refusal } = choiceResult;
     return block === undefined ? replaceWithRefusal(refusal) : fieldError(block, refusal);
   }
-  const event = { ...chosen.event, by: person.id } as NewEvent;
+  const event = { ...choiceResult.event, by: person.id } as NewEvent;
   const { appended } = await context.ledger.append(context.ledger.drill(reminder.reminder), (records) =>
     isSubmissionRecorded(records, viewId) ? undefined : event,
   );
-  if (appended !== undefined) await postToThread(context, found, formatChoice(context, found, person, event));
+  if (appended !== undefined)
+    await postToThread(context, reminderState, formatChoice(context, reminderState, person, event));
   return null;
 }
 

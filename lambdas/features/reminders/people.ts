@@ -12,16 +12,22 @@ import type { Slack } from '../../slack/slack.ts';
 export async function assignPeople(
   { config, slack }: { readonly config: Config; readonly slack: Slack },
   entries: readonly DueReminder[],
-  all: readonly ApplicationReminders[],
+  allApplications: readonly ApplicationReminders[],
   now: string,
 ): Promise<readonly AssignedReminder[]> {
-  const known = new Map<string, boolean>();
+  const hasLeftByPerson = new Map<string, boolean>();
   for (;;) {
-    const departed = new Set([...known].flatMap(([person, hasLeft]) => (hasLeft ? [person] : [])));
-    const assignments = assignReminders(entries, all, getRota(config), departed, now);
-    const people = new Set(assignments.flatMap(({ person }) => (person === null || known.has(person) ? [] : [person])));
-    if (people.size === 0) return assignments;
-    await Promise.all([...people].map(async (person) => known.set(person, await hasLeftSlack(config, slack, person))));
+    const departed = new Set([...hasLeftByPerson].flatMap(([person, hasLeft]) => (hasLeft ? [person] : [])));
+    const assignments = assignReminders(entries, allApplications, getRota(config), departed, now);
+    const uncheckedPeople = new Set(
+      assignments.flatMap(({ person }) => (person === null || hasLeftByPerson.has(person) ? [] : [person])),
+    );
+    if (uncheckedPeople.size === 0) return assignments;
+    await Promise.all(
+      [...uncheckedPeople].map(async (person) =>
+        hasLeftByPerson.set(person, await hasLeftSlack(config, slack, person)),
+      ),
+    );
   }
 }
 

@@ -31,26 +31,27 @@ export async function loadRehearsalHistory(
 ): Promise<RehearsalHistory> {
   const { timeZone } = config.drills;
   const app = config.applications[application];
-  const [records, locks, { recent }, moved] = await Promise.all([
+  const [records, locks, { recent }, moveHistory] = await Promise.all([
     ledger.read(ledger.drill(application)),
     loadActiveLocks(ledger, application),
     loadOperationsBackTo(ledger, application, (operation) => isPassedDrill(operation, config), { counts: () => true }),
     loadOperationsBackTo(ledger, application, isDecisive),
   ]);
   const events = toEvents(records);
-  const away = app === undefined ? undefined : findAwayFromHomeIssue(application, app, moved.recent, timeZone, today);
+  const awayIssue =
+    app === undefined ? undefined : findAwayFromHomeIssue(application, app, moveHistory.recent, timeZone, today);
   return {
     application,
     passed: findLastPassedDrill(recent, config),
     reminders: foldReminders(events),
     standing: [
-      ...(away === undefined ? [] : [away]),
+      ...(awayIssue === undefined ? [] : [awayIssue]),
       ...listLockIssues(config, application, locks, timeZone),
       ...listFindingIssues(config, events, today),
     ],
     // Muster asks for no rehearsal while an operation runs, or while the application is away and has no standby.
-    held: away !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
-    measured: formatLastRecovery(moved.recent, app, timeZone, today),
+    held: awayIssue !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
+    measured: formatLastRecovery(moveHistory.recent, app, timeZone, today),
     openFindings: filterOpenFindings(foldFindings(events)).length,
   };
 }

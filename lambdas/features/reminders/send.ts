@@ -36,8 +36,8 @@ export async function reserveReminder(
   const { application, person, passedOver, rehearsal } = content;
   const { appended } = await ledger.append(ledger.drill(application), (records): NewEvent | undefined => {
     const reminders = foldReminders(toEvents(records));
-    const now = findDueReminder(config, { ...history, reminders }, today);
-    if (now === undefined || listTopicIds(now).join() !== topicIds.join()) return undefined;
+    const dueNow = findDueReminder(config, { ...history, reminders }, today);
+    if (dueNow === undefined || listTopicIds(dueNow).join() !== topicIds.join()) return undefined;
     const data = { after: rehearsal.after, on: today, about: topicIds, person, passedOver };
     return { type: 'reminder-begun', by: 'muster', data };
   });
@@ -51,22 +51,24 @@ export async function reserveReminder(
 export async function sendReminders(
   deps: ReminderDependencies,
   reserved: readonly ReservedReminder[],
-  omitted: number,
+  omittedCount: number,
 ): Promise<void> {
   const { config, slack, today } = deps;
   const message = renderReminderMessage(
     config,
     reserved.map(({ entry }) => entry),
-    omitted,
+    omittedCount,
     today,
   );
-  const first = await slack.postMessage(config.slack.channel, message);
-  const posted = isContentError(first) ? await slack.postMessage(config.slack.channel, toPlainMessage(message)) : first;
+  const firstResult = await slack.postMessage(config.slack.channel, message);
+  const posted = isContentError(firstResult)
+    ? await slack.postMessage(config.slack.channel, toPlainMessage(message))
+    : firstResult;
   if (isContentError(posted) && reserved.length > 1) {
     const half = Math.ceil(reserved.length / 2);
     const halves = [
       sendReminders(deps, reserved.slice(0, half), 0),
-      sendReminders(deps, reserved.slice(half), omitted),
+      sendReminders(deps, reserved.slice(half), omittedCount),
     ];
     const failed = (await Promise.allSettled(halves)).find((result) => result.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
@@ -89,13 +91,13 @@ async function recordDelivery(
   reserved: readonly ReservedReminder[],
   posted: SlackResult<MessageRef>,
 ): Promise<void> {
-  const written = reserved.map(({ entry, id: reminder }) =>
+  const appends = reserved.map(({ entry, id: reminder }) =>
     ledger.append(ledger.drill(entry.application), () =>
       posted.ok
         ? { type: 'reminder-posted', by: 'muster', data: { reminder, ...posted.value } }
         : { type: 'reminder-refused', by: 'muster', data: { reminder, why: posted.failure.kind } },
     ),
   );
-  const failed = (await Promise.allSettled(written)).find((result) => result.status === 'rejected');
+  const failed = (await Promise.allSettled(appends)).find((result) => result.status === 'rejected');
   if (failed !== undefined) throw failed.reason;
 }

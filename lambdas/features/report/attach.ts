@@ -32,11 +32,11 @@ export async function attachReport(
   const attached = await slack.attach(root, files);
   const failure = attached.ok ? undefined : attached.failure;
   if (failure !== undefined && failure.kind !== 'rejected') throw new SlackRefusal('take the report', failure);
-  const refused = failure?.why;
-  if (refused !== undefined) logError(`the report of ${id} is not in its thread: ${refused}`);
+  const refusalReason = failure?.why;
+  if (refusalReason !== undefined) logError(`the report of ${id} is not in its thread: ${refusalReason}`);
   await ledger.append(ledger.view(id), (view) =>
     isReportAttached(view)
       ? undefined
-      : { type: 'report-attached', by: 'muster', data: refused === undefined ? {} : { refused } },
+      : { type: 'report-attached', by: 'muster', data: refusalReason === undefined ? {} : { refused: refusalReason } },
   );
 }

@@ -13,9 +13,9 @@ const MAX_PAST_RUNS = 12;
 
 /** Returns the report of an operation from the present ledger, or undefined for an unknown id. */
 export async function loadReport(ledger: Ledger, config: Config, id: string): Promise<OperationReport | undefined> {
-  const found = await loadHistory(ledger, id);
-  if (found === undefined) return undefined;
-  const { operation, history } = found;
+  const loadedHistory = await loadHistory(ledger, id);
+  if (loadedHistory === undefined) return undefined;
+  const { operation, history } = loadedHistory;
   const { application } = operation;
   const { draftedAt } = operation.request;
   const [recent, drills] = await Promise.all([
@@ -23,17 +23,17 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
     ledger.read(ledger.drill(application)),
   ]);
   // Later operations are left out, so that the report is the same at any time.
-  const past = recent
+  const pastRuns = recent
     .filter((loaded) => loaded.request.draftedAt <= draftedAt)
     .flatMap((loaded) => toPastRun(loaded, getApprovedApp(loaded)) ?? []);
   const findings = foldFindings(toEvents(drills)).filter((finding) => finding.operation === id);
-  return buildReport(operation, history, config, { findings, past }, digest);
+  return buildReport(operation, history, config, { findings, past: pastRuns }, digest);
 }
 
 /** Returns the newest operations, oldest first. One of a newer Muster must not hide the reports of the others. */
 async function loadReadableOperations(ledger: Ledger, application: string): Promise<readonly Operation[]> {
-  const started = toEvents(await ledger.newest(ledger.app(application), MAX_PAST_RUNS, undefined, 'newer-too'));
-  const ids = started.flatMap((event) => (event.type === 'operation-started' ? [event.data.operation] : []));
+  const startEvents = toEvents(await ledger.newest(ledger.app(application), MAX_PAST_RUNS, undefined, 'newer-too'));
+  const ids = startEvents.flatMap((event) => (event.type === 'operation-started' ? [event.data.operation] : []));
   return (await tryLoadOperations(ledger, ids)).flatMap((loaded) =>
     loaded === undefined || loaded instanceof Error ? [] : [loaded],
   );

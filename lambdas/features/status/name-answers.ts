@@ -8,9 +8,9 @@ import { formatNoAnswer } from '../../base/errors.ts';
 async function queryServer(server: DnsServer, name: string, timeout_ms: number): Promise<DnsAnswer> {
   const emptyAnswer = { server: server.name, kind: server.kind, addresses: [], ttl_s: null, why: null };
   try {
-    const found = await queryDns(server.address, timeout_ms, (dns) => dns.resolve4(name, { ttl: true }));
-    const ttl_s = Math.min(...found.map(({ ttl }) => ttl));
-    return { ...emptyAnswer, addresses: found.map(({ address }) => address).sort(), ttl_s };
+    const records = await queryDns(server.address, timeout_ms, (dns) => dns.resolve4(name, { ttl: true }));
+    const ttl_s = Math.min(...records.map(({ ttl }) => ttl));
+    return { ...emptyAnswer, addresses: records.map(({ address }) => address).sort(), ttl_s };
   } catch (error) {
     const { code } = error as { code?: unknown };
     if (code === 'ENOTFOUND' || code === 'ENODATA') return emptyAnswer;
@@ -41,8 +41,8 @@ export async function observeDnsAnswers(
   );
   // Finding the servers, their addresses and their answers takes three queries in a row, which share the time.
   const servers = await findNameServers(name, resolvers, timeout_ms / 3);
-  const left_ms = Math.max(100, deadline.left_ms());
-  return Promise.all([...resolverAnswers, ...servers.map((server) => queryServer(server, name, left_ms))]);
+  const remaining_ms = Math.max(100, deadline.left_ms());
+  return Promise.all([...resolverAnswers, ...servers.map((server) => queryServer(server, name, remaining_ms))]);
 }
 
 /** Returns the name servers of the nearest parent name that has any. Empty if no resolver answers. */
@@ -55,8 +55,8 @@ async function findNameServers(
     Promise.any(resolvers.map((address) => queryDns(address, limit_ms, query))).catch(() => []);
   const labels = name.replace(/\.$/, '').split('.');
   const zones = labels.slice(0, -1).map((_, index) => labels.slice(index).join('.'));
-  const found = await Promise.all(zones.map((zone) => queryAnyResolver((dns) => dns.resolveNs(zone))));
-  const names = found.find((servers) => servers.length > 0) ?? [];
+  const records = await Promise.all(zones.map((zone) => queryAnyResolver((dns) => dns.resolveNs(zone))));
+  const names = records.find((servers) => servers.length > 0) ?? [];
   const servers = await Promise.all(
     names.toSorted().map(async (server): Promise<readonly DnsServer[]> => {
       const [address] = await queryAnyResolver((dns) => dns.resolve4(server));

@@ -23,14 +23,18 @@ export async function observeStatusDetails(
 ): Promise<DetailedObservation> {
   const deadline = startDeadline(all_ms);
   const timeoutText = formatNoAnswer(all_ms);
-  const atHome = capacityClient(app.home, 'home', getClientOptions(app, bestEffort(home_ms)));
-  const silent = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
+  const homeClient = capacityClient(app.home, 'home', getClientOptions(app, bestEffort(home_ms)));
+  const timedOut = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const check = getTrafficReader(app).healthCheck;
   const timedOutStatus = { isPinned: null, seesFlag: null, checkers: null, why: timeoutText };
   const [answers, healthCheck, schedules] = await Promise.all([
     withDeadline(deadline, observeDnsAnswers(getHost(app), app.verify.resolvers, home_ms), []),
     check && withDeadline(deadline, readHealthCheck(check, home_ms), timedOutStatus),
-    withDeadline(deadline, tryCall(Promise.all(app.services.map((service) => atHome.schedules(service)))), silent),
+    withDeadline(
+      deadline,
+      tryCall(Promise.all(app.services.map((service) => homeClient.schedules(service)))),
+      timedOut,
+    ),
   ]);
   const homeSchedules = schedules.ok ? known(schedules.value.flat()) : unknown(schedules.failure.text);
   return { answers, healthCheck, homeSchedules };

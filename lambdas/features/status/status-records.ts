@@ -12,18 +12,18 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 export async function loadStatusRecords(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   application: string,
-  newest: Promise<readonly Operation[]>,
+  pendingRecent: Promise<readonly Operation[]>,
 ): Promise<ApplicationRecords> {
-  const [drill, states, lookedAt, watched, recent] = await Promise.all([
+  const [drill, states, lookedAt, watchRecords, recent] = await Promise.all([
     ledger.read(ledger.drill(application)),
     readReadinessHistory(ledger, application, 1),
     readLastCheckTime(ledger),
     // Each change is followed by an event that says where people were told of it.
     ledger.newest(ledger.watch(application), 2),
-    newest,
+    pendingRecent,
   ]);
   const drills = toEvents(drill);
-  const change = toEvents(watched).findLast((event) => event.type === 'service-changed');
+  const change = toEvents(watchRecords).findLast((event) => event.type === 'service-changed');
   const isPassed = (operation: Operation): boolean => isPassedDrill(operation, config);
   // A pipeline's rehearsals push people's own out of the newest operations, long before a reminder names it.
   const older = recent.some((operation) => isPipelineRehearsal(operation, config))
@@ -44,8 +44,8 @@ async function loadLastPassedDrill(
   drills: ApplicationRecords['drills'],
   recent: readonly Operation[],
 ): Promise<readonly Operation[]> {
-  const after = foldReminders(drills).turns.at(-1)?.after;
-  if (after == null || recent.some(({ id }) => id === after)) return [];
-  const found = await loadOperation(ledger, after);
-  return found === undefined ? [] : [found];
+  const passedDrillId = foldReminders(drills).turns.at(-1)?.after;
+  if (passedDrillId == null || recent.some(({ id }) => id === passedDrillId)) return [];
+  const drillOperation = await loadOperation(ledger, passedDrillId);
+  return drillOperation === undefined ? [] : [drillOperation];
 }

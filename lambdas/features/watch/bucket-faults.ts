@@ -27,9 +27,9 @@ export async function recordCopyFaults(
   application: string,
   app: ApplicationConfig,
 ): Promise<readonly LaggingReplica[]> {
-  const before = await readKnownFaults(ledger, application, app);
-  const stores = await observeFaults(app, before, Date.now());
-  if (fingerprintFaults(stores) !== fingerprintFaults(before)) {
+  const knownFaults = await readKnownFaults(ledger, application, app);
+  const stores = await observeFaults(app, knownFaults, Date.now());
+  if (fingerprintFaults(stores) !== fingerprintFaults(knownFaults)) {
     const event = { type: 'copy-faults-observed', by: 'muster', data: { stores } } as const;
     await ledger.append(ledger.watch(getFaultsStreamName(application)), () => event, 'newest-only');
   }
@@ -52,31 +52,31 @@ const fingerprintFaults = (stores: readonly KnownFaults[]): string =>
 
 async function observeFaults(
   app: ApplicationConfig,
-  before: readonly KnownFaults[],
+  knownFaults: readonly KnownFaults[],
   now_ms: number,
 ): Promise<readonly KnownFaults[]> {
   const clientOptions = getClientOptions(app, bestEffort(5_000));
   const copies = listStoresOfKind(app, 's3-bucket').map((store) => getBucketCopy(store, app, app.home));
-  const wanted = copies.map((copy) => [failureSeries(copy, now_ms)]);
-  const series = tryCall(readSeriesGroups(getMetricsClient(app.home, clientOptions), wanted, now_ms));
+  const selectors = copies.map((copy) => [failureSeries(copy, now_ms)]);
+  const series = tryCall(readSeriesGroups(getMetricsClient(app.home, clientOptions), selectors, now_ms));
   const stores = await Promise.all(
     copies.map(async (copy, index) => {
       const store = { kind: 's3-bucket', name: copy.source } as const;
-      const earlier = findKnownFaults(before, store);
+      const earlierFaults = findKnownFaults(knownFaults, store);
       const source = {
         app,
         region: app.home,
         reach: clientOptions,
         now_ms,
-        hadFailed: earlier.some(({ kind }) => kind === 'failed'),
+        hadFailed: earlierFaults.some(({ kind }) => kind === 'failed'),
       };
-      const failed = series.then((all) => {
-        const found = all.ok ? known(all.value[index] ?? []) : toObserved<never>(all);
-        return countFailedCopies(copy.source, failureSeries(copy, now_ms), found, source);
+      const failed = series.then((result) => {
+        const observedSeries = result.ok ? known(result.value[index] ?? []) : toObserved<never>(result);
+        return countFailedCopies(copy.source, failureSeries(copy, now_ms), observedSeries, source);
       });
       return {
         ...store,
-        faults: listCopyFaults(await observeSourceBucket(copy, app.home, clientOptions, failed), earlier),
+        faults: listCopyFaults(await observeSourceBucket(copy, app.home, clientOptions, failed), earlierFaults),
       };
     }),
   );

@@ -21,16 +21,16 @@ import type { WatchTarget } from './watch-target.ts';
 /** Pages people once, in addition to Slack. People who were just paged are already looking. */
 export async function pageOutage(
   { config, name, app }: WatchTarget,
-  changed: AvailabilityChange,
-  before: readonly LedgerEvent[],
+  outageChange: AvailabilityChange,
+  history: readonly LedgerEvent[],
 ): Promise<void> {
   const { topicArn } = config.paging ?? {};
-  if (topicArn === undefined || !isUrgent(changed)) return;
-  if (chooseDestination(changed, before, Date.now()) !== 'channel') return;
+  if (topicArn === undefined || !isUrgent(outageChange)) return;
+  if (chooseDestination(outageChange, history, Date.now()) !== 'channel') return;
   await publishPage(topicArn, {
-    name: `watch-${name}-${changed.since}`,
+    name: `watch-${name}-${outageChange.since}`,
     subject: `Muster: users of ${name} are not served`,
-    text: withSlashCommand(formatOutagePage(name, changed, app), config.slack.command),
+    text: withSlashCommand(formatOutagePage(name, outageChange, app), config.slack.command),
   });
 }
 
@@ -38,14 +38,14 @@ export async function pageOutage(
 export async function notifySlack(
   target: WatchTarget,
   change: AvailabilityChange | ReceivedAlert,
-  before: readonly LedgerEvent[],
+  history: readonly LedgerEvent[],
 ): Promise<void> {
   const { config, environment, ledger, name, app } = target;
-  const message = renderWatchMessage(config, name, app, change, findWorstChange(before));
+  const message = renderWatchMessage(config, name, app, change, findWorstChange(history));
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
-  const alert = before.findLast((event) => event.type === 'watch-told')?.data;
+  const alert = history.findLast((event) => event.type === 'watch-told')?.data;
   const isMoved = 'movedTo' in change;
-  const destination = isMoved ? alert : chooseDestination(change, before, Date.now());
+  const destination = isMoved ? alert : chooseDestination(change, history, Date.now());
   if (destination === undefined) return;
   // The operation's own message has told of the move. People who read the alert later must not promote once more.
   const posted =
@@ -60,10 +60,10 @@ export async function notifySlack(
   }
   const { channel, ts } = destination === 'channel' ? posted.value : destination;
   // The alert of a long outage is far up in the channel, and still offers a promote.
-  const isOver = 'service' in change && change.service === 'served';
-  const messageToEdit = destination !== 'channel' ? destination : isOver ? alert : undefined;
+  const isRecovered = 'service' in change && change.service === 'served';
+  const messageToEdit = destination !== 'channel' ? destination : isRecovered ? alert : undefined;
   if (messageToEdit !== undefined && !isMoved) await slack.update(messageToEdit, message);
-  const data = { channel, ts, service: 'service' in change ? change.service : getReportedAvailability(before) };
+  const data = { channel, ts, service: 'service' in change ? change.service : getReportedAvailability(history) };
   await ledger.append(ledger.watch(name), () => ({ type: 'watch-told', by: 'muster', data }));
 }
 
@@ -73,8 +73,8 @@ async function postAlert({ config }: WatchTarget, slack: Slack, message: Message
   const why = posted.ok ? undefined : findChannelProblem(posted.failure);
   if (why === undefined) return posted;
   const accounts = Object.values(config.people).flatMap((person) => (person.approver ? person.slack.slice(0, 1) : []));
-  const copies = await Promise.all(
+  const directMessages = await Promise.all(
     accounts.map((account) => slack.postMessage(account, withChannelWarning(message, config, why))),
   );
-  return copies.find(({ ok }) => ok) ?? posted;
+  return directMessages.find(({ ok }) => ok) ?? posted;
 }

@@ -56,8 +56,8 @@ export async function findLaggingReplicas(
       ),
     ),
   ]);
-  const behind = found.flat();
-  return behind.filter(({ what }, index) => behind.findIndex((replica) => replica.what === what) === index);
+  const lagging = found.flat();
+  return lagging.filter(({ what }, index) => lagging.findIndex((replica) => replica.what === what) === index);
 }
 
 async function runLagChecks(
@@ -71,8 +71,8 @@ async function runLagChecks(
   const series = checks.map((check) => check.series);
   const answer = await tryCall(readSeriesGroups(metrics, series, now_ms));
   const found = await Promise.all(
-    checks.map(async ({ what, evaluate }, nth) => {
-      const verdict = answer.ok ? await evaluate(answer.value[nth] ?? []) : 'unread';
+    checks.map(async ({ what, evaluate }, checkIndex) => {
+      const verdict = answer.ok ? await evaluate(answer.value[checkIndex] ?? []) : 'unread';
       return verdict === 'unread' ? reported.filter((replica) => replica.what === what) : (verdict ?? []);
     }),
   );
@@ -118,17 +118,17 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
       series: tableSeries(store.name, direction),
       evaluate: async ([latency = [], writes = []]) => {
         const metrics = known({ latency: withoutPeaks(latency[0] ?? []), writes: writes[0] ?? [] });
-        const behind = toVerdict(
+        const lagging = toVerdict(
           evaluateStoreReplication(
             { kind: 'dynamodb-table', name: store.name, seen: tableDescription, metrics },
             direction,
           ),
         );
-        if (behind === undefined) return undefined;
+        if (lagging === undefined) return undefined;
         // A strongly consistent table publishes no latency, and is never behind.
         const table = await tryCall(describeTable(standby, getClientOptions(app, WATCH_RETRY), store.name));
-        if (table.ok) return table.value.isStrong ? undefined : behind;
-        return table.failure.kind === 'refused' ? behind : 'unread';
+        if (table.ok) return table.value.isStrong ? undefined : lagging;
+        return table.failure.kind === 'refused' ? lagging : 'unread';
       },
     };
   }

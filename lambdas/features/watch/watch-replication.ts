@@ -26,17 +26,17 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   if (getDatabaseRules(app).parts.length + listStores(app).length === 0) return;
   const stream = ledger.watch(`${name}/copies`);
   const history = toEvents(await ledger.newest(stream, REPLICATION_HISTORY_LENGTH));
-  const found = await Promise.all([
+  const results = await Promise.all([
     recordCopyFaults(target, name, app),
     findLaggingReplicas(app, Date.now(), listReportedReplicas(history)),
   ]);
-  const behind = found.flat();
+  const behind = results.flat();
   const { isChanged, notification } = findReplicationUpdate(history, behind, Date.now());
   // After a move home resynchronises, and an operation's own messages tell about its data.
   if ((!isChanged && notification === undefined) || !(await isAtRest(target))) return;
   // A lost region copies nothing. Beside the alert of the outage, that would only confuse people.
-  const outage = await ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH);
-  if (getReportedAvailability(toEvents(outage)) === 'not-served') return;
+  const watchRecords = await ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH);
+  if (getReportedAvailability(toEvents(watchRecords)) === 'not-served') return;
   if (isChanged) await ledger.append(stream, () => ({ type: 'copies-read', by: 'muster', data: { behind } }));
   if (notification === undefined) return;
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });

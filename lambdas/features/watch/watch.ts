@@ -63,8 +63,9 @@ type GetSample = (index: number) => Promise<RecordedPlacement>;
 function createSampler({ ledger, name, app }: WatchTarget, clients: ObservationClients): GetSample {
   const samples: Promise<RecordedPlacement>[] = [];
   const observe: GetSample = async (index) => {
-    const first = index === 0 ? undefined : await samples[0];
-    if (first) await sleep(Math.max(0, Date.parse(first.placement.at) + index * WATCH_INTERVAL_S * 1000 - Date.now()));
+    const firstSample = index === 0 ? undefined : await samples[0];
+    if (firstSample)
+      await sleep(Math.max(0, Date.parse(firstSample.placement.at) + index * WATCH_INTERVAL_S * 1000 - Date.now()));
     return recordPlacement(ledger, name, await observePlacement(app, clients), app.armed !== undefined);
   };
   return (index) => (samples[index] ??= observe(index));
@@ -82,43 +83,43 @@ async function watchApplication(target: WatchTarget, clients: ObservationClients
 
 async function reportAvailability(target: WatchTarget, getSample: GetSample): Promise<void> {
   const { app } = target;
-  const [history, first] = await Promise.all([readHistory(target), getSample(0)]);
+  const [history, firstSample] = await Promise.all([readHistory(target), getSample(0)]);
   const unposted = findUnnotifiedEvent(history, Date.now());
   // Most runs end here and read nothing else.
   if (
     unposted === undefined &&
     getReportedAvailability(history) === 'served' &&
-    evaluateAvailability(first.placement, app, app.home) === 'served'
+    evaluateAvailability(firstSample.placement, app, app.home) === 'served'
   )
     return;
   const { region, isMoving, lastMove } = await loadWatchContext(target);
   if (isMoving) return;
   const isAfterMove = (lastMove?.endedAt ?? '') > (listServiceChanges(history).at(-1)?.at ?? '');
   if (isAfterMove && lastMove?.movedAt !== undefined && getReportedAvailability(history) !== 'served') {
-    const moved = { since: lastMove.movedAt, movedTo: region, fails: [], works: [], looked: '' };
-    return recordAndNotify(target, { service: 'served', was: getReportedAvailability(history), ...moved }, history);
+    const moveFields = { since: lastMove.movedAt, movedTo: region, fails: [], works: [], looked: '' };
+    return recordAndNotify(
+      target,
+      { service: 'served', was: getReportedAvailability(history), ...moveFields },
+      history,
+    );
   }
-  const service = evaluateAvailability(first.placement, app, region);
-  const reported = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, service);
-  const changed = await confirmChange(target, region, reported, first, getSample);
-  if (changed !== undefined)
-    return recordAndNotify(target, { ...changed, ...(isAfterMove && { isAfterMove }) }, history);
+  const availability = evaluateAvailability(firstSample.placement, app, region);
+  const reported = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
+  const change = await confirmChange(target, region, reported, firstSample, getSample);
+  if (change !== undefined) return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
   // The page was sent before the message to Slack, so only the message is missing.
-  if (unposted !== undefined && (service ?? reported) === reported)
+  if (unposted !== undefined && (availability ?? reported) === reported)
     await notifySlack(target, unposted, history.slice(0, -1));
 }
 
 async function recordAndNotify(
   target: WatchTarget,
-  changed: AvailabilityChange,
+  change: AvailabilityChange,
   history: readonly LedgerEvent[],
 ): Promise<void> {
   const { ledger, name } = target;
-  await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data: changed }));
-  const results = await Promise.allSettled([
-    pageOutage(target, changed, history),
-    notifySlack(target, changed, history),
-  ]);
+  await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data: change }));
+  const results = await Promise.allSettled([pageOutage(target, change, history), notifySlack(target, change, history)]);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
@@ -127,16 +128,17 @@ async function confirmChange(
   { app }: WatchTarget,
   region: string,
   reported: Availability,
-  first: RecordedPlacement,
+  firstSample: RecordedPlacement,
   getSample: GetSample,
 ): Promise<AvailabilityChange | undefined> {
-  const samples = [first];
+  const samples = [firstSample];
   for (;;) {
     // An observation that tells nothing speaks for no change.
     const availabilities = samples.map(({ placement }) => evaluateAvailability(placement, app, region) ?? reported);
-    const service = availabilities[0] === reported ? reported : debounceAvailability(reported, availabilities);
-    if (service === reported) return undefined;
-    if (service !== 'again') return describeAvailabilityChange(app, region, { was: reported, service }, samples);
+    const availability = availabilities[0] === reported ? reported : debounceAvailability(reported, availabilities);
+    if (availability === reported) return undefined;
+    if (availability !== 'again')
+      return describeAvailabilityChange(app, region, { was: reported, service: availability }, samples);
     samples.push(await getSample(samples.length));
   }
 }

@@ -77,8 +77,8 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
       const { event_type = '', title } = event;
       const isNew = event_type.endsWith('.incident_created_v2');
       // incident.io sends no name for a private incident.
-      const named = v.safeParse(NamedIncident, event[event_type]);
-      const says = title ?? (isNew ? (named.success ? named.output.name : 'a private incident') : undefined);
+      const incident = v.safeParse(NamedIncident, event[event_type]);
+      const says = title ?? (isNew ? (incident.success ? incident.output.name : 'a private incident') : undefined);
       return { sentAt_ms: Number(header('webhook-timestamp') || Number.NaN) * 1000, says };
     },
   },
@@ -91,7 +91,7 @@ export function hasValidSignature(
   body: Buffer,
   keys: readonly string[],
 ): boolean {
-  const given = [...header(sender.header).matchAll(sender.signature)].map(([, text = '']) =>
+  const signatures = [...header(sender.header).matchAll(sender.signature)].map(([, text = '']) =>
     Buffer.from(text, sender.encoding),
   );
   return keys.some((key) => {
@@ -99,7 +99,7 @@ export function hasValidSignature(
       .update(sender.before?.(header) ?? '')
       .update(body)
       .digest();
-    return given.some((buffer) => buffer.length === expected.length && timingSafeEqual(buffer, expected));
+    return signatures.some((buffer) => buffer.length === expected.length && timingSafeEqual(buffer, expected));
   });
 }
 

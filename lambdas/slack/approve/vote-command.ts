@@ -73,8 +73,8 @@ const toIncomingVote = (
  * reports.
  */
 function findPausedStep({ steps }: Operation, text: string): StepId | undefined | Refusal {
-  const [named = ''] = text.split(' ');
-  if (isStepId(named)) return named;
+  const [firstWord = ''] = text.split(' ');
+  if (isStepId(firstWord)) return firstWord;
   const paused = [...steps.values()].filter(({ status }) => status === 'paused').map(({ step }) => step);
   return paused.length > 1 ? refuse('step-missing', { steps: paused.join(' and ') }) : paused[0];
 }

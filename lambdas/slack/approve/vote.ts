@@ -58,10 +58,10 @@ export async function recordVote(
   let refusal: Refusal | undefined;
   const { records } = await context.ledger.append(context.ledger.vote(incoming.operation), async (votes) => {
     refusal = undefined;
-    const before = findEarlierVote(votes, incoming);
+    const earlierVote = findEarlierVote(votes, incoming);
     // Only an accepted vote is final. Muster judges a refused one again, because Slack or the person may have fixed the
     // cause.
-    if (before?.accepted === true) return undefined;
+    if (earlierVote?.accepted === true) return undefined;
     const [events, aborts] = await Promise.all([
       context.ledger.read(context.ledger.op(incoming.operation)),
       context.ledger.read(context.ledger.abort(incoming.operation)),
@@ -107,8 +107,8 @@ function getPauseReference({ steps }: Operation, { step }: IncomingVote): Pick<E
  * submit a dialog again.
  */
 function findEarlierVote(votes: readonly LedgerRecord[], incoming: IncomingVote): EventData['vote'] | undefined {
-  const found = votes.flatMap(({ event }) => (event.type === 'vote' ? [event.data] : []));
-  return found.findLast((vote) => isSameClick(vote, incoming));
+  const voteData = votes.flatMap(({ event }) => (event.type === 'vote' ? [event.data] : []));
+  return voteData.findLast((vote) => isSameClick(vote, incoming));
 }
 
 const isSameClick = (vote: EventData['vote'], { click, slackUser }: IncomingVote): boolean =>
@@ -152,14 +152,14 @@ interface VoteVerdict {
  * Returns whether the ledger already has the same refusal of the same vote by the same account. Muster repeats the
  * answer, but records it only once.
  */
-const isRefusalRecorded = (votes: readonly LedgerRecord[], wanted: IncomingVote, refusal: Refusal): boolean =>
+const isRefusalRecorded = (votes: readonly LedgerRecord[], incoming: IncomingVote, refusal: Refusal): boolean =>
   votes.some(
     ({ event }) =>
       event.type === 'vote' &&
-      event.data.slackUser === wanted.slackUser &&
-      event.data.choice === wanted.choice &&
-      event.data.round === wanted.round &&
-      event.data.step === wanted.step &&
+      event.data.slackUser === incoming.slackUser &&
+      event.data.choice === incoming.choice &&
+      event.data.round === incoming.round &&
+      event.data.step === incoming.step &&
       event.data.refusal === refusal.code,
   );
 
@@ -201,15 +201,16 @@ async function finalizeVote(
     await wakeExecution(context.environment, round.token);
   }
   const votedRound = operation.rounds.find((approvalRound) => approvalRound.round === incoming.round);
-  const written = votes.findLast(
+  const voteRecord = votes.findLast(
     ({ event }) => event.type === 'vote' && event.data.accepted && isSameClick(event.data, incoming),
   );
-  if (written === undefined || votedRound === undefined || !ROUND_CHOICES.includes(incoming.choice)) return undefined;
+  if (voteRecord === undefined || votedRound === undefined || !ROUND_CHOICES.includes(incoming.choice))
+    return undefined;
   // The round may have been closed while the vote was being written.
   if (votedRound.decision?.what === 'not-needed')
     return refuse('request-not-needed', { application: operation.application });
   const isLate =
-    isVoteTooLate(incoming.choice, written.event.at, votedRound) || votedRound.decision?.what === 'expired';
+    isVoteTooLate(incoming.choice, voteRecord.event.at, votedRound) || votedRound.decision?.what === 'expired';
   if (!isLate) return undefined;
   return refuse('request-expired', { at: votedRound.deadline, ...getRepeatCommand(operation.plan) });
 }

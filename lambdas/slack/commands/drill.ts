@@ -16,12 +16,12 @@ export const handleDrill: CommandHandler<'drill'> = async (context, command, req
   const { application } = command;
   if (command.drill !== 'live') return showPlan(context, command, request);
   const { recent } = await loadOperationsBackTo(context.ledger, application, isSuccessfulMove);
-  const last = recent.find(isSuccessfulMove);
-  const isAway = last !== undefined && KIND_TRAITS[last.plan.kind].moves.to === 'standby';
+  const lastMove = recent.find(isSuccessfulMove);
+  const isAway = lastMove !== undefined && KIND_TRAITS[lastMove.plan.kind].moves.to === 'standby';
   if (!isAway) return showPlan(context, command, request, 'promote');
-  return getModeRules(last.plan).isPractice
+  return getModeRules(lastMove.plan).isPractice
     ? showPlan(context, command, request, 'failback')
-    : showRefusal(context, request, refuse('away-for-real', { application, region: last.plan.to }));
+    : showRefusal(context, request, refuse('away-for-real', { application, region: lastMove.plan.to }));
 };
 
 const isSuccessfulMove = ({ plan, ended }: Operation): boolean => isMove(plan) && ended?.outcome === 'succeeded';

@@ -34,15 +34,15 @@ export async function showPlan(
   }
   const planned = await planOperation(context, { id, kind, application, requester, isLiveDrill: kind !== name });
   if (isRefusal(planned)) return reject(planned);
-  const notOpened = refuse('dialog-not-opened', { command: kind, application });
-  if (viewId === undefined) return reject(notOpened);
+  const notOpenedRefusal = refuse('dialog-not-opened', { command: kind, application });
+  if (viewId === undefined) return reject(notOpenedRefusal);
   await recordDraft(context, id, { ...planned.draft, requester, requesterSlack: payload.user, viewId });
   const show = async (): Promise<boolean> => {
     const [operation, locks] = await Promise.all([loadOperation(ledger, id), loadActiveLocks(ledger, application)]);
     const view = operation && renderDraftModal(operation, config, new Date().toISOString(), reason, locks);
     return view !== undefined && (await slack.viewsUpdate(viewId, view)).ok;
   };
-  if (!(await show())) return respondPrivately(context, request, escapeEntities(formatRefusal(notOpened)));
+  if (!(await show())) return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
   // Redraw the dialog only for news, because the requester may be reading it or typing.
   const refusal = await planned.recheck(show);
   if (refusal !== undefined) await reject(refusal);
@@ -53,6 +53,6 @@ export async function showPlan(
  * or names the same one. A new dialog means a different command that has the same id by chance.
  */
 function isSameCommand({ event }: LedgerRecord, viewId: string | undefined): boolean {
-  const drafted = event.type === 'operation-drafted' ? (event.data.viewId ?? undefined) : viewId;
-  return viewId === undefined || viewId === drafted;
+  const draftViewId = event.type === 'operation-drafted' ? (event.data.viewId ?? undefined) : viewId;
+  return viewId === undefined || viewId === draftViewId;
 }

@@ -20,8 +20,8 @@ export async function submitPlan(
 ): Promise<SubmissionResponse> {
   // A rehearsal asks for no region.
   const reject = (refusal: Refusal, block = 'region' in values ? 'region' : 'reason') => fieldError(block, refusal);
-  const listed = requireRole(context.config, 'listed', findIdentity(context.config, user));
-  if (isRefusal(listed)) return reject(listed);
+  const listedPerson = requireRole(context.config, 'listed', findIdentity(context.config, user));
+  if (isRefusal(listedPerson)) return reject(listedPerson);
   const [operation, person, groupRefusal] = await Promise.all([
     ids && loadOperation(context.ledger, ids.operation),
     // The requester needs the command's role. Commands for `anyone` have no plan.
@@ -34,14 +34,14 @@ export async function submitPlan(
     return reject(refuse('draft-gone', { why, command: spec.name, application: '<application>' }));
   }
   const { region = '', reason = '' } = values;
-  const [method, override] = [methodBlockId(operation.request.replaced), readOverride(values)];
-  const shown = ids?.isChecking ? null : (ids?.shown ?? 0);
-  const input = { requester: person.id, shown, region, reason, choice: values[method], override };
+  const [methodBlock, override] = [methodBlockId(operation.request.replaced), readOverride(values)];
+  const shownRevision = ids?.isChecking ? null : (ids?.shown ?? 0);
+  const input = { requester: person.id, shown: shownRevision, region, reason, choice: values[methodBlock], override };
   // People outside the Slack group may request a move, but others must approve it.
   const result = await requestOperation(context, operation, { ...input, notCounted: groupRefusal?.sentence }, now_ms);
   if (result.how === 'started') return null;
   if (result.how === 'refused') {
-    const blocks = { region: 'region', reason: 'reason', choice: method, override: override?.block };
+    const blocks = { region: 'region', reason: 'reason', choice: methodBlock, override: override?.block };
     return reject(result.refusal, result.field && blocks[result.field]);
   }
   const view = renderDraftModal(operation, context.config, new Date(now_ms).toISOString(), reason, result.locks);

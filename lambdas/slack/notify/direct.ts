@@ -22,7 +22,7 @@ export async function postToRequester(
   { ledger, slack, config }: DirectMessageDependencies,
   id: string,
   message: Message,
-  refused: SlackResult<MessageRef> & { readonly ok: false },
+  failedPost: SlackResult<MessageRef> & { readonly ok: false },
 ): Promise<SlackResult<MessageRef>> {
   const operation = await loadOperation(ledger, id);
   const account = [
@@ -32,8 +32,8 @@ export async function postToRequester(
       ? listEligibleApprovers(config, operation).flatMap(({ slack }) => slack)
       : []),
   ].find((candidate) => candidate !== undefined && /^[UW][A-Z0-9]+$/.test(candidate));
-  const why = findChannelProblem(refused.failure);
-  if (account === undefined || why === undefined) return refused;
+  const why = findChannelProblem(failedPost.failure);
+  if (account === undefined || why === undefined) return failedPost;
   logError(`the channel cannot be reached: ${why}`, { operation: id });
   return slack.postMessage(account, withChannelWarning(message, config, why));
 }
@@ -43,8 +43,8 @@ const DEFAULT_FIX =
 
 /** The message of an operation with the reason why it is not in the channel. Beside buttons every line counts. */
 export function withChannelWarning({ text, blocks }: Message, { slack }: Config, fix: string = DEFAULT_FIX): Message {
-  const rest = blocks.some(({ type }) => type === 'actions') ? '' : `, so it writes to people directly; ${fix}`;
-  const note = `:warning: Muster cannot write in <#${slack.channel}>${rest}.`;
+  const explanation = blocks.some(({ type }) => type === 'actions') ? '' : `, so it writes to people directly; ${fix}`;
+  const note = `:warning: Muster cannot write in <#${slack.channel}>${explanation}.`;
   return { text, blocks: [...blocks.slice(0, 49), context(note)] };
 }
 
@@ -59,25 +59,25 @@ export async function requestByDirectMessage(
 ): Promise<void> {
   const { ledger, slack, config } = deps;
   const stream = ledger.view(operation.id);
-  const last = findLastDirectRequest(await ledger.read(stream));
+  const lastRequest = findLastDirectRequest(await ledger.read(stream));
   const round = getCurrentRound(operation);
   const pausedAt = [...operation.steps.values()]
     .flatMap(({ pause }) => pause?.at ?? [])
     .toSorted()
     .at(-1);
   const isOpen = round !== undefined && operation.ended === undefined && (!round.decision || pausedAt !== undefined);
-  const isAlreadyRequested = isOpen && last?.round === round.round && last.pausedAt === pausedAt;
-  if (!isAlreadyRequested && last !== undefined && last.copies.length > 0) {
-    const updated = last.copies.map((copy) => slack.update(copy, { text: message.text, blocks: [] }));
+  const isAlreadyRequested = isOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
+  if (!isAlreadyRequested && lastRequest !== undefined && lastRequest.copies.length > 0) {
+    const updated = lastRequest.copies.map((copy) => slack.update(copy, { text: message.text, blocks: [] }));
     throwIfRetryable('take the buttons from the approvers’ messages', await Promise.all(updated));
-    await ledger.append(stream, () => ({ type: 'asked-directly', by: 'muster', data: { ...last, copies: [] } }));
+    await ledger.append(stream, () => ({ type: 'asked-directly', by: 'muster', data: { ...lastRequest, copies: [] } }));
   }
   if (isOpen && !isAlreadyRequested) {
-    const wanted =
+    const candidates =
       pausedAt === undefined
         ? listPendingApprovers(operation, config, round)
         : listEligibleApprovers(config, operation);
-    const approvers = wanted.filter(({ id }) => id !== operation.request.requester);
+    const approvers = candidates.filter(({ id }) => id !== operation.request.requester);
     const dedupeKey = `${operation.id}/round/${round.round}${pausedAt ?? ''}`;
     const postResults = await Promise.all(
       approvers.map(({ slack: [account = ''] }) => slack.postMessage(account, message, { once: dedupeKey })),
@@ -92,9 +92,9 @@ export async function requestByDirectMessage(
 }
 
 /** Throws if Slack may take one of them later, so that the stream mapping sends all again. Those that it has stay as they are. */
-function throwIfRetryable(what: string, results: readonly SlackResult<MessageRef>[]): void {
+function throwIfRetryable(action: string, results: readonly SlackResult<MessageRef>[]): void {
   for (const result of results)
-    if (!result.ok && result.failure.kind !== 'rejected') throw new SlackRefusal(what, result.failure);
+    if (!result.ok && result.failure.kind !== 'rejected') throw new SlackRefusal(action, result.failure);
 }
 
 function findLastDirectRequest(view: readonly LedgerRecord[]): EventData['asked-directly'] | undefined {

@@ -67,8 +67,11 @@ const isApprovalImminent = ({ operation, posted }: OperationSnapshot): boolean =
   operation.ended === undefined;
 
 /** Returns whether this execution environment has already drawn the news. */
-export function isUpdatePublished(memory: ReadonlyMap<string, PublishedState>, { id, upTo }: OperationUpdate): boolean {
-  const published = memory.get(id);
+export function isUpdatePublished(
+  publishedCache: ReadonlyMap<string, PublishedState>,
+  { id, upTo }: OperationUpdate,
+): boolean {
+  const published = publishedCache.get(id);
   return (
     upTo !== undefined && published !== undefined && published.opSeq >= upTo.opSeq && published.voteSeq >= upTo.voteSeq
   );
@@ -85,9 +88,9 @@ function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: Op
  * date.
  */
 export async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise<void> {
-  const last = deps.memory.get(id);
-  const left_ms = last === undefined ? 0 : last.at_ms + UPDATE_INTERVAL_MS - deps.now();
-  if (left_ms > 0) await deps.sleep(left_ms);
+  const previous = deps.memory.get(id);
+  const remaining_ms = previous === undefined ? 0 : previous.at_ms + UPDATE_INTERVAL_MS - deps.now();
+  if (remaining_ms > 0) await deps.sleep(remaining_ms);
 }
 
 const getRetryAfter_s = (error: unknown): number | undefined =>
@@ -127,16 +130,18 @@ const maxCursor = (cursor: ThreadCursor, other: ThreadCursor = cursor): ThreadCu
 
 async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSnapshot): Promise<void> {
   const { id } = snapshot.operation;
-  const before = deps.memory.get(id) ?? { opSeq: 0, voteSeq: 0 };
+  const previousState = deps.memory.get(id) ?? { opSeq: 0, voteSeq: 0 };
   // Noted before the call, because a failed call also counts for the rate limit.
-  deps.memory.set(id, { ...before, at_ms: deps.now() });
+  deps.memory.set(id, { ...previousState, at_ms: deps.now() });
   const now = new Date(deps.now()).toISOString();
   let rootMessage = renderRoot(deps, snapshot.operation, now);
-  const isOutsideChannel = (at: MessageRef | undefined): boolean =>
-    at !== undefined && at.channel !== getOperationConfig(deps.config, id).slack.channel;
-  const postOrUpdateRoot = (content: Message, at: MessageRef | undefined): Promise<MessageRef> => {
-    const message = isOutsideChannel(at) ? withChannelWarning(content, deps.config) : content;
-    return at === undefined ? postRoot(deps, id, message, undefined) : updateRoot(deps, id, message, at);
+  const isOutsideChannel = (messageRef: MessageRef | undefined): boolean =>
+    messageRef !== undefined && messageRef.channel !== getOperationConfig(deps.config, id).slack.channel;
+  const postOrUpdateRoot = (content: Message, messageRef: MessageRef | undefined): Promise<MessageRef> => {
+    const message = isOutsideChannel(messageRef) ? withChannelWarning(content, deps.config) : content;
+    return messageRef === undefined
+      ? postRoot(deps, id, message, undefined)
+      : updateRoot(deps, id, message, messageRef);
   };
   const phase = getPhase(snapshot.operation, deps.config, now);
   const isNewQuestion = findOpenApproval(phase) !== undefined && !isAskedInThread(snapshot);
@@ -204,13 +209,13 @@ async function leaveChannel(
   deps: PublishDependencies,
   id: string,
   message: Message,
-  at: MessageRef,
+  messageRef: MessageRef,
   failure: SlackFailure,
 ): Promise<MessageRef> {
   const posted = requireOk(await postToRequester(deps, id, message, { ok: false, failure }), 'write in the thread');
-  const root = await recordRoot(deps, id, posted, at);
+  const root = await recordRoot(deps, id, posted, messageRef);
   const text = `Muster cannot write in this thread, so ${id} goes on in direct messages. To follow it: \`/dr status\`.`;
-  await deps.slack.update(at, { text, blocks: [] });
+  await deps.slack.update(messageRef, { text, blocks: [] });
   return root;
 }
 
@@ -222,34 +227,34 @@ async function recordRoot(
   previousRoot: MessageRef | undefined,
 ): Promise<MessageRef> {
   const { records } = await deps.ledger.append(deps.ledger.view(id), (view) => {
-    const last = findRootMessage(view);
-    return last === undefined || last.ts === previousRoot?.ts
+    const previous = findRootMessage(view);
+    return previous === undefined || previous.ts === previousRoot?.ts
       ? { type: 'message-posted', by: 'muster', data: { channel: posted.channel, ts: posted.ts } }
       : undefined;
   });
-  const first = findRootMessage(records) ?? posted;
-  if (first.ts === posted.ts) return posted;
-  const text = `Posted twice; the message of ${id} is ${linkTo(first)}.`;
+  const recordedRoot = findRootMessage(records) ?? posted;
+  if (recordedRoot.ts === posted.ts) return posted;
+  const text = `Posted twice; the message of ${id} is ${linkTo(recordedRoot)}.`;
   await deps.slack.update(posted, { text, blocks: [] });
-  return first;
+  return recordedRoot;
 }
 
 async function updateRoot(
   deps: PublishDependencies,
   id: string,
   message: Message,
-  at: MessageRef,
+  messageRef: MessageRef,
 ): Promise<MessageRef> {
-  const updated = await sendWithFallback(message, (simplified) => deps.slack.update(at, simplified));
-  if (updated.ok) return at;
+  const updated = await sendWithFallback(message, (simplified) => deps.slack.update(messageRef, simplified));
+  if (updated.ok) return messageRef;
   if (!isMessageGone(updated.failure)) throw new SlackRefusal('update the message', updated.failure);
-  const note = context(`Goes on from ${linkTo(at)}, which can no longer be updated.`);
-  return await postRoot(deps, id, { text: message.text, blocks: [...message.blocks.slice(0, 49), note] }, at);
+  const note = context(`Goes on from ${linkTo(messageRef)}, which can no longer be updated.`);
+  return await postRoot(deps, id, { text: message.text, blocks: [...message.blocks.slice(0, 49), note] }, messageRef);
 }
 
-const linkTo = (at: MessageRef): string => `<${messageUrl(at)}|an earlier message>`;
+const linkTo = (messageRef: MessageRef): string => `<${messageUrl(messageRef)}|an earlier message>`;
 
-export function requireOk<T>(result: SlackResult<T>, what: string): T {
-  if (!result.ok) throw new SlackRefusal(what, result.failure);
+export function requireOk<T>(result: SlackResult<T>, action: string): T {
+  if (!result.ok) throw new SlackRefusal(action, result.failure);
   return result.value;
 }

@@ -4,9 +4,9 @@ import type { SlackFailure } from '../slack.ts';
 /** Slack did not do what Muster asked. Thrown so that the stream mapping retries. */
 export class SlackRefusal extends Error {
   readonly failure: SlackFailure;
-  constructor(what: string, failure: SlackFailure) {
+  constructor(action: string, failure: SlackFailure) {
     const why = failure.kind === 'rate-limited' ? `try again in ${failure.retry_s} s` : failure.why;
-    super(`Slack did not ${what}: ${failure.kind}, ${why}`);
+    super(`Slack did not ${action}: ${failure.kind}, ${why}`);
     this.name = 'SlackRefusal';
     this.failure = failure;
   }

@@ -16,11 +16,12 @@ export async function sendWithFallback<T>(
   send: (message: Message) => Promise<SlackResult<T>>,
 ): Promise<SlackResult<T>> {
   const versions = [message, toPlainMessage(message), { text: message.text.slice(0, 3_000), blocks: [] }];
-  let last: SlackResult<T> | undefined;
+  let lastResult: SlackResult<T> | undefined;
   for (const version of versions) {
-    last = await send(version);
-    if (last.ok || last.failure.kind !== 'rejected' || !BLOCK_ERRORS.includes(last.failure.code)) return last;
-    logError(`Slack refused the blocks: ${last.failure.code} ${last.failure.why}`);
+    lastResult = await send(version);
+    if (lastResult.ok || lastResult.failure.kind !== 'rejected' || !BLOCK_ERRORS.includes(lastResult.failure.code))
+      return lastResult;
+    logError(`Slack refused the blocks: ${lastResult.failure.code} ${lastResult.failure.why}`);
   }
-  return last ?? (await send(message));
+  return lastResult ?? (await send(message));
 }

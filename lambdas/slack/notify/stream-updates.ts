@@ -28,21 +28,21 @@ export function listOperationUpdates(
   region: string,
 ): readonly OperationUpdate[] {
   if ('redraw' in event) return event.redraw.map((id) => ({ id }));
-  const newest = new Map<string, ThreadCursor>();
-  const findings = new Set<string>();
+  const cursorsById = new Map<string, ThreadCursor>();
+  const findingOperationIds = new Set<string>();
   for (const { eventName, dynamodb } of event.Records) {
     const parsed = parseStream(dynamodb?.Keys?.['stream']?.S ?? '');
     if (eventName !== 'INSERT' || parsed?.region !== region) continue;
     if (parsed.kind === 'drill')
-      for (const id of parseFindingOperation(dynamodb?.NewImage?.['body']?.S)) findings.add(id);
+      for (const id of parseFindingOperation(dynamodb?.NewImage?.['body']?.S)) findingOperationIds.add(id);
     const seq = Number(dynamodb?.Keys?.['seq']?.N ?? 0);
-    const { opSeq, voteSeq } = newest.get(parsed.name) ?? { opSeq: 0, voteSeq: 0 };
-    if (parsed.kind === 'op') newest.set(parsed.name, { opSeq: Math.max(opSeq, seq), voteSeq });
-    if (parsed.kind === 'vote') newest.set(parsed.name, { opSeq, voteSeq: Math.max(voteSeq, seq) });
+    const { opSeq, voteSeq } = cursorsById.get(parsed.name) ?? { opSeq: 0, voteSeq: 0 };
+    if (parsed.kind === 'op') cursorsById.set(parsed.name, { opSeq: Math.max(opSeq, seq), voteSeq });
+    if (parsed.kind === 'vote') cursorsById.set(parsed.name, { opSeq, voteSeq: Math.max(voteSeq, seq) });
   }
   return [
-    ...[...newest].map(([id, upTo]) => ({ id, upTo })),
-    ...[...findings].map((id) => ({ id, isOfFindings: true }) as const),
+    ...[...cursorsById].map(([id, upTo]) => ({ id, upTo })),
+    ...[...findingOperationIds].map((id) => ({ id, isOfFindings: true }) as const),
   ];
 }
 

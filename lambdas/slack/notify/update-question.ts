@@ -26,9 +26,9 @@ export async function updateQuestions(
   { operation, questions }: OperationSnapshot,
 ): Promise<void> {
   const { ledger, slack, config } = deps;
-  for (const { round, ...at } of questions) {
+  for (const { round, ...messageRef } of questions) {
     const { message, isOpen } = renderApprovalRequest(operation, round, config, new Date(deps.now()).toISOString());
-    const updated = await sendWithFallback(message, (simplified) => slack.update(at, simplified));
+    const updated = await sendWithFallback(message, (simplified) => slack.update(messageRef, simplified));
     if (!updated.ok) {
       if (updated.failure.kind !== 'rejected') throw new SlackRefusal('update a question', updated.failure);
       // Slack will not accept it later either, and the root message has the same buttons.
@@ -36,8 +36,8 @@ export async function updateQuestions(
     }
     if (isOpen && updated.ok) continue;
     await ledger.append(ledger.view(operation.id), (view) =>
-      listOpenQuestions(view).some(({ ts }) => ts === at.ts)
-        ? { type: 'question-closed', by: 'muster', data: { ts: at.ts } }
+      listOpenQuestions(view).some(({ ts }) => ts === messageRef.ts)
+        ? { type: 'question-closed', by: 'muster', data: { ts: messageRef.ts } }
         : undefined,
     );
   }

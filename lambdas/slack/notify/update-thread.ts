@@ -72,10 +72,10 @@ export async function updateThread(
   };
   const postNotification = async ({
     seq,
-    shouldNotify: isLoud,
+    shouldNotify: isBroadcast,
   }: NonNullable<ThreadUpdate['notification']>): Promise<void> => {
     if (seq === getProgress().callSeq) return;
-    const posted = await postReply(words, { isLoud, once: `${root.ts}/call/${seq}` });
+    const posted = await postReply(words, { isLoud: isBroadcast, once: `${root.ts}/call/${seq}` });
     if (posted !== undefined && phase.phase === 'asking')
       await recordQuestion(deps, operation.id, { channel: posted.channel, ts: posted.ts, round: phase.round.round });
     saveProgress({ callSeq: seq });
@@ -101,8 +101,8 @@ export async function updateThread(
     pendingBatch === undefined ? lines : buildThreadUpdate(operation, history, pendingBatch.told, deps.config).lines;
   await postBatch({ texts: packThreadLines(remainingLines, operation), told: postedCursor });
   await deps.ledger.append(deps.ledger.view(operation.id), (view) => {
-    const last = findThreadCursor(view);
-    return last.opSeq >= postedCursor.opSeq && last.voteSeq >= postedCursor.voteSeq
+    const recordedCursor = findThreadCursor(view);
+    return recordedCursor.opSeq >= postedCursor.opSeq && recordedCursor.voteSeq >= postedCursor.voteSeq
       ? undefined
       : { type: 'thread-told', by: 'muster', data: postedCursor };
   });

@@ -40,13 +40,13 @@ export async function callHttp(request: OutgoingRequest, limit_ms: number): Prom
 /** Repeats the call if the first one certainly had no effect, within the same time limit. */
 export async function callWithRetry(
   attempt: (limit_ms: number) => Promise<HttpResponse>,
-  time: TimeBudget,
+  budget: TimeBudget,
 ): Promise<HttpResponse> {
   try {
-    return await attempt(time.left_ms());
+    return await attempt(budget.left_ms());
   } catch (error) {
     if (!(error instanceof CallFailure) || error.effect === 'unknown') throw error;
-    return await attempt(time.left_ms());
+    return await attempt(budget.left_ms());
   }
 }
 
@@ -60,8 +60,8 @@ export function startTimeBudget(now_ms: () => number, limit_ms: number): TimeBud
   return { left_ms: () => end_ms - now_ms() };
 }
 
-export function capTimeout(time: TimeBudget, limit_ms: number): number {
-  return Math.min(time.left_ms(), limit_ms);
+export function capTimeout(budget: TimeBudget, limit_ms: number): number {
+  return Math.min(budget.left_ms(), limit_ms);
 }
 
 /** Failures before the first byte was sent. ETIMEDOUT is not one of them, because it may also mean a lost answer. */
@@ -72,6 +72,6 @@ function getEffect(cause: unknown): CallEffect {
 }
 
 function getErrorCode(error: unknown): string | undefined {
-  const known = typeof error === 'object' && error !== null && 'code' in error;
-  return known && typeof error.code === 'string' ? error.code : undefined;
+  const hasCode = typeof error === 'object' && error !== null && 'code' in error;
+  return hasCode && typeof error.code === 'string' ? error.code : undefined;
 }

@@ -16,14 +16,14 @@ export interface ReceiverRequest {
 /** To the function `to`, asynchronously. `viewId` names the loading view that waits to be filled. */
 export async function forwardRequest(
   env: ReceiverEnvironment,
-  to: 'command' | 'approve',
+  functionName: 'command' | 'approve',
   kind: 'command' | 'action',
   request: ReceiverRequest,
   viewId: string | undefined,
 ): Promise<Result<null, CallEffect>> {
   const inbound: InboundRequest = { kind, signed: request.signed, ...(viewId === undefined ? {} : { viewId }) };
   try {
-    await invokeEvent(env, to, inbound, request.time);
+    await invokeEvent(env, functionName, inbound, request.time);
     return { ok: true, value: null };
   } catch (error) {
     return { ok: false, failure: logFailure(error) };
@@ -33,14 +33,14 @@ export async function forwardRequest(
 /** Calls the function `to` synchronously, because the answer must contain a dialog's errors. */
 export async function forwardSubmission(
   env: ReceiverEnvironment,
-  to: 'command' | 'approve',
+  functionName: 'command' | 'approve',
   request: ReceiverRequest,
 ): Promise<Result<SubmissionResponse, CallEffect>> {
   const inbound: InboundRequest = { kind: 'submission', signed: request.signed };
   try {
-    const answer = await invokeAndWait(env, to, inbound, request.time);
+    const answer = await invokeAndWait(env, functionName, inbound, request.time);
     if (isSubmissionAnswer(answer)) return { ok: true, value: answer };
-    throw new CallFailure('unknown', `${to} answered what no dialog understands`);
+    throw new CallFailure('unknown', `${functionName} answered what no dialog understands`);
   } catch (error) {
     return { ok: false, failure: logFailure(error) };
   }

@@ -31,7 +31,7 @@ export interface ReceiverDependencies {
 export function createHandler(deps: ReceiverDependencies): UrlHandler {
   let state: ReceiverState | undefined;
   return async (event) => {
-    const time = startTimeBudget(deps.now_ms, ANSWER_LIMIT_MS);
+    const budget = startTimeBudget(deps.now_ms, ANSWER_LIMIT_MS);
     const result = parseUrlEvent(event);
     if (result.kind === 'refused') return result.answer;
     const { request } = result;
@@ -40,12 +40,12 @@ export function createHandler(deps: ReceiverDependencies): UrlHandler {
     let signer: Signer;
     try {
       state ??= createReceiverState(deps);
-      signer = await (request.isSelfTest ? state.selfTest(time) : state.slack(time));
+      signer = await (request.isSelfTest ? state.selfTest(budget) : state.slack(budget));
     } catch (error) {
       logError(`cannot verify requests: ${String(error)}`);
       return rejectUnverifiable(request);
     }
-    return await handleSigned(state, signer, request, time, deps.now_ms());
+    return await handleSigned(state, signer, request, budget, deps.now_ms());
   };
 }
 
@@ -58,8 +58,8 @@ interface Signer {
 interface ReceiverState {
   readonly env: ReceiverEnvironment;
   /** Throws when the secret that proves who sent it cannot be read. */
-  readonly slack: (time: TimeBudget) => Promise<Signer>;
-  readonly selfTest: (time: TimeBudget) => Promise<Signer>;
+  readonly slack: (budget: TimeBudget) => Promise<Signer>;
+  readonly selfTest: (budget: TimeBudget) => Promise<Signer>;
 }
 
 function createReceiverState(deps: ReceiverDependencies): ReceiverState {
@@ -71,12 +71,12 @@ function createReceiverState(deps: ReceiverDependencies): ReceiverState {
   return {
     env,
     // Only dialogs need the token, and they are best effort. Muster verifies Slack's signature without it.
-    slack: async (time) => {
-      const [key, token] = await Promise.all([readSigning(time), readToken(time).catch(handleMissingToken)]);
+    slack: async (budget) => {
+      const [key, token] = await Promise.all([readSigning(budget), readToken(budget).catch(handleMissingToken)]);
       return slackBolt(key, token);
     },
     // The self-test opens no dialog, so it needs no token.
-    selfTest: async (time) => testBolt(await readTest(time), ''),
+    selfTest: async (budget) => testBolt(await readTest(budget), ''),
   };
 }
 
@@ -100,7 +100,7 @@ async function handleSigned(
   state: ReceiverState,
   signer: Signer,
   request: ReceivedRequest,
-  time: TimeBudget,
+  budget: TimeBudget,
   now_ms: number,
 ): Promise<UrlResponse> {
   if (!isSigned(request, signer.key, now_ms)) return textResponse(401, 'The signature does not match.');
@@ -111,7 +111,7 @@ async function handleSigned(
   if (parsed.kind === 'foreign') return rejectForeign(parsed.payload);
   // `command` and `approve` check in detail. Here it is enough that the self-test's key cannot sign people's requests.
   if (request.isSelfTest && !parsed.isSelfTest) return textResponse(403, 'The self-test may ask for itself alone.');
-  return (await signer.bolt(toBoltEvent(request, { signed, time }), undefined)) as UrlResponse;
+  return (await signer.bolt(toBoltEvent(request, { signed, time: budget }), undefined)) as UrlResponse;
 }
 
 /**
@@ -152,8 +152,8 @@ function rejectForeign(payload: ReceivedPayload): UrlResponse {
  * failure.
  */
 function rejectUnverifiable({ body }: ReceivedRequest): UrlResponse {
-  const interaction = body.subarray(0, 8).toString() === 'payload=';
-  return interaction ? textResponse(503, CANNOT_VERIFY) : ephemeralResponse(CANNOT_VERIFY);
+  const isInteraction = body.subarray(0, 8).toString() === 'payload=';
+  return isInteraction ? textResponse(503, CANNOT_VERIFY) : ephemeralResponse(CANNOT_VERIFY);
 }
 
 /** Slack shows the text to the person only if the status is 200. */

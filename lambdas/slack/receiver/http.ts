@@ -27,12 +27,12 @@ export function sendHttp(outgoing: OutgoingRequest, signal: AbortSignal): Promis
   const headers = { ...outgoing.headers, 'content-length': String(Buffer.byteLength(outgoing.body)) };
   return new Promise((resolve, reject) => {
     const options = { method: outgoing.method, headers, agent: false, signal } as const;
-    const sent = request(outgoing.url, options, (incoming) => {
+    const clientRequest = request(outgoing.url, options, (incoming) => {
       const { statusCode = 0, headers } = incoming;
       readBody(incoming).then((body) => resolve({ status: statusCode, headers, text: body }), reject);
     });
-    sent.on('error', reject);
-    sent.end(outgoing.body);
+    clientRequest.on('error', reject);
+    clientRequest.end(outgoing.body);
   });
 }
 

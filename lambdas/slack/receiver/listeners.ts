@@ -73,13 +73,13 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
 function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): void {
   app.action<BlockAction>({ type: 'block_actions', action_id: /.*/ }, async ({ ack, action, body, context }) => {
     const request = getRequest(context);
-    const left_ms = request.time.left_ms;
+    const remaining_ms = request.time.left_ms;
     // If the action is not acknowledged, Slack itself marks the button as failed, which is better than silence.
     const respond = async (text: string): Promise<boolean> =>
-      body.response_url !== undefined && (await respondTo(body.response_url, text, left_ms()));
+      body.response_url !== undefined && (await respondTo(body.response_url, text, remaining_ms()));
     if (!isListed(env, body.user.id)) return (await respond(NOT_LISTED)) ? await ack() : undefined;
     const needsModal = opensModal(action.action_id) || isConfirmedChoice(action.action_id);
-    const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, left_ms()) : undefined;
+    const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, remaining_ms()) : undefined;
     if (needsModal && viewId === undefined) {
       return (await respond(formatModalFailure('value' in action ? action.value : ''))) ? await ack() : undefined;
     }
@@ -92,7 +92,7 @@ function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): 
     );
     if (forwarded.ok) return await ack();
     const text = formatForwardFailure(forwarded.failure);
-    if (viewId !== undefined) await replaceLoadingView(botToken, viewId, text, left_ms());
+    if (viewId !== undefined) await replaceLoadingView(botToken, viewId, text, remaining_ms());
     const responded = await respond(text);
     if (responded || viewId !== undefined) await ack();
   });

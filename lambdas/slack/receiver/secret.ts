@@ -11,12 +11,12 @@ export function createSecretReader(
   env: ReceiverEnvironment,
   id: string,
   now_ms: () => number,
-): (time: TimeBudget) => Promise<string> {
+): (budget: TimeBudget) => Promise<string> {
   let cached: { readonly word: string; readonly until_ms: number } | undefined;
-  return async (time) => {
+  return async (budget) => {
     if (cached !== undefined && now_ms() < cached.until_ms) return cached.word;
     try {
-      const secret = (await readSecret(env, id, time)).trim();
+      const secret = (await readSecret(env, id, budget)).trim();
       // The error does not quote the value, because it may contain the secret.
       if (!isBareSecret(secret)) throw new Error(`the secret ${id} is not one bare word`);
       cached = { word: secret, until_ms: now_ms() + CACHE_TTL_MS };

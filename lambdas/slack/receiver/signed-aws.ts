@@ -18,9 +18,9 @@ export async function invokeEvent(
   env: ReceiverEnvironment,
   name: string,
   payload: unknown,
-  time: TimeBudget,
+  budget: TimeBudget,
 ): Promise<void> {
-  await callWithRetry((limit_ms) => invoke(env, name, 'Event', payload, Math.min(limit_ms, CALL_LIMIT_MS)), time);
+  await callWithRetry((limit_ms) => invoke(env, name, 'Event', payload, Math.min(limit_ms, CALL_LIMIT_MS)), budget);
 }
 
 /** Invokes a function synchronously and returns its parsed answer. Never repeats a call that was sent. */
@@ -28,13 +28,13 @@ export async function invokeAndWait(
   env: ReceiverEnvironment,
   name: string,
   payload: unknown,
-  time: TimeBudget,
+  budget: TimeBudget,
 ): Promise<unknown> {
   const attempt = (limit_ms: number) =>
     invoke(env, name, 'RequestResponse', payload, Math.min(limit_ms, SUBMISSION_LIMIT_MS));
-  const answer = await callWithRetry(attempt, time);
-  const failed = answer.headers['x-amz-function-error'];
-  if (failed !== undefined) throw new CallFailure('unknown', `${name} failed: ${failed}`);
+  const answer = await callWithRetry(attempt, budget);
+  const functionError = answer.headers['x-amz-function-error'];
+  if (functionError !== undefined) throw new CallFailure('unknown', `${name} failed: ${functionError}`);
   return parseJson(answer.text, name);
 }
 
@@ -52,14 +52,14 @@ async function invoke(
 }
 
 /** Returns a secret's string from Secrets Manager. Reading has no effect, so any failure is tried once more. */
-export async function readSecret(env: ReceiverEnvironment, id: string, time: TimeBudget): Promise<string> {
+export async function readSecret(env: ReceiverEnvironment, id: string, budget: TimeBudget): Promise<string> {
   const headers = {
     'content-type': 'application/x-amz-json-1.1',
     'x-amz-target': 'secretsmanager.GetSecretValue',
   };
   const body = JSON.stringify({ SecretId: id });
   const read = () =>
-    callAws(env, 'secretsmanager', env.endpoints.secretsManager, headers, body, capTimeout(time, READ_LIMIT_MS));
+    callAws(env, 'secretsmanager', env.endpoints.secretsManager, headers, body, capTimeout(budget, READ_LIMIT_MS));
   const answer = await read().catch(read);
   const value = parseJson(answer.text, 'Secrets Manager');
   if (

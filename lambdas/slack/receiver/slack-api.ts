@@ -13,12 +13,12 @@ const VIEW_LIMIT_MS = 1_200;
 export async function openLoadingView(
   botToken: string,
   triggerId: string,
-  left_ms: number,
+  remaining_ms: number,
 ): Promise<string | undefined> {
   if (botToken === '') return undefined;
   const body = { trigger_id: triggerId, view: renderLoadingView(LOADING_TEXT) };
   try {
-    const answer = await callSlack('views.open', botToken, body, Math.min(left_ms, VIEW_LIMIT_MS));
+    const answer = await callSlack('views.open', botToken, body, Math.min(remaining_ms, VIEW_LIMIT_MS));
     const view = answer['view'];
     return typeof view === 'object' && view !== null && 'id' in view && typeof view.id === 'string'
       ? view.id
@@ -34,24 +34,24 @@ export async function replaceLoadingView(
   botToken: string,
   viewId: string,
   text: string,
-  left_ms: number,
+  remaining_ms: number,
 ): Promise<void> {
   try {
-    await callSlack('views.update', botToken, { view_id: viewId, view: renderLoadingView(text) }, left_ms);
+    await callSlack('views.update', botToken, { view_id: viewId, view: renderLoadingView(text) }, remaining_ms);
   } catch (error) {
     logError(`views.update failed: ${String(error)}`);
   }
 }
 
 /** Answers the person whose button it was, for them alone. False when it did not reach Slack. */
-export async function respondTo(responseUrl: string, text: string, left_ms: number): Promise<boolean> {
+export async function respondTo(responseUrl: string, text: string, remaining_ms: number): Promise<boolean> {
   try {
     const url = new URL(responseUrl);
     if (url.protocol !== 'https:') return false;
     const body = JSON.stringify({ response_type: 'ephemeral', replace_original: false, text });
     const answer = await callHttp(
       { method: 'POST', url, headers: { 'content-type': 'application/json' }, body },
-      left_ms,
+      remaining_ms,
     );
     return answer.status === 200;
   } catch (error) {

@@ -66,8 +66,8 @@ export function isSigned(request: ReceivedRequest, key: string, now_ms: number):
   if (age_s > MAX_AGE_S || age_s < -MAX_CLOCK_SKEW_S) return false;
   const hmac = createHmac('sha256', key).update(`v0:${request.timestamp}:`).update(request.body);
   const expected = Buffer.from(`v0=${hmac.digest('hex')}`);
-  const given = Buffer.from(request.signature);
-  return given.length === expected.length && timingSafeEqual(given, expected);
+  const actual = Buffer.from(request.signature);
+  return actual.length === expected.length && timingSafeEqual(actual, expected);
 }
 
 /**
@@ -114,6 +114,6 @@ function parseContentType(value: string): ContentType | undefined {
 
 /** Returns the header with this lower-case name, or '' if there is none. */
 export function getHeader(event: UrlEvent, name: string): string {
-  const found = Object.entries(event.headers ?? {}).find(([key]) => key.toLowerCase() === name);
-  return found?.[1] ?? '';
+  const header = Object.entries(event.headers ?? {}).find(([key]) => key.toLowerCase() === name);
+  return header?.[1] ?? '';
 }

@@ -25,22 +25,22 @@ export type CopyJobLookup = (source: string) => Observed<CopyJob | undefined>;
  */
 export async function observeJobs(
   context: Context,
-  earlier: readonly Operation[],
-  buckets: number,
+  earlierOperations: readonly Operation[],
+  bucketCount: number,
 ): Promise<CopyJobLookup> {
   const { configured, operation, environment } = context;
   const clientOptions = getClientOptions(configured, STANDARD_RETRY);
   const jobs = toObserved(
     await tryCall(listBatchJobs(operation.plan.from, getAccountId(configured, environment), clientOptions)),
   );
-  const ids = [...earlier, operation].map(({ id }) => id);
+  const ids = [...earlierOperations, operation].map(({ id }) => id);
   return (source) =>
     jobs.known
       ? known(
           findNewestCopyJob(
             jobs.value,
             // Earlier versions named the job of an only bucket after the operation alone.
-            ids.flatMap((id) => [formatJobName(id, source), ...(buckets === 1 ? [id] : [])]),
+            ids.flatMap((id) => [formatJobName(id, source), ...(bucketCount === 1 ? [id] : [])]),
           ),
         )
       : jobs;
@@ -67,8 +67,8 @@ export function observeOlderObjects(
       const job = findJob(bucket.source);
       if (hadReplicationGap(operation, bucket.destination)) {
         // A rule that was widened keeps its metrics, and an older job went by the narrow one.
-        const isOlder = job.known && (job.value?.created_ms ?? 0) < Date.parse(operation.request.draftedAt);
-        return { rulesAreOlder: known(false), job: isOlder ? known(undefined) : job, replicaKey };
+        const isJobOutdated = job.known && (job.value?.created_ms ?? 0) < Date.parse(operation.request.draftedAt);
+        return { rulesAreOlder: known(false), job: isJobOutdated ? known(undefined) : job, replicaKey };
       }
       if (leftAt_ms === undefined || rules.length === 0) return { rulesAreOlder: known(false), job, replicaKey };
       const pendingHadMetrics = hadReplicationMetrics(getMetricsClient(to, clientOptions), bucket, rules, {

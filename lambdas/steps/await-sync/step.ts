@@ -91,8 +91,8 @@ function findSyncChangeNote(
 
 /** Since when it has been in step, Unix milliseconds. */
 function inSyncSince_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
-  const last = operation.notes.findLast(({ step }) => step === 'await-sync')?.note;
-  return last?.kind === 'in-sync' ? Date.parse(last.since) : undefined;
+  const lastNote = operation.notes.findLast(({ step }) => step === 'await-sync')?.note;
+  return lastNote?.kind === 'in-sync' ? Date.parse(lastNote.since) : undefined;
 }
 
 export function decideSync(
@@ -107,21 +107,24 @@ export function decideSync(
   if (observation.known && getWriterKind(observation.value, targetArn) !== undefined) {
     return { do: 'done', outcome: 'adopted', detail: `${targetArn} is the writer already` };
   }
-  const gone = observation.known ? sync.findGone(observation.value, targetArn) : undefined;
-  if (gone !== undefined) {
-    return { do: 'pause', why: `${gone}. Abort, and type /dr failback ${operation.application} for a plan that fits` };
+  const syncBlocker = observation.known ? sync.findGone(observation.value, targetArn) : undefined;
+  if (syncBlocker !== undefined) {
+    return {
+      do: 'pause',
+      why: `${syncBlocker}. Abort, and type /dr failback ${operation.application} for a plan that fits`,
+    };
   }
   const why = findSyncProblem(observation, context);
   // The operation does not have this check's own note yet. Without an earlier one, the cluster came into sync just now.
   const since_ms = why === undefined ? (inSyncSince_ms(context) ?? now_ms) : undefined;
-  const held_s = since_ms === undefined ? 0 : (now_ms - since_ms) / 1000;
-  const held = `${formatLag(getLag(observation))}, ${sync.goal} for ${formatDuration(held_s)}`;
-  if (why === undefined && held_s >= sync.for_minutes * 60) {
+  const inSync_s = since_ms === undefined ? 0 : (now_ms - since_ms) / 1000;
+  const syncText = `${formatLag(getLag(observation))}, ${sync.goal} for ${formatDuration(inSync_s)}`;
+  if (why === undefined && inSync_s >= sync.for_minutes * 60) {
     const outcome = context.elapsed_s < sync.for_minutes * 60 + POLL_INTERVAL_S ? 'adopted' : 'done';
-    return { do: 'done', outcome, detail: held };
+    return { do: 'done', outcome, detail: syncText };
   }
   const every_s = pollInterval_s(context.elapsed_s);
-  return { do: 'wait', why: why ?? `${held} of ${formatCount(sync.for_minutes, 'minute')}`, every_s };
+  return { do: 'wait', why: why ?? `${syncText} of ${formatCount(sync.for_minutes, 'minute')}`, every_s };
 }
 
 /** Returns why the cluster that takes over is not in sync, or undefined if it is. */

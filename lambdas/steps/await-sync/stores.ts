@@ -40,8 +40,9 @@ export async function observeStoresHome(context: StepContext): Promise<StoresObs
   const since = listOperationsSinceMove(recent, operation);
   const leftAt = since[0]?.request.draftedAt;
   const leftAt_ms = leftAt === undefined ? undefined : Date.parse(leftAt);
-  const buckets = listStoresOfKind(configured, 's3-bucket').length;
-  const findJob: CopyJobLookup = buckets === 0 ? () => known(undefined) : await observeJobs(context, since, buckets);
+  const bucketCount = listStoresOfKind(configured, 's3-bucket').length;
+  const findJob: CopyJobLookup =
+    bucketCount === 0 ? () => known(undefined) : await observeJobs(context, since, bucketCount);
   const limits = {
     source_ms: SOURCE_TIMEOUT_MS,
     targetRetry: STANDARD_RETRY,
@@ -115,12 +116,12 @@ function listIfUnsynced(
   if (observation.value.kind === 's3-bucket') {
     const { from, to } = plan;
     const account = getAccountId(context.configured, context.environment);
-    const missing = findCopyGap(observation.value, older[index], { from, to, since, operation: id, account });
-    if (missing !== undefined) {
-      const { why: says, commands } = missing;
+    const copyGap = findCopyGap(observation.value, older[index], { from, to, since, operation: id, account });
+    if (copyGap !== undefined) {
+      const { why: says, commands } = copyGap;
       return [{ title, follows: 'unknown', says, fix: '', ...(commands === undefined ? {} : { commands }) }];
     }
   }
-  const found = evaluateStoreReplication(observation.value, plan, true);
-  return found.follows === 'yes' ? [] : [{ title, ...found }];
+  const replication = evaluateStoreReplication(observation.value, plan, true);
+  return replication.follows === 'yes' ? [] : [{ title, ...replication }];
 }

@@ -43,7 +43,7 @@ export async function cleanUp(
   const operation = await requireOperation(deps, drill.id);
   const { abort } = operation;
   const hint = findSpeedHint(operation);
-  const end =
+  const endData =
     abort === undefined
       ? { ...getOutcome(operation), ...(hint === undefined ? {} : { hint }) }
       : {
@@ -53,7 +53,7 @@ export async function cleanUp(
   await ledger.append(ledger.op(drill.id), (records) =>
     records.some(({ event }) => event.type === 'operation-ended')
       ? undefined
-      : { type: 'operation-ended', by: 'step:clean-up', data: end },
+      : { type: 'operation-ended', by: 'step:clean-up', data: endData },
   );
   return DONE;
 }

@@ -21,14 +21,14 @@ import { applySettings } from '../rollback.ts';
  * reports it.
  */
 export async function close(input: StepInput, deps: StepDependencies): Promise<StepResult> {
-  const found = await requireOperation(deps, input.operation);
-  if (found.ended !== undefined) return { status: 'done', wait_s: 1 };
+  const loaded = await requireOperation(deps, input.operation);
+  if (loaded.ended !== undefined) return { status: 'done', wait_s: 1 };
   // If an abort was accepted before this, the operation ended by it. From here on, Muster accepts none.
-  const hasClosedAborts = await passNoReturn(deps, found, 'close', { kind: 'end-operation' }, 'ended');
-  const operation = hasClosedAborts ? found : await requireOperation(deps, found.id);
-  const end = getCloseOutcome(operation, deps.config);
+  const hasClosedAborts = await passNoReturn(deps, loaded, 'close', { kind: 'end-operation' }, 'ended');
+  const operation = hasClosedAborts ? loaded : await requireOperation(deps, loaded.id);
+  const endData = getCloseOutcome(operation, deps.config);
   const app = getApprovedApp(operation);
-  const event = app === undefined ? undefined : await rollBack(operation, app, end.outcome, deps);
+  const event = app === undefined ? undefined : await rollBack(operation, app, endData.outcome, deps);
   // The function may die between this event and the end. Then it rolls back once more, and reports once.
   if (event !== undefined) {
     await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
@@ -38,7 +38,7 @@ export async function close(input: StepInput, deps: StepDependencies): Promise<S
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')
       ? undefined
-      : { type: 'operation-ended', by: 'step:close', data: end },
+      : { type: 'operation-ended', by: 'step:close', data: endData },
   );
   return { status: 'done', wait_s: 1 };
 }
@@ -58,17 +58,17 @@ async function rollBack(
   const settings = planRollback(operation, app);
   if (settings.length === 0) return undefined;
   // Tasks that were stopped at home are started again at once, even if the pre-warmed capacity is kept.
-  const onlyStandby = settings.every(({ side }) => side === 'standby');
-  if (outcome === 'expired' && onlyStandby && app.prewarmKept_minutes > 0) {
+  const isStandbyOnly = settings.every(({ side }) => side === 'standby');
+  if (outcome === 'expired' && isStandbyOnly && app.prewarmKept_minutes > 0) {
     const until = new Date(deps.now_ms() + app.prewarmKept_minutes * 60_000).toISOString();
     return createNoteEvent({ kind: 'prewarm-kept', until });
   }
   const name = operation.application;
   const guard = createGuard(deps, { name, app, ...(await loadOperationsBackTo(deps.ledger, name)) }, operation.id);
-  const own = settings.filter(({ kind }) => kind !== 'page');
-  const { done, left } = await applySettings(own, app, guard, deps.now_ms());
-  const pages = settings.filter(({ kind }) => kind === 'page').map(leaveToReconciler);
-  return { type: 'operation-undone', by, data: { done, left: [...left, ...pages] } };
+  const directSettings = settings.filter(({ kind }) => kind !== 'page');
+  const { done, left } = await applySettings(directSettings, app, guard, deps.now_ms());
+  const pageAdjustments = settings.filter(({ kind }) => kind === 'page').map(leaveToReconciler);
+  return { type: 'operation-undone', by, data: { done, left: [...left, ...pageAdjustments] } };
 }
 
 /** The reconciler closes the standby's listener, as at the end of a bake. So this function needs no right to it. */

@@ -57,13 +57,13 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
       client.observeClients(context.now_ms),
     ]);
     const writer = active.known ? active.value.standbyCluster : undefined;
-    const [keyState, obstacle] = await Promise.all([
+    const [keyState, rebuildBlocker] = await Promise.all([
       client.observeKey(snapshot),
       home === undefined || !writer?.known
         ? undefined
         : findRebuildBlocker(context, { ...home, shape: shape ?? home.shape }, writer.value.engineVersion),
     ]);
-    return { home, active, snapshot, keyState, clients, obstacle };
+    return { home, active, snapshot, keyState, clients, obstacle: rebuildBlocker };
   },
   decide: decideDeletion,
   perform: async ({ apply }) => void (await apply()),
@@ -164,12 +164,12 @@ function handleDeletionRefusal(
   const { code } = toFailureCause(failure);
   // AWS's message for a cluster that has left: "is not found in global cluster" (hashicorp/terraform-provider-aws,
   // aws_rds_global_cluster).
-  const hasLeft = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';
-  if (!hasLeft && !/NotFound|Invalid(DBCluster|DBInstance|GlobalCluster)State/.test(code)) return undefined;
+  const isAlreadyDetached = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';
+  if (!isAlreadyDetached && !/NotFound|Invalid(DBCluster|DBInstance|GlobalCluster)State/.test(code)) return undefined;
   const since = [state?.resumedAt, state?.acted.at(-1)?.at]
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
-  const isNew = since === undefined || now_ms - Date.parse(since) < RETRY_REFUSAL_S * 1000;
-  return isNew ? { do: 'retry', note: { kind: 'deletion-waits' } } : undefined;
+  const isRecent = since === undefined || now_ms - Date.parse(since) < RETRY_REFUSAL_S * 1000;
+  return isRecent ? { do: 'retry', note: { kind: 'deletion-waits' } } : undefined;
 }

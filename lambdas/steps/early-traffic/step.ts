@@ -48,10 +48,10 @@ export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTraf
   atLimit: 'go-on',
   pollInterval_s: 1,
   observe: async (context) => {
-    const [global, showsPage] = await Promise.all([observeGlobalCluster(context), isShowingPage(context)]);
-    if (!shouldObserveSwitch(global, showsPage, context)) return { global, ...NO_CHANGES };
-    const [switchState, isAlive] = await Promise.all([observeSwitch(context), isHomeStillWriting(context)]);
-    return { global, ...switchState, isAlive, showsPage };
+    const [membership, showsPage] = await Promise.all([observeGlobalCluster(context), isShowingPage(context)]);
+    if (!shouldObserveSwitch(membership, showsPage, context)) return { global: membership, ...NO_CHANGES };
+    const [switchState, isHomeWriting] = await Promise.all([observeSwitch(context), isHomeStillWriting(context)]);
+    return { global: membership, ...switchState, isAlive: isHomeWriting, showsPage };
   },
   decide: decideEarlyTraffic,
   perform: (change) => change.apply(),
@@ -71,11 +71,11 @@ const CHANGE_VISIBLE_MS = 15_000;
  * Route 53 accepts few calls a second for the whole account. So the step asks it only when something depends on the
  * answer.
  */
-function shouldObserveSwitch(global: Membership | undefined, showsPage: boolean, context: StepContext): boolean {
+function shouldObserveSwitch(membership: Membership | undefined, showsPage: boolean, context: StepContext): boolean {
   const { operation, state, now_ms } = context;
   const routedAt = state?.acted.at(-1)?.at;
   if (routedAt === undefined) {
-    return findPendingEarlyCondition(operation, getStepData(operation, preflight), global, showsPage) === undefined;
+    return findPendingEarlyCondition(operation, getStepData(operation, preflight), membership, showsPage) === undefined;
   }
   return now_ms - Date.parse(routedAt) < CHANGE_VISIBLE_MS;
 }
@@ -117,13 +117,13 @@ export function decideEarlyTraffic(
     };
   }
   if (observation.fault !== undefined) return waitDecision(observation.fault);
-  const missing = findPendingEarlyCondition(
+  const pendingCondition = findPendingEarlyCondition(
     operation,
     getStepData(operation, preflight),
     observation.global,
     observation.showsPage,
   );
-  if (missing !== undefined) return { ...waitDecision(missing), forStep: true };
+  if (pendingCondition !== undefined) return { ...waitDecision(pendingCondition), forStep: true };
   return observation.pendingChanges.length > 0
     ? { do: 'change', changes: observation.pendingChanges }
     : waitDecision('users are sent there already');

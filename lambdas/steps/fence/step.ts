@@ -53,19 +53,19 @@ export const fenceBound_s = ({ facts }: Pick<Operation, 'facts'>): number => (fa
  * ECS gives tasks 30 s to stop, or the time in their definition, which is at most 120 s on Fargate (ECS API reference,
  * ContainerDefinition, `stopTimeout`). They need a little more to disappear. EC2 has no such maximum.
  */
-const STOPPED_WITHIN_S = 130;
+const STOP_TIMEOUT_S = 130;
 
 /** A task behind a load balancer drains for five minutes by default before ECS stops it. */
 const DEFAULT_DRAIN_S = 300;
-const DRAINED_WITHIN_S = 3 * DEFAULT_DRAIN_S;
+const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 
 const needsConfirmedStop = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
 
 /** Returns the longest wait for a home that answers and is stopping. */
 export function fenceTimeLimit_s({ plan, facts }: Operation): number {
-  if (needsConfirmedStop(plan)) return DRAINED_WITHIN_S;
-  if (needsWritesStopped(plan)) return DEFAULT_DRAIN_S + STOPPED_WITHIN_S;
-  return plan.forced ? fenceBound_s({ facts }) : STOPPED_WITHIN_S;
+  if (needsConfirmedStop(plan)) return DRAIN_TIMEOUT_S;
+  if (needsWritesStopped(plan)) return DEFAULT_DRAIN_S + STOP_TIMEOUT_S;
+  return plan.forced ? fenceBound_s({ facts }) : STOP_TIMEOUT_S;
 }
 
 /** The steps that start the capacity have their own limits, and ask people. */
@@ -113,6 +113,6 @@ export function decideFenceStep(
 
 /** A call may take the rest of the bound, but at most 3 s. */
 function callTimeout_ms(context: StepContext): number {
-  const left_s = fenceTimeLimit_s(context.operation) + getCapacityWait_s(context.operation) - context.elapsed_s;
-  return Math.round(Math.min(3, Math.max(0.5, left_s)) * 1000);
+  const remaining_s = fenceTimeLimit_s(context.operation) + getCapacityWait_s(context.operation) - context.elapsed_s;
+  return Math.round(Math.min(3, Math.max(0.5, remaining_s)) * 1000);
 }

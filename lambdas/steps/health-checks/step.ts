@@ -29,14 +29,14 @@ export interface HealthObservation {
 }
 
 /** Longer than the longest scale test. */
-const STARTED_WITHIN_S = 13 * 60;
+const START_TIMEOUT_S = 13 * 60;
 const needsScaleTestFirst = (app: ApplicationConfig): boolean =>
   listEmptyStandbyServices(app).length > 0 && app.drill?.scaleOut_percent !== undefined;
 
 /** Requests the application's health URL ten times from the standby, as users would after a move. */
 export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
   definition,
-  limit_s: (app) => (needsScaleTestFirst(app) ? STARTED_WITHIN_S : 2 * 60),
+  limit_s: (app) => (needsScaleTestFirst(app) ? START_TIMEOUT_S : 2 * 60),
   atLimit: 'go-on',
   observe: async (context) => {
     const { app, operation } = context;
@@ -74,11 +74,11 @@ const isSuccessStatus = (status: number): boolean => status >= 200 && status < 3
 export function evaluateHealthResponses({ addressProblem, answers }: HealthObservation): StepCheck {
   const name = 'health checks through the standby’s load balancer';
   if (addressProblem !== undefined) return unmeasuredCheck(name, addressProblem);
-  const slowest = Math.max(...answers.map(({ took_ms }) => took_ms));
+  const slowest_ms = Math.max(...answers.map(({ took_ms }) => took_ms));
   const problems = answers.flatMap((answer) => answer.wrong ?? []);
   if (problems.length === 0) {
-    const says = `${answers.length} of ${answers.length}, the slowest in ${formatMilliseconds(slowest)}`;
-    return passedCheck(name, says, { value: slowest, unit: 'ms' });
+    const says = `${answers.length} of ${answers.length}, the slowest in ${formatMilliseconds(slowest_ms)}`;
+    return passedCheck(name, says, { value: slowest_ms, unit: 'ms' });
   }
   return failedCheck(
     name,

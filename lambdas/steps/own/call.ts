@@ -10,7 +10,7 @@ import { isRetryable } from '../../base/retryable.ts';
 import { startStopwatch } from '../../base/stopwatch.ts';
 
 /** A function may take 30 s. The rest is for its cold start and the network. */
-const CALL_MS = 33_000;
+const CALL_TIMEOUT_MS = 33_000;
 /** Between an answer `again` and the next call. */
 export const CALL_INTERVAL_S = 5;
 const MAX_DETAIL_LENGTH = 300;
@@ -30,7 +30,7 @@ export interface OwnAnswer {
 
 /** Calls a team's function once. A call that Lambda throttles or does not answer counts as `again`. */
 export async function callOwnFunction(app: ApplicationConfig, name: string, call: OwnCall): Promise<OwnAnswer> {
-  const options = getClientOptions(app, { timeout_ms: CALL_MS, attempts: 1, bestEffort: false });
+  const options = getClientOptions(app, { timeout_ms: CALL_TIMEOUT_MS, attempts: 1, bestEffort: false });
   const result = await tryCall(invokeUserFunction(call.to, options, name, call));
   if (result.ok) return parseOwnAnswer(name, result.value);
   const { failure } = result;

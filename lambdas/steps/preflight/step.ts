@@ -59,8 +59,8 @@ function withArmedLimit(operation: Operation): Operation['plan'] {
 }
 
 /** Home's tasks have just started. Their load balancer may need some checks before it sends users to them. */
-const HEALTHY_WITHIN_S = 120;
-const PROBE_MS = 3_000;
+const HEALTH_TIMEOUT_S = 120;
+const PROBE_TIMEOUT_MS = 3_000;
 
 /**
  * Returns why the application at home does not serve behind its own load balancer, or undefined if it does. Users are
@@ -69,7 +69,7 @@ const PROBE_MS = 3_000;
  */
 async function findServingProblem(app: ApplicationConfig): Promise<string | undefined> {
   if (isServedByWorkers(app)) return undefined;
-  const { what, result, detail } = await probeApplication(app, PROBE_MS);
+  const { what, result, detail } = await probeApplication(app, PROBE_TIMEOUT_MS);
   return result === 'ok' ? undefined : `the ${what} does not serve in ${app.home}: ${result} (${detail})`;
 }
 
@@ -91,8 +91,8 @@ function findSecondApprovalReason({ rounds, steps }: Operation, app: Application
 function formatReadinessReminder(notice: ReadinessNotice | undefined): string {
   const [worst] = notice?.fails ?? [];
   if (notice === undefined || worst === undefined) return '';
-  const more = notice.counts.fail - 1;
-  return `. The standby was not ready: ${worst}${more === 0 ? '' : `, and ${more} more problem${more === 1 ? '' : 's'}`}`;
+  const otherFailureCount = notice.counts.fail - 1;
+  return `. The standby was not ready: ${worst}${otherFailureCount === 0 ? '' : `, and ${otherFailureCount} more problem${otherFailureCount === 1 ? '' : 's'}`}`;
 }
 
 /** Runs after the approval and before the first change. It checks that the approved plan still fits. */
@@ -145,20 +145,20 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
       return { do: 'done', outcome: 'done', detail, data: observation.data };
     }
     if (observation.topology === undefined) {
-      return elapsed_s < HEALTHY_WITHIN_S
+      return elapsed_s < HEALTH_TIMEOUT_S
         ? { do: 'wait', why: observation.why }
         : { do: 'pause', why: observation.why };
     }
-    const fresh = planAgain(operation, configured, { ...observation.topology, isBegun: true });
-    return fresh.ok
+    const replanned = planAgain(operation, configured, { ...observation.topology, isBegun: true });
+    return replanned.ok
       ? {
           do: 'ask',
           why: observation.why,
-          plan: fresh.plan,
-          facts: fresh.facts,
+          plan: replanned.plan,
+          facts: replanned.facts,
           ...(observation.isNext ? { isRenewal: true } : {}),
         }
-      : { do: 'pause', why: `${observation.why}. ${formatRefusal(fresh.refusal)}` };
+      : { do: 'pause', why: `${observation.why}. ${formatRefusal(replanned.refusal)}` };
   },
   // Whatever the steps need, a lost home must be fenced, and its stores may lack writes.
   needsOldRegion: () => true,

@@ -29,10 +29,10 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | InstanceAction> 
   definition,
   limit_s: () => 5,
   atLimit: 'go-on',
-  observe: async (context, last) => {
+  observe: async (context, previous) => {
     const client = findPlannedInstance(context.operation.plan, 'before-move') && getInstanceClient(context);
     const [services, cluster] = await Promise.all([
-      observeStandbyServices(context, last && { ...last, observation: last.observation.services }),
+      observeStandbyServices(context, previous && { ...previous, observation: previous.observation.services }),
       client ? tryCall(client.observeCluster()).then(toObserved) : undefined,
     ]);
     return { services, cluster };
@@ -81,13 +81,15 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | InstanceAction> 
 /** Returns the standby's services in the configured order. A service that cannot be read has the reason instead. */
 export async function observeStandbyServices(
   context: StepContext,
-  last?: PreviousObservation<readonly Observed<ServiceObserved>[]>,
+  previous?: PreviousObservation<readonly Observed<ServiceObserved>[]>,
 ): Promise<readonly Observed<ServiceObserved>[]> {
   const client = capacityClient(context.operation.plan.to, 'standby', getClientOptions(context.app, STANDARD_RETRY));
   return Promise.all(
     context.app.services.map(async (service, index): Promise<Observed<ServiceObserved>> => {
-      const before = last?.observation[index];
-      const result = await tryCall(client.observeCount(service, before?.known === true ? before.value : undefined));
+      const previousService = previous?.observation[index];
+      const result = await tryCall(
+        client.observeCount(service, previousService?.known === true ? previousService.value : undefined),
+      );
       return toObserved(result);
     }),
   );

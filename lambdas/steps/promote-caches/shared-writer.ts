@@ -22,8 +22,11 @@ export async function findOtherWriter(
     const [newest] = recent;
     // One that is on its way takes the cache along. One that waits for its wave still serves where it is.
     const isOnItsWay = newest !== undefined && newest.ended === undefined && !isAwaitingWave(newest);
-    const last = isOnItsWay ? newest : findDecidingOperation(recent);
-    const region = last === undefined || !isMove(last.plan) ? config.applications[application]?.home : last.plan.to;
+    const decidingOperation = isOnItsWay ? newest : findDecidingOperation(recent);
+    const region =
+      decidingOperation === undefined || !isMove(decidingOperation.plan)
+        ? config.applications[application]?.home
+        : decidingOperation.plan.to;
     if (region === operation.plan.from) return application;
   }
   return undefined;

@@ -46,11 +46,11 @@ export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
 };
 
 export function decideCaches(
-  all: readonly CacheObservation[],
+  observations: readonly CacheObservation[],
   { operation, state }: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<CacheConfig> {
   const { from, to } = operation.plan;
-  const movable = all.filter(({ neededBy }) => neededBy === undefined);
+  const movable = observations.filter(({ neededBy }) => neededBy === undefined);
   const pending = movable.filter(
     ({ seen }) => !seen.known || seen.value.primary !== to || seen.value.status === 'modifying',
   );
@@ -66,8 +66,8 @@ export function decideCaches(
   );
   if (why.length > 0) return { do: 'wait', why: why.join('; ') };
   const names = movable.map(({ cache }) => cache.globalDatastore).join(', ');
-  const acted = (state?.acted.length ?? 0) > 0;
-  const unmovedNotes = all.flatMap(({ cache, neededBy }) =>
+  const hasActed = (state?.acted.length ?? 0) > 0;
+  const unmovedNotes = observations.flatMap(({ cache, neededBy }) =>
     neededBy === undefined
       ? []
       : [`${cache.globalDatastore} stays in ${from}, where ${neededBy} writes to it: it moves with ${neededBy}`],
@@ -75,7 +75,7 @@ export function decideCaches(
   const detail = [...(movable.length === 0 ? [] : [`${names}: the cache in ${to} takes writes`]), ...unmovedNotes].join(
     '; ',
   );
-  const outcome = unmovedNotes.length > 0 ? 'unconfirmed' : acted ? 'done' : 'adopted';
+  const outcome = unmovedNotes.length > 0 ? 'unconfirmed' : hasActed ? 'done' : 'adopted';
   return { do: 'done', outcome, detail };
 }
 

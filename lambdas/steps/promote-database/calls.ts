@@ -11,8 +11,8 @@ type HasStepState = Pick<StepContext, 'state'>;
 const EFFECT_VISIBLE_S = 30;
 
 /** Returns the method of a call that moves the writer, or undefined for any other call. */
-export const getCallMethod = (called: RecordedAct | undefined): MoveMethod | undefined =>
-  called?.act.kind === 'move-writer' ? called.act.method : undefined;
+export const getCallMethod = (recordedCall: RecordedAct | undefined): MoveMethod | undefined =>
+  recordedCall?.act.kind === 'move-writer' ? recordedCall.act.method : undefined;
 
 /** The newest call of a method that was not refused for good. */
 export const findNewestCall = ({ state }: HasStepState, method: DatabaseMethod): RecordedAct | undefined =>
@@ -24,20 +24,20 @@ export const hasSwitchedOver = (context: HasStepState): boolean => findNewestCal
  * Returns whether the effect of a call may still appear. An accepted call has long to show it (cancelled.ts decides
  * when to stop waiting). A refused call has no effect.
  */
-export function isCallPending(called: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
-  if (called.acceptedAt !== undefined) return true;
-  return called.refusedAt === undefined && secondsSince(called.at, context) < EFFECT_VISIBLE_S;
+export function isCallPending(recordedCall: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
+  if (recordedCall.acceptedAt !== undefined) return true;
+  return recordedCall.refusedAt === undefined && secondsSince(recordedCall.at, context) < EFFECT_VISIBLE_S;
 }
 
 /** Returns the call that moved the writer. Calls that AWS accepted come before those without an answer. */
 export function findMovingCall(
-  by: 'global-writer' | 'standalone',
+  writerKind: 'global-writer' | 'standalone',
   plan: DatabasePlan,
   { state }: HasStepState,
 ): RecordedAct | undefined {
   const matchesWriterKind = (method: MoveMethod | undefined): boolean =>
     method !== undefined &&
-    (getMoveRules({ database: { ...plan, method } }).oldSide === 'stale') === (by === 'standalone');
+    (getMoveRules({ database: { ...plan, method } }).oldSide === 'stale') === (writerKind === 'standalone');
   const calls = state?.acted.filter((call) => matchesWriterKind(getCallMethod(call))) ?? [];
   return calls.findLast(({ acceptedAt }) => acceptedAt !== undefined) ?? calls.at(-1);
 }

@@ -25,22 +25,24 @@ const ASSUME_CANCELLED_AFTER_S = 120;
 export function decideIfCancelled(
   plan: DatabasePlan,
   observation: DatabaseObserved,
-  called: RecordedAct | undefined,
+  recordedCall: RecordedAct | undefined,
   context: Context,
 ): CancellationDecision | undefined {
   const { state } = context;
-  const before = state?.cancelled;
+  const earlier = state?.cancelled;
   const nextSteps = `Retry calls the ${plan.method} again. Abort ends the operation and gives back what was changed`;
   const why = `AWS gave up the ${plan.method}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before. ${nextSteps}`;
-  if (called === undefined) {
+  if (recordedCall === undefined) {
     // The function may have died before it wrote the pause.
     const isOpen =
-      before !== undefined &&
-      isSameAct(getMoveRules({ database: plan }).call?.act, before.act) &&
-      !((state?.resumedAt ?? '') > before.at);
+      earlier !== undefined &&
+      isSameAct(getMoveRules({ database: plan }).call?.act, earlier.act) &&
+      !((state?.resumedAt ?? '') > earlier.at);
     return isOpen ? { do: 'pause', why } : undefined;
   }
-  return wasCancelledByAws(called, observation, context) ? { do: 'pause', why, cancelled: called.act } : undefined;
+  return wasCancelledByAws(recordedCall, observation, context)
+    ? { do: 'pause', why, cancelled: recordedCall.act }
+    : undefined;
 }
 
 /**
@@ -52,26 +54,31 @@ export function findOtherCancelledMove(
   observation: DatabaseObserved,
   context: Context,
 ): CancellationDecision | undefined {
-  const before = context.state?.acted.findLast((call) => {
+  const earlier = context.state?.acted.findLast((call) => {
     const method = getCallMethod(call);
     return (
       call.acceptedAt !== undefined && method !== undefined && (isAwaitingApproval(context) || method !== plan.method)
     );
   });
-  if (before === undefined) return findLostCall(observation, context);
-  if (!wasCancelledByAws(before, observation, context)) return undefined;
-  const why = `AWS gave up the ${getCallMethod(before)}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before`;
-  return { do: 'cancelled', cancelled: before.act, why };
+  if (earlier === undefined) return findLostCall(observation, context);
+  if (!wasCancelledByAws(earlier, observation, context)) return undefined;
+  const why = `AWS gave up the ${getCallMethod(earlier)}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before`;
+  return { do: 'cancelled', cancelled: earlier.act, why };
 }
 
 /** Finds a switchover that a lost region never answered. Muster has not repeated it since it asked people. */
 function findLostCall(observation: DatabaseObserved, context: Context): CancellationDecision | undefined {
-  const called = findNewestCall(context, 'switchover');
+  const recordedCall = findNewestCall(context, 'switchover');
   const round = context.operation.rounds.at(-1);
-  if (called === undefined || called.acceptedAt !== undefined || !isIdle(observation)) return undefined;
+  if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isIdle(observation)) return undefined;
   if (round?.lostRegion === undefined || round.decision?.what === 'not-needed') return undefined;
-  if (isCallPending({ ...called, at: round.askedAt }, context)) return undefined;
-  return { do: 'cancelled', cancelled: called.act, why: `${round.lostRegion} never answered it`, isUnanswered: true };
+  if (isCallPending({ ...recordedCall, at: round.askedAt }, context)) return undefined;
+  return {
+    do: 'cancelled',
+    cancelled: recordedCall.act,
+    why: `${round.lostRegion} never answered it`,
+    isUnanswered: true,
+  };
 }
 
 /**
@@ -79,13 +86,15 @@ function findLostCall(observation: DatabaseObserved, context: Context): Cancella
  * old state.
  */
 function wasCancelledByAws(
-  called: RecordedAct,
+  recordedCall: RecordedAct,
   observation: DatabaseObserved,
   context: { readonly operation: Pick<Operation, 'database'>; readonly now_ms: number },
 ): boolean {
   if (!isIdle(observation)) return false;
   const { database } = context.operation;
-  const acceptedAt = called.acceptedAt ?? called.at;
+  const acceptedAt = recordedCall.acceptedAt ?? recordedCall.at;
   if (database?.movement === 'settled' && database.at > acceptedAt) return isMoveAbandoned(database, context.now_ms);
-  return called.acceptedAt !== undefined && secondsSince(called.acceptedAt, context) >= ASSUME_CANCELLED_AFTER_S;
+  return (
+    recordedCall.acceptedAt !== undefined && secondsSince(recordedCall.acceptedAt, context) >= ASSUME_CANCELLED_AFTER_S
+  );
 }

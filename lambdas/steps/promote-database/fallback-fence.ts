@@ -7,7 +7,7 @@ import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
 import { fenceBound_s, getFenceScope } from '../fence/step.ts';
 import { getCallMethod } from './calls.ts';
 
-const HOME_CALL_MS = 3_000;
+const HOME_TIMEOUT_MS = 3_000;
 /** The reconciler has set home back by then, or has died. */
 const RESTORE_WAIT_S = 60;
 
@@ -23,10 +23,10 @@ const mustFenceFirst = ({ operation, state }: Pick<StepContext, 'operation' | 's
   );
 
 export const observeFallbackFence = async (context: StepContext): Promise<FenceObservation | undefined> =>
-  mustFenceFirst(context) ? observeFence(getFenceScope(context), context.config, HOME_CALL_MS) : undefined;
+  mustFenceFirst(context) ? observeFence(getFenceScope(context), context.config, HOME_TIMEOUT_MS) : undefined;
 
 export const applyFallbackFence = (action: FenceAction, context: StepContext): Promise<void> =>
-  applyFenceAction(action, getFenceScope(context), context.config, HOME_CALL_MS, context.now_ms);
+  applyFenceAction(action, getFenceScope(context), context.config, HOME_TIMEOUT_MS, context.now_ms);
 
 /** Returns what to do before a forced call, and the state of home. Pure. */
 export function decideFallbackFence(
@@ -48,8 +48,8 @@ export function decideFallbackFence(
     (call) => call.noReturn !== true && call.act.kind !== 'create-instance' && call.at >= decidedAt,
   )?.at;
   const waited_s = secondsBetween(stoppedAt ?? decidedAt, now_ms);
-  const isOver = waited_s >= fenceBound_s(operation) && (stoppedAt !== undefined || changes.length === 0);
-  if (isFenceConfirmed(fence) || isOver) return { first: undefined, fence };
+  const isTimedOut = waited_s >= fenceBound_s(operation) && (stoppedAt !== undefined || changes.length === 0);
+  if (isFenceConfirmed(fence) || isTimedOut) return { first: undefined, fence };
   return {
     first: changes.length > 0 ? { do: 'change', changes } : { do: 'wait', why: detail, blind: true },
     fence,

@@ -57,35 +57,44 @@ export function handlePromotionRefusal(
 const isFailoverRejected = (failure: Failure): boolean =>
   failure.kind === 'refused' && ['InvalidParameterCombination', 'InvalidParameterValue'].includes(failure.code);
 
-function handleFinalRefusal(plan: DatabasePlan, failure: Failure, context: Context, how?: 'may pass'): RefusalHandling {
+function handleFinalRefusal(
+  plan: DatabasePlan,
+  failure: Failure,
+  context: Context,
+  refusalKind?: 'may pass',
+): RefusalHandling {
   const { operation } = context;
   const { noun } = getMoveRules({ database: plan });
   const why = `AWS refused the ${noun}: ${failure.text}`;
   const canDetach = plan.method === 'failover' && operation.facts.verdict !== 'healthy';
   const retryText =
-    how === undefined
+    refusalKind === undefined
       ? ''
       : `. Muster goes on trying the ${plan.method} until the detach is approved, or ${operation.plan.from} serves again`;
   const fallbackProposal = canDetach ? proposeFallback(context, `${why}${retryText}`) : undefined;
   if (fallbackProposal?.do === 'ask')
-    return how === undefined
+    return refusalKind === undefined
       ? { ...fallbackProposal, certain: false }
       : { ...fallbackProposal, certain: false, abortable: true };
   const versionHint =
     getMoveRules({ database: plan }).oldSide === 'stale'
       ? ''
       : ' If it speaks of engine versions, patch both clusters to the same version first.';
-  return { do: 'pause', why: `${why}.${versionHint} Retry calls it again`, certain: how !== undefined };
+  return { do: 'pause', why: `${why}.${versionHint} Retry calls it again`, certain: refusalKind !== undefined };
 }
 
 /** Returns whether to retry a refused failover now, while people decide about the detach. */
 export function isFailoverRetryDue({ operation, state, now_ms }: Context): boolean {
   const round = getCurrentRound(operation);
-  const called = findNewestCall({ state }, 'failover');
+  const recordedCall = findNewestCall({ state }, 'failover');
   if (round === undefined || operation.plan.database.method !== 'failover') return false;
   // Home serves users while people decide, so Muster does not stop it every minute for a call that AWS refuses.
   if (operation.home.fenceLifted !== undefined) return false;
-  if (round.plan.database.method !== 'detach' || called?.refusedAt === undefined || called.acceptedAt !== undefined) {
+  if (
+    round.plan.database.method !== 'detach' ||
+    recordedCall?.refusedAt === undefined ||
+    recordedCall.acceptedAt !== undefined
+  ) {
     return false;
   }
   return secondsSince(round.askedAt, { now_ms }) % RETRY_INTERVAL_S < RETRY_WINDOW_S;

@@ -36,14 +36,14 @@ export function replan(
   if (isUnderWay(context) && !isStranded) {
     return { ok: true, value: { plan: operation.plan, facts: refreshFacts(operation, configured, topology) } };
   }
-  const fresh = planAgain(operation, configured, { ...topology, isBegun: true });
-  if (!fresh.ok) return { ok: false, failure: formatRefusal(fresh.refusal) };
+  const replanned = planAgain(operation, configured, { ...topology, isBegun: true });
+  if (!replanned.ok) return { ok: false, failure: formatRefusal(replanned.refusal) };
   // Unlike a writer that others moved, this one is known to have everything.
   const isComplete = getStepData(operation, promoteDatabase)?.by === 'switchover';
-  const facts = isComplete ? { ...fresh.facts, expectedLoss_s: known(0) } : fresh.facts;
+  const facts = isComplete ? { ...replanned.facts, expectedLoss_s: known(0) } : replanned.facts;
   // `scale-out` has left the workers to a later step because of these tables.
   const { oneRegion } = operation.steps.has('scale-out') ? operation.plan : {};
-  return { ok: true, value: { plan: { ...fresh.plan, ...(oneRegion && { oneRegion }) }, facts } };
+  return { ok: true, value: { plan: { ...replanned.plan, ...(oneRegion && { oneRegion }) }, facts } };
 }
 
 /** AWS took a call of this operation, and has not given it up. */
@@ -55,9 +55,9 @@ function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topolo
   const { at, home } = topology;
   const database = getTargetDatabase(topology, app, plan);
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
-  const { lostSince: _, ...kept } = facts;
+  const { lostSince: _, ...otherFacts } = facts;
   return {
-    ...kept,
+    ...otherFacts,
     observedAt: at,
     verdict: home.verdict,
     home: toHomeFacts(home),

@@ -155,8 +155,9 @@ export function databaseEvents(
   const writer = findWriterRegion(observation.value, operation.plan.to);
   const movement = getMovement(observation.value);
   const { from, database } = operation.plan;
-  const last = operation.database ?? (database.method === 'adopt' ? undefined : { writer: from, movement: 'settled' });
-  if (last?.writer === writer && last.movement === movement) return [];
+  const previous =
+    operation.database ?? (database.method === 'adopt' ? undefined : { writer: from, movement: 'settled' });
+  if (previous?.writer === writer && previous.movement === movement) return [];
   const data = { step, writer, movement, says: getMoveRules(operation.plan).formatState(observation.value) } as const;
   return [{ type: 'database-observed', by: `step:${step}`, data }];
 }
@@ -171,29 +172,31 @@ export function decidePromotion(
   const { plan } = context.operation;
   const { database } = plan;
   if (database.targetArn === undefined || observation === undefined) throw new Error('there is no database to promote');
-  const called = findNewestCall(context, database.method);
+  const recordedCall = findNewestCall(context, database.method);
   if (!observation.known)
-    return escalateIfUnobserved(context, called, observation) ?? { do: 'wait', why: observation.why, blind: true };
-  const ended = decideIfPromoted(observation.value, database, context);
-  if (ended !== undefined) return ended;
+    return (
+      escalateIfUnobserved(context, recordedCall, observation) ?? { do: 'wait', why: observation.why, blind: true }
+    );
+  const completion = decideIfPromoted(observation.value, database, context);
+  if (completion !== undefined) return completion;
   const rules = getMoveRules(plan);
   const stateText = rules.formatState(observation.value);
   const movement = getMovement(observation.value);
   const waitOrEscalate = (): PromotionDecision =>
-    escalateIfStuck(context, called, stateText) ?? { do: 'wait', why: stateText };
-  if (movement !== 'settled' && !shouldOverrideStuckMove(database, observation.value, called, context))
+    escalateIfStuck(context, recordedCall, stateText) ?? { do: 'wait', why: stateText };
+  if (movement !== 'settled' && !shouldOverrideStuckMove(database, observation.value, recordedCall, context))
     return waitOrEscalate();
   const otherCancellation =
     movement === 'settled' ? findOtherCancelledMove(database, observation.value, context) : undefined;
   if (otherCancellation !== undefined) return otherCancellation;
   if (isAwaitingApproval(context) && !isFailoverRetryDue(context)) return { do: 'wait', why: stateText };
   if (movement === 'settled') {
-    const cancelled = decideIfCancelled(database, observation.value, called, context);
+    const cancelled = decideIfCancelled(database, observation.value, recordedCall, context);
     if (cancelled !== undefined) return cancelled;
   }
   // The call was made, but nothing moves yet. The control plane may lag behind its own answer, and would refuse a
   // second call.
-  if (called !== undefined && isCallPending(called, context)) return waitOrEscalate();
+  if (recordedCall !== undefined && isCallPending(recordedCall, context)) return waitOrEscalate();
   if (database.method === 'adopt')
     return {
       do: 'pause',
@@ -204,17 +207,17 @@ export function decidePromotion(
   const prerequisite = findPendingPrerequisite(context, database);
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, forStep: true };
   return (
-    decideIfObstructed(observation.value, oldRegion, called, context) ??
+    decideIfObstructed(observation.value, oldRegion, recordedCall, context) ??
     planPromotionCall(database, observation.value, context, home)
   );
 }
 
 /** Before the call, the lag shows the loss. Afterwards it shows nothing, and reading it costs time if AWS throttles. */
 function canStillCall(context: StepContext): boolean {
-  const called = findNewestCall(context, context.operation.plan.database.method);
-  if (called?.acceptedAt !== undefined) return false;
+  const recordedCall = findNewestCall(context, context.operation.plan.database.method);
+  if (recordedCall?.acceptedAt !== undefined) return false;
   const { movement = 'settled' } = context.operation.database ?? {};
-  return called === undefined || called.refusedAt !== undefined || movement === 'settled';
+  return recordedCall === undefined || recordedCall.refusedAt !== undefined || movement === 'settled';
 }
 
 function planPromotionCall(
@@ -256,20 +259,20 @@ function decideIfPromoted(
   plan: DatabasePlan,
   context: Context,
 ): PromotionDecision | undefined {
-  const by = getWriterKind(observation, plan.targetArn);
-  if (by === undefined) return undefined;
+  const writerKind = getWriterKind(observation, plan.targetArn);
+  if (writerKind === undefined) return undefined;
   const { operation, app } = context;
   const cluster = observation.standbyCluster;
   if (cluster.known && cluster.value.instances.some(isInstanceServing))
-    return completePromotion(by, plan, observation, context);
+    return completePromotion(writerKind, plan, observation, context);
   const arrivedAt = operation.database?.writer === operation.plan.to ? operation.database.at : undefined;
   const stateText = getMoveRules(operation.plan).formatState(observation);
   if (arrivedAt === undefined || secondsSince(arrivedAt, context) < stuckAfter_s(app)) {
     return { do: 'wait', why: `the writer is in ${operation.plan.to} and settles: ${stateText}` };
   }
-  const end = completePromotion(by, plan, observation, context);
-  if (end.do !== 'done') return end;
-  return { ...end, outcome: 'unconfirmed', detail: `${end.detail}. RDS still says: ${stateText}` };
+  const completed = completePromotion(writerKind, plan, observation, context);
+  if (completed.do !== 'done') return completed;
+  return { ...completed, outcome: 'unconfirmed', detail: `${completed.detail}. RDS still says: ${stateText}` };
 }
 
 /**
@@ -279,10 +282,11 @@ function decideIfPromoted(
 function shouldOverrideStuckMove(
   plan: DatabasePlan,
   observation: DatabaseObserved,
-  called: RecordedAct | undefined,
+  recordedCall: RecordedAct | undefined,
   context: Context,
 ): boolean {
-  if (called !== undefined && (called.acceptedAt !== undefined || isCallPending(called, context))) return false;
+  if (recordedCall !== undefined && (recordedCall.acceptedAt !== undefined || isCallPending(recordedCall, context)))
+    return false;
   const isStranded = hasSwitchedOver(context) || (observation.failover?.toArn ?? plan.targetArn) !== plan.targetArn;
   if (plan.method === 'failover') return isStranded && observation.status === 'switching-over';
   if (plan.method !== 'detach' || findNewestCall(context, 'failover') === undefined) return false;
@@ -334,20 +338,20 @@ const explainUnmeasuredLag = ({ operation: { facts } }: Context): string =>
   facts.lag.known ? 'there was no data point of the replication lag' : facts.lag.why;
 
 function completePromotion(
-  by: 'global-writer' | 'standalone',
+  writerKind: 'global-writer' | 'standalone',
   database: DatabasePlan,
   observation: DatabaseObserved,
   context: Context,
 ): PromotionDecision {
   const { plan } = context.operation;
-  const movingCall = findMovingCall(by, database, context);
+  const movingCall = findMovingCall(writerKind, database, context);
   const method = getCallMethod(movingCall) ?? null;
   const { standbyCluster } = observation;
   const endpoint = standbyCluster.known ? standbyCluster.value.endpoint : undefined;
   const address = endpoint ?? 'the standby cluster’s own endpoint';
-  const needsAddress = by === 'standalone' && getMoveRules(plan).changesEndpoint;
+  const needsAddress = writerKind === 'standalone' && getMoveRules(plan).changesEndpoint;
   const addressNotice = needsAddress ? `. Give the application its new database address now: ${address}` : '';
-  const where =
+  const locationText =
     movingCall === undefined
       ? `the writer was already in ${plan.to}`
       : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...database, method: method ?? database.method } }).noun}`;
@@ -355,14 +359,14 @@ function completePromotion(
   return {
     do: 'done',
     outcome: movingCall === undefined ? 'adopted' : 'done',
-    detail: `${where}${addressNotice}`,
+    detail: `${locationText}${addressNotice}`,
     data: {
       by: method,
       // Copied data stays copied, so the first try's figure holds for every later one.
       copiedUntil: before?.copiedUntil ?? null,
       why: movingCall === undefined ? 'the database was moved before this operation' : explainUnmeasuredLag(context),
       ...(endpoint === undefined ? {} : { endpoint }),
-      ...(by === 'standalone' ? { standalone: true } : {}),
+      ...(writerKind === 'standalone' ? { standalone: true } : {}),
     },
   };
 }

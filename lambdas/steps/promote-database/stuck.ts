@@ -29,12 +29,12 @@ export const stuckAfter_s = (app: ApplicationConfig): number => getDatabaseRules
  */
 export function escalateIfStuck(
   context: Context,
-  called: RecordedAct | undefined,
+  recordedCall: RecordedAct | undefined,
   stateText: string,
 ): Escalation | undefined {
   const { app, operation } = context;
   const limit_s = stuckAfter_s(app);
-  if (!hasWaitedFor(limit_s, context, called)) return undefined;
+  if (!hasWaitedFor(limit_s, context, recordedCall)) return undefined;
   const minutes = Math.round(limit_s / 60);
   const { database } = operation.plan;
   const method = database.method === 'adopt' ? 'move that was begun before' : getMoveRules(operation.plan).noun;
@@ -52,13 +52,13 @@ const UNOBSERVED_GRACE_S = 45;
 /** Asks people if users wait for a move that Muster cannot observe. It knows too little to offer a fallback. */
 export function escalateIfUnobserved(
   context: Context,
-  called: RecordedAct | undefined,
+  recordedCall: RecordedAct | undefined,
   { why, code }: { readonly why: string; readonly code?: string | undefined },
 ): Escalation | undefined {
   const { app, operation } = context;
   const users = listUsersObserved(operation).findLast(({ canWrite }) => canWrite !== 'unknown');
   const limit_s = stuckAfter_s(app) + (code === 'silent' ? 0 : UNOBSERVED_GRACE_S);
-  return users !== undefined && isOutage(users) && hasWaitedFor(limit_s, context, called)
+  return users !== undefined && isOutage(users) && hasWaitedFor(limit_s, context, recordedCall)
     ? {
         do: 'pause',
         why: `RDS does not answer (${why}). Muster continues when it sees the writer in ${operation.plan.to}`,
@@ -67,10 +67,10 @@ export function escalateIfUnobserved(
 }
 
 /** Counts from the call, or from the last decision by people. The scale-out before it is not the database's delay. */
-function hasWaitedFor(limit_s: number, context: Context, called: RecordedAct | undefined): boolean {
+function hasWaitedFor(limit_s: number, context: Context, recordedCall: RecordedAct | undefined): boolean {
   const { operation, state } = context;
-  const instants = [findMoveStart(context, called), getCurrentRound(operation)?.decision?.at, state?.resumedAt];
-  if (called === undefined)
+  const instants = [findMoveStart(context, recordedCall), getCurrentRound(operation)?.decision?.at, state?.resumedAt];
+  if (recordedCall === undefined)
     instants.push(
       state?.startedAt,
       needsWritesStopped(operation.plan) ? operation.steps.get('fence')?.endedAt : undefined,
@@ -83,23 +83,23 @@ function hasWaitedFor(limit_s: number, context: Context, called: RecordedAct | u
 }
 
 /** A call that AWS refused did not start the present move. That move counts from when AWS first showed it. */
-function findMoveStart({ operation }: Context, called: RecordedAct | undefined): string | undefined {
-  if (called === undefined || called.acceptedAt !== undefined || called.refusedAt === undefined) {
-    return called?.acceptedAt ?? called?.at;
+function findMoveStart({ operation }: Context, recordedCall: RecordedAct | undefined): string | undefined {
+  if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || recordedCall.refusedAt === undefined) {
+    return recordedCall?.acceptedAt ?? recordedCall?.at;
   }
-  return operation.database?.at ?? called.at;
+  return operation.database?.at ?? recordedCall.at;
 }
 
 /** Asks for the plan's fallback. Returns undefined if there is none, or if people were asked often enough. */
 export function proposeFallback({ app, operation, now_ms }: Context, cause: string): Escalation | undefined {
   const { plan, facts } = operation;
   const { database } = plan;
-  const next = getMoveRules(plan).fallback;
-  if (database.targetArn === undefined || next === null || countRounds(operation) >= MAX_ROUNDS) return;
-  const { method, fallback, why, warnings } = next;
+  const fallbackRules = getMoveRules(plan).fallback;
+  if (database.targetArn === undefined || fallbackRules === null || countRounds(operation) >= MAX_ROUNDS) return;
+  const { method, fallback, why, warnings } = fallbackRules;
   return {
     do: 'ask',
-    why: next.formatQuestion(cause, Math.round(stuckAfter_s(app) / 60)),
+    why: fallbackRules.formatQuestion(cause, Math.round(stuckAfter_s(app) / 60)),
     plan: {
       ...withoutDrill(plan),
       forced: true,

@@ -44,23 +44,23 @@ async function getApprovalStatus(operation: Operation, deps: StepDependencies): 
 
 /** Returns true if people are asked again. After two rounds in a row without an answer, they are not. */
 async function repeatRequest(operation: Operation, deps: StepDependencies): Promise<boolean> {
-  const [last, before] = operation.rounds.toReversed();
-  if (last === undefined || before?.decision?.what === 'expired') return false;
+  const [lastRound, previousRound] = operation.rounds.toReversed();
+  if (lastRound === undefined || previousRound?.decision?.what === 'expired') return false;
   const deadline = new Date(deps.now_ms() + getApprovalRule(operation).expires_minutes * 60_000).toISOString();
-  const nextRound = await replanExpiredRound(operation, last);
+  const nextRound = await replanExpiredRound(operation, lastRound);
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.filter((record) => record.event.type === 'approval-asked').length > last.round
+    records.filter((record) => record.event.type === 'approval-asked').length > lastRound.round
       ? undefined
       : {
           type: 'approval-asked',
           by: 'step:read-approval',
           data: {
-            round: last.round + 1,
+            round: lastRound.round + 1,
             planHash: nextRound.planHash,
             deadline,
             why: `the earlier request expired, and this is the last one${nextRound.seen}`,
             nonce: deps.nonce(),
-            ...(last.isRenewal ? { isRenewal: true } : {}),
+            ...(lastRound.isRenewal ? { isRenewal: true } : {}),
             plan: nextRound.plan,
             facts: nextRound.facts,
           },
@@ -73,20 +73,20 @@ async function repeatRequest(operation: Operation, deps: StepDependencies): Prom
  * The state may have changed in a quarter of an hour. If Muster cannot observe it, the plan stays, because preflight
  * checks again after the approval.
  */
-async function replanExpiredRound(operation: Operation, last: ApprovalRound) {
-  const same = { plan: last.plan, planHash: last.planHash, facts: last.facts, seen: '' };
+async function replanExpiredRound(operation: Operation, lastRound: ApprovalRound) {
+  const unchanged = { plan: lastRound.plan, planHash: lastRound.planHash, facts: lastRound.facts, seen: '' };
   const app = getApprovedApp(operation);
-  if (app === undefined) return same;
+  if (app === undefined) return unchanged;
   try {
     const topology = await observeForNewRound(
       operation.application,
       app,
-      last.facts,
+      lastRound.facts,
       getPlanner(operation.plan.kind).observe,
     );
-    const repeated = planRepeatedRound(operation, last, app, topology);
+    const repeated = planRepeatedRound(operation, lastRound, app, topology);
     return { ...repeated, seen: `; ${repeated.seen}` };
   } catch (error) {
-    return { ...same, seen: `; what is there now could not be observed (${toCallFailure(error).text})` };
+    return { ...unchanged, seen: `; what is there now could not be observed (${toCallFailure(error).text})` };
   }
 }

@@ -46,12 +46,12 @@ export function decideRecreationByCode(
   const { builds, log } = apply;
   if (!builds.known) return { do: 'wait', why: builds.why, every_s: POLL_INTERVAL_S };
   const [newest] = builds.value;
-  const isOld = newest?.startedAt !== undefined && newest.startedAt < (state?.resumedAt ?? '');
-  const isDue = newest === undefined || (newest.isComplete && isOld && !exists);
+  const isBeforeRetry = newest?.startedAt !== undefined && newest.startedAt < (state?.resumedAt ?? '');
+  const isDue = newest === undefined || (newest.isComplete && isBeforeRetry && !exists);
   if (isDue) return exists ? undefined : { do: 'build', attempt: builds.value.length + 1 };
   if (!newest.isComplete) return { do: 'wait', why: `${newest.id} is at ${newest.phase}`, every_s: POLL_INTERVAL_S };
   if (newest.status === 'SUCCEEDED' && exists) return undefined;
-  const end = log?.known === true ? log.value.filter((line) => line.trim() !== '').join(' | ') : '';
+  const logTail = log?.known === true ? log.value.filter((line) => line.trim() !== '').join(' | ') : '';
   const why = newest.status === 'SUCCEEDED' ? `succeeded, and there is no ${name}` : `ended as ${newest.status}`;
-  return { do: 'pause', why: `${newest.id} ${why}: ${newest.failure ?? ''} ${end}. Retry applies again` };
+  return { do: 'pause', why: `${newest.id} ${why}: ${newest.failure ?? ''} ${logTail}. Retry applies again` };
 }

@@ -83,15 +83,21 @@ function decideRecreation(
   const { name } = client;
   const { recreate } = getDatabaseRules(context.configured);
   const isByCode = recreate === 'by-hand' || typeof recreate === 'object';
-  const first = client.planSource(active.value) ?? (isByCode ? decideByCode(observation, name, context) : undefined);
-  if (first !== undefined) return first;
+  const prerequisite =
+    client.planSource(active.value) ?? (isByCode ? decideByCode(observation, name, context) : undefined);
+  if (prerequisite !== undefined) return prerequisite;
   const shape = isByCode ? undefined : observation.shape;
   if (home === undefined && shape === undefined) return { do: 'pause', why: formatUnknownShape(name) };
   const next = client.planFollower(active.value, home, shape, context.operation.application);
   if (next !== undefined) return next;
-  const left = shape?.left ?? [];
-  const byHand = left.length === 0 ? '' : `. Set up by hand: ${left.join('; ')}`;
-  return { do: 'done', outcome: 'done', detail: `${name} follows the writer${byHand}`, data: { left } };
+  const manualSettings = shape?.left ?? [];
+  const manualNote = manualSettings.length === 0 ? '' : `. Set up by hand: ${manualSettings.join('; ')}`;
+  return {
+    do: 'done',
+    outcome: 'done',
+    detail: `${name} follows the writer${manualNote}`,
+    data: { left: manualSettings },
+  };
 }
 
 function decideByCode(

@@ -60,18 +60,18 @@ function computeDatabaseLoss(
   if (database === undefined) return { rpo_s: null, how: 'not measured' };
   if (database.by === 'switchover')
     return { rpo_s: 0, how: `${getMoveRules(plan).whyComplete} until everything is copied` };
-  const { copiedUntil: copied } = database;
+  const { copiedUntil } = database;
   const fence = getLatestFenceVerdict(operation);
-  const before = findSilentSince(operation);
+  const silentSince = findSilentSince(operation);
   const { answeredAt: homeAnsweredAt } = operation.home;
-  const answeredSince = before !== undefined && homeAnsweredAt !== undefined && homeAnsweredAt > before;
-  const isSilent = homeNow === 'silent' && !answeredSince && (fence === undefined || fence.fence === 'unreachable');
+  const hasAnsweredSince = silentSince !== undefined && homeAnsweredAt !== undefined && homeAnsweredAt > silentSince;
+  const isSilent = homeNow === 'silent' && !hasAnsweredSince && (fence === undefined || fence.fence === 'unreachable');
   // A data point newer than the silence shows that home was back in between.
-  const wasBack = before !== undefined && copied !== null && copied > before;
+  const wasBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
   return computeReportedLoss({
     from: plan.from,
-    copied: copied === null ? unknown(database.why) : known(copied),
-    silentSince: isSilent && !wasBack ? before : undefined,
+    copied: copiedUntil === null ? unknown(database.why) : known(copiedUntil),
+    silentSince: isSilent && !wasBack ? silentSince : undefined,
     fencedAt: fence?.fence === 'fenced' ? fence.at : undefined,
     writesAcross: facts.writesAcross ?? undefined,
   });

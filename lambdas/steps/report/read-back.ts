@@ -20,7 +20,7 @@ import { getAddedInstanceClient, getDatabaseClient } from '../../data/kinds.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
 
 /** Nothing waits for it, and one of the regions may be lost. */
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 
 /**
  * Returns the present values of everything that was changed, by place (core/steps/report/drift.ts). Leaves out what could not be
@@ -30,19 +30,19 @@ export async function readCurrentValues(
   changes: readonly Change[],
   app: ApplicationConfig,
 ): Promise<ReadonlyMap<string, unknown>> {
-  const read = await Promise.all(
+  const entries = await Promise.all(
     mergeChanges(changes).map(async (change) => {
       const pending = readCurrentValue(change, app);
       const result = pending === undefined ? undefined : await tryCall(pending);
       return result?.ok === true ? [[getResourceKey(change), result.value] as const] : [];
     }),
   );
-  return new Map(read.flat());
+  return new Map(entries.flat());
 }
 
 /** Reads the present value in the form in which the change was written. Returns undefined if Muster cannot read it. */
 function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unknown> | undefined {
-  const clientOptions = getClientOptions(app, bestEffort(CALL_MS));
+  const clientOptions = getClientOptions(app, bestEffort(CALL_TIMEOUT_MS));
   const target = findRestoreTarget(change, app);
   switch (target?.kind) {
     case 'service':
@@ -58,12 +58,15 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
     case 'instance':
       return observeAddedInstance(app, change.resource.name).then((found) => found?.size?.class ?? 'absent');
     case undefined:
-      return getDatabaseClient(app).readBack(change, clientOptions) ?? getTrafficClient(app).readBack(change, CALL_MS);
+      return (
+        getDatabaseClient(app).readBack(change, clientOptions) ??
+        getTrafficClient(app).readBack(change, CALL_TIMEOUT_MS)
+      );
   }
 }
 
 async function observeAddedInstance(app: ApplicationConfig, id: string): Promise<InstanceObserved | undefined> {
-  const client = getAddedInstanceClient(app, getClientOptions(app, bestEffort(CALL_MS)));
+  const client = getAddedInstanceClient(app, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
   return client === null ? undefined : findInstance(await client.observeCluster(), id);
 }
 
@@ -94,14 +97,14 @@ export interface OldSideState {
 export async function observeOldSide(plan: Plan, app: ApplicationConfig): Promise<OldSideState | undefined> {
   if (getMoveRules(plan).oldSide === 'unchanged') return undefined;
   const global = await tryCall(
-    getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, bestEffort(CALL_MS))),
+    getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS))),
   );
   if (!global.ok) return undefined;
   const members = global.value?.members ?? [];
-  const left = members.find(({ region }) => region === plan.from);
+  const oldMember = members.find(({ region }) => region === plan.from);
   const hasWriter = members.some(({ region, isWriter }) => isWriter && region === plan.to);
-  if (left === undefined || !hasWriter) return { follows: false, says: `${plan.from} does not follow ${plan.to}` };
-  const { synchronization } = left;
+  if (oldMember === undefined || !hasWriter) return { follows: false, says: `${plan.from} does not follow ${plan.to}` };
+  const { synchronization } = oldMember;
   return {
     follows: synchronization === 'connected',
     says: `${plan.from} is ${synchronization ?? 'in the global cluster'}`,

@@ -57,7 +57,7 @@ export async function report(input: StepInput, deps: StepDependencies): Promise<
       : { type: 'step-done', by: 'step:report', data: { step: 'report', outcome: 'done', detail: 'written' } },
   );
   const hint = findSpeedHint(operation);
-  const end = {
+  const endData = {
     ...getOutcome(operation),
     ...(hint === undefined ? {} : { hint }),
     report: buildReport(operation, await observeFinalState(operation, deps)),
@@ -65,7 +65,7 @@ export async function report(input: StepInput, deps: StepDependencies): Promise<
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')
       ? undefined
-      : { type: 'operation-ended', by: 'step:report', data: end },
+      : { type: 'operation-ended', by: 'step:report', data: endData },
   );
   return { status: 'done', wait_s: 1 };
 }
@@ -106,17 +106,25 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   if (app === undefined) return { home: await home, left: undefined, since: [], read: new Map() };
   const { plan, application } = operation;
   const isReturningHome = plan.to === app.home;
-  const since = isReturningHome
+  const operationsSinceMove = isReturningHome
     ? listOperationsSinceMove((await loadRecentOperations(deps.ledger, application, 10)).recent, operation)
     : [];
-  const [left, read, watched, data, instanceToDos] = await Promise.all([
+  const [oldSideState, currentValues, watchRecords, data, instanceToDos] = await Promise.all([
     observeOldSide(plan, app),
-    readCurrentValues(listRecordedChanges([...since, operation]), app),
+    readCurrentValues(listRecordedChanges([...operationsSinceMove, operation]), app),
     readWatchRecords(operation, deps),
     observeStoreLoss(operation, app, deps.now_ms()),
-    listInstanceToDos(since, app),
+    listInstanceToDos(operationsSinceMove, app),
   ]);
-  return { home: await home, left, since, read, watched, instanceToDos, ...(data && { data }) };
+  return {
+    home: await home,
+    left: oldSideState,
+    since: operationsSinceMove,
+    read: currentValues,
+    watched: watchRecords,
+    instanceToDos,
+    ...(data && { data }),
+  };
 }
 
 /** Up to two hours of an outage. Of a longer one, the oldest of these knows the start. */

@@ -19,14 +19,14 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
   const started_ms = deps.now_ms();
   await ledger.append(ledger.op(input.operation), (records) => {
     const wasRequested = records.some((record) => record.event.type === 'approval-asked');
-    const drafted = readDraft(toEvents(records));
-    if (wasRequested || drafted === undefined) return undefined;
+    const draft = readDraft(toEvents(records));
+    if (wasRequested || draft === undefined) return undefined;
     const request = records.find((record) => record.event.type === 'operation-requested')?.event;
     const choice = request?.type === 'operation-requested' ? request.data.choice : 'proposed';
-    const chosen = drafted.choices.find((candidate) => candidate.choice === choice) ?? drafted.choices[0];
-    const rule = getApprovalRule({ plan: chosen.plan, request: drafted });
+    const chosen = draft.choices.find((candidate) => candidate.choice === choice) ?? draft.choices[0];
+    const rule = getApprovalRule({ plan: chosen.plan, request: draft });
     // If Muster holds after its veto window, people still have their whole time.
-    const veto_s = request?.by === MUSTER ? (drafted.terms.app?.armed?.veto_s ?? 0) : 0;
+    const veto_s = request?.by === MUSTER ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
     const deadline = new Date(deps.now_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
     return {
       type: 'approval-asked',
@@ -54,9 +54,9 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     if (operation === undefined || round === undefined)
       throw new Error(`the ledger knows no operation ${input.operation}`);
     const now = new Date(deps.now_ms()).toISOString();
-    const decided =
+    const isDecided =
       round.decision !== undefined || evaluateQuorum(createBallot(config, operation), round, now).state !== 'pending';
-    if (decided || operation.ended !== undefined) await wakeExecution(environment, token);
+    if (isDecided || operation.ended !== undefined) await wakeExecution(environment, token);
     else {
       await pageIfDue(operation, deps);
       if (operation.request.requester === MUSTER) await pollVetoWindow(deps, operation.id, started_ms);

@@ -69,8 +69,8 @@ const listRestartableServices = ({
 /** Returns since when connections are good, in Unix milliseconds. Undefined if the database was not moved. */
 function promotedAt_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
   const promotion = operation.steps.get('promote-database');
-  const moved = promotion?.outcome === 'done' || promotion?.outcome === 'adopted';
-  return moved && promotion.endedAt !== undefined ? Date.parse(promotion.endedAt) : undefined;
+  const isMoved = promotion?.outcome === 'done' || promotion?.outcome === 'adopted';
+  return isMoved && promotion.endedAt !== undefined ? Date.parse(promotion.endedAt) : undefined;
 }
 
 export function decideRestart(
@@ -80,20 +80,20 @@ export function decideRestart(
   const since_ms = promotedAt_ms(context);
   if (since_ms === undefined) return { do: 'done', outcome: 'not-needed', detail: 'the database was not moved' };
   const changes: StepChange<TaskAction>[] = [];
-  const waiting: string[] = [];
+  const waitReasons: string[] = [];
   for (const [index, service] of listRestartableServices(context).entries()) {
     const serviceObservation = observation[index];
     if (serviceObservation === undefined || !serviceObservation.known) {
-      waiting.push(`${service.name} cannot be seen (${serviceObservation?.why ?? 'not asked'})`);
+      waitReasons.push(`${service.name} cannot be seen (${serviceObservation?.why ?? 'not asked'})`);
       continue;
     }
     const next = planTaskReplacement(service, serviceObservation.value, since_ms, context);
     if (next === undefined) continue;
-    if (typeof next === 'string') waiting.push(next);
+    if (typeof next === 'string') waitReasons.push(next);
     else changes.push(next);
   }
   if (changes.length > 0) return { do: 'change', changes };
-  if (waiting.length > 0) return { do: 'wait', why: waiting.join('; ') };
+  if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
   return (context.state?.acted.length ?? 0) === 0
     ? { do: 'done', outcome: 'not-needed', detail: 'no task is older than the promotion' }
     : { do: 'done', outcome: 'done', detail: 'every task has started since the promotion' };
@@ -106,24 +106,25 @@ function planTaskReplacement(
   since_ms: number,
   context: Pick<StepContext, 'operation' | 'state' | 'now_ms'>,
 ): StepChange<TaskAction> | string | undefined {
-  const awaited = getAwaitedCount(service, context.operation);
-  const old = observation.tasks.filter((task) => isStartedBefore(task, since_ms));
+  const awaitedCount = getAwaitedCount(service, context.operation);
+  const staleTasks = observation.tasks.filter((task) => isStartedBefore(task, since_ms));
   const running = observation.tasks.filter((task) => task.running).length;
-  const oldest = [...old].sort((a, b) => (a.startedAt_ms ?? 0) - (b.startedAt_ms ?? 0))[0];
-  const state = `${service.name}: ${old.length} older than the promotion, ${running} of ${awaited} running`;
+  const oldest = [...staleTasks].sort((a, b) => (a.startedAt_ms ?? 0) - (b.startedAt_ms ?? 0))[0];
+  const progressText = `${service.name}: ${staleTasks.length} older than the promotion, ${running} of ${awaitedCount} running`;
   if (oldest === undefined) {
-    return running >= awaited || !wasRestarted(service, context) ? undefined : state;
+    return running >= awaitedCount || !wasRestarted(service, context) ? undefined : progressText;
   }
   const change =
     observation.controller === 'ECS'
       ? createRedeployChange(service, since_ms, context)
       : createStopChange(service, oldest, context);
-  const tried = context.state?.acted.findLast((done) => isSameAct(done.act, change.act));
-  if (tried !== undefined && context.now_ms - Date.parse(tried.at) < DEPLOYMENT_VISIBLE_MS) return state;
+  const lastAttempt = context.state?.acted.findLast((entry) => isSameAct(entry.act, change.act));
+  if (lastAttempt !== undefined && context.now_ms - Date.parse(lastAttempt.at) < DEPLOYMENT_VISIBLE_MS)
+    return progressText;
   // Any deployment since the promotion replaces all tasks, even if Muster did not start it.
-  if (observation.controller === 'ECS') return (observation.deployedAt_ms ?? 0) >= since_ms ? state : change;
+  if (observation.controller === 'ECS') return (observation.deployedAt_ms ?? 0) >= since_ms ? progressText : change;
   // One by one: the next only when the one before is replaced.
-  return running >= awaited ? change : state;
+  return running >= awaitedCount ? change : progressText;
 }
 
 const isStartedBefore = (task: TaskObserved, since_ms: number): boolean =>

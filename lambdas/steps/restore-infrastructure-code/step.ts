@@ -56,14 +56,14 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
     ),
   decide: (observation, context) => {
     const { operation, now_ms, elapsed_s } = context;
-    const isHeld = observation.length > 0 && listHeldMinimums(operation, [operation], now_ms, true).length > 0;
-    return isHeld && elapsed_s < AWAIT_MINIMUM_S
+    const hasHeldMinimum = observation.length > 0 && listHeldMinimums(operation, [operation], now_ms, true).length > 0;
+    return hasHeldMinimum && elapsed_s < AWAIT_MINIMUM_S
       ? { do: 'wait', why: 'the services get the minimum of muster.yaml back first', every_s: POLL_INTERVAL_S }
       : decideCodeRestore(observation, context);
   },
-  perform: ({ attempt, ...place }, { configured, operation }) =>
-    buildClient(place.region, getClientOptions(configured, STANDARD_RETRY)).start(
-      planBuildKey(place, operation),
+  perform: ({ attempt, ...target }, { configured, operation }) =>
+    buildClient(target.region, getClientOptions(configured, STANDARD_RETRY)).start(
+      planBuildKey(target, operation),
       attempt,
     ),
 };
@@ -91,12 +91,12 @@ export function decideCodeRestore(
       why: `the infrastructure code still says what was.${variablesHint} Retry says that it is applied`,
     };
   }
-  const unobserved = observation.flatMap(({ builds, ...place }) =>
-    builds.known ? [] : [`${formatProject(place)}: ${builds.why}`],
+  const unobserved = observation.flatMap(({ builds, ...target }) =>
+    builds.known ? [] : [`${formatProject(target)}: ${builds.why}`],
   );
   if (unobserved.length > 0) return { do: 'wait', why: unobserved.join('; '), every_s: POLL_INTERVAL_S };
-  const due = observation.flatMap((stack) => planBuildStart(stack, state?.resumedAt));
-  if (due.length > 0) return { do: 'change', changes: due };
+  const buildStarts = observation.flatMap((stack) => planBuildStart(stack, state?.resumedAt));
+  if (buildStarts.length > 0) return { do: 'change', changes: buildStarts };
   const verdicts = observation.map((stack) => ({ place: formatProject(stack), ...evaluateNewestPlan(stack) }));
   const running = verdicts.filter(({ verdict }) => verdict === 'running');
   if (running.length > 0) {
@@ -106,10 +106,10 @@ export function decideCodeRestore(
   if (differing.length === 0) {
     return { do: 'done', outcome: 'done', detail: `no changes: ${verdicts.map(({ place }) => place).join(', ')}` };
   }
-  const found = differing.map(({ place, says }) => `${place}: ${says}`).join('; ');
+  const differences = differing.map(({ place, says }) => `${place}: ${says}`).join('; ');
   return {
     do: 'pause',
-    why: `the infrastructure code does not say what is there. ${found}.${variablesHint} Retry plans again`,
+    why: `the infrastructure code does not say what is there. ${differences}.${variablesHint} Retry plans again`,
   };
 }
 
@@ -128,9 +128,9 @@ function planBuildStart(
   const { project, region, builds } = stack;
   const existingBuilds = builds.known ? builds.value : [];
   const [newest] = existingBuilds;
-  const isOld = resumedAt !== undefined && newest?.startedAt !== undefined && newest.startedAt < resumedAt;
+  const isBeforeRetry = resumedAt !== undefined && newest?.startedAt !== undefined && newest.startedAt < resumedAt;
   const { verdict } = evaluateNewestPlan(stack);
-  if (newest !== undefined && (!isOld || verdict === 'running' || verdict === 'no-changes')) return [];
+  if (newest !== undefined && (!isBeforeRetry || verdict === 'running' || verdict === 'no-changes')) return [];
   const attempt = existingBuilds.length + 1;
   return [{ action: { project, region, attempt }, act: { kind: 'plan-code', project, region, attempt } }];
 }

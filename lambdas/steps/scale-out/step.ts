@@ -9,7 +9,7 @@ import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capa
 import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
 
 /** A load balancer that is asked in vain usually has its new targets healthy by then; `verify` asks the application itself. */
-const HEALTHY_WITHIN_S = 90;
+const HEALTH_TIMEOUT_S = 90;
 
 /** So long the count is set again where old scaling bounds may hold it down. Some tasks serve users better than a lost region. */
 const RETRY_HELD_COUNT_S = 120;
@@ -30,54 +30,56 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
   decide: (observation, context) => {
     const { app, operation } = context;
     const changes = [];
-    const waiting: string[] = [];
-    const gone: string[] = [];
+    const waitReasons: string[] = [];
+    const missingServices: string[] = [];
     const starting: string[] = [];
     let waitsForFence = false;
     const running: string[] = [];
     const bounds: string[] = [];
     for (const [index, service] of app.services.entries()) {
       if (getStartingStep(service, operation.plan) !== 'scale-out') continue;
-      const wanted = service.active;
+      const required = service.active;
       // Two regions must not do the same work. So these workers start only after home's had their time to stop.
       if (isWorker(service) && operation.steps.get('fence')?.status !== 'done') {
-        waiting.push(`${service.name}: workers wait until ${operation.plan.from} is fenced`);
+        waitReasons.push(`${service.name}: workers wait until ${operation.plan.from} is fenced`);
         waitsForFence = true;
         continue;
       }
       const current = observation[index];
-      if (isNotFound(current)) gone.push(service.name);
+      if (isNotFound(current)) missingServices.push(service.name);
       if (current === undefined || !current.known) {
-        waiting.push(`${service.name} cannot be seen (${current?.why ?? 'not asked'})`);
+        waitReasons.push(`${service.name} cannot be seen (${current?.why ?? 'not asked'})`);
         continue;
       }
-      const gap = findCapacityGap(service, current.value, wanted, context.state);
-      const isHeld = gap.isHeld === true && context.elapsed_s >= RETRY_HELD_COUNT_S;
-      if (gap.change !== undefined && !isHeld) changes.push(gap.change);
+      const gap = findCapacityGap(service, current.value, required, context.state);
+      const isCappedByBounds = gap.isHeld === true && context.elapsed_s >= RETRY_HELD_COUNT_S;
+      if (gap.change !== undefined && !isCappedByBounds) changes.push(gap.change);
       if (gap.bounds !== undefined) bounds.push(gap.bounds);
-      const progress = formatScalingProgress(current.value, wanted.desired);
+      const progress = formatScalingProgress(current.value, required.desired);
       const { health } = current.value.untold ?? {};
-      const awaited = context.elapsed_s < AWAIT_GROWTH_S ? wanted.desired : getAwaitedCount(service, operation);
-      if (isHeld && !isServiceUp(current.value, wanted.desired)) starting.push(progress);
-      else if (!isServiceUp(current.value, getMinimumHealthy(awaited, app.enough_percent))) waiting.push(progress);
-      else if (health !== undefined && context.elapsed_s < HEALTHY_WITHIN_S)
-        waiting.push(`${progress}, health unknown (${health})`);
-      else if (!isServiceUp(current.value, wanted.desired)) starting.push(progress);
+      const awaitedCount = context.elapsed_s < AWAIT_GROWTH_S ? required.desired : getAwaitedCount(service, operation);
+      if (isCappedByBounds && !isServiceUp(current.value, required.desired)) starting.push(progress);
+      else if (!isServiceUp(current.value, getMinimumHealthy(awaitedCount, app.enough_percent)))
+        waitReasons.push(progress);
+      else if (health !== undefined && context.elapsed_s < HEALTH_TIMEOUT_S)
+        waitReasons.push(`${progress}, health unknown (${health})`);
+      else if (!isServiceUp(current.value, required.desired)) starting.push(progress);
       running.push(`${service.name} ${current.value.running} running`);
     }
     if (changes.length > 0) return { do: 'change', changes };
     // The service existed when the plan was made, and waiting does not bring it back.
-    if (gone.length > 0) {
-      const what = `AWS has no service ${gone.join(', ')} in ${operation.plan.to} any more`;
-      return { do: 'pause', why: `${what}. Create it, then press Retry. Skip moves users without it` };
+    if (missingServices.length > 0) {
+      const missingText = `AWS has no service ${missingServices.join(', ')} in ${operation.plan.to} any more`;
+      return { do: 'pause', why: `${missingText}. Create it, then press Retry. Skip moves users without it` };
     }
-    if (waiting.length > 0) return { do: 'wait', why: waiting.join('; '), ...(waitsForFence ? { forStep: true } : {}) };
-    const acted = (context.state?.acted.length ?? 0) > 0 || wasPrewarmed(context);
-    const rest = starting.length === 0 ? '' : `; the rest is starting: ${starting.join('; ')}`;
+    if (waitReasons.length > 0)
+      return { do: 'wait', why: waitReasons.join('; '), ...(waitsForFence ? { forStep: true } : {}) };
+    const hasActed = (context.state?.acted.length ?? 0) > 0 || wasPrewarmed(context);
+    const startingNote = starting.length === 0 ? '' : `; the rest is starting: ${starting.join('; ')}`;
     return {
       do: 'done',
-      outcome: acted ? 'done' : 'adopted',
-      detail: `${running.join(', ')}${rest}${formatUnsetBounds(bounds)}`,
+      outcome: hasActed ? 'done' : 'adopted',
+      detail: `${running.join(', ')}${startingNote}${formatUnsetBounds(bounds)}`,
       ...(bounds.length === 0 ? {} : { data: { bounds } }),
     };
   },

@@ -16,12 +16,12 @@ import { type CapacityAction, createCapacityChange } from '../capacity-change.ts
 import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
 
 /** A promote waits at most so long. If the share takes longer, the rehearsal has to report it. */
-const UP_WITHIN_S = 10 * 60;
+const START_TIMEOUT_S = 10 * 60;
 
 /** Starts a share of what a promote would start, and measures how long that takes. `clean-up` removes it. */
 export const scaleTest: Step<readonly Observed<ServiceObserved>[], CapacityAction, StepCheckData> = {
   definition,
-  limit_s: () => UP_WITHIN_S + 60,
+  limit_s: () => START_TIMEOUT_S + 60,
   atLimit: 'go-on',
   observe: observeStandbyServices,
   decide: decideScaleTest,
@@ -53,13 +53,15 @@ export function decideScaleTest(
   });
   if (changes.length > 0 && (state?.acted ?? []).length === 0) return { do: 'change', changes };
   const waiting = tested.filter(({ one, share }) => one.known && !isServiceUp(one.value, share.desired));
-  if (waiting.length > 0 && elapsed_s < UP_WITHIN_S) return { do: 'wait', why: 'the share is starting' };
-  const took = { value: Math.round(elapsed_s), unit: 's' } as const;
+  if (waiting.length > 0 && elapsed_s < START_TIMEOUT_S) return { do: 'wait', why: 'the share is starting' };
+  const duration = { value: Math.round(elapsed_s), unit: 's' } as const;
   const checks = tested.flatMap(({ service, one, share }): StepCheck[] => {
     if (!one.known) return [];
     const name = `start of ${service.name}`;
-    const says = `${formatScalingProgress(one.value, share.desired)} after ${took.value} s`;
-    return [isServiceUp(one.value, share.desired) ? passedCheck(name, says, took) : failedCheck(name, says, took)];
+    const says = `${formatScalingProgress(one.value, share.desired)} after ${duration.value} s`;
+    return [
+      isServiceUp(one.value, share.desired) ? passedCheck(name, says, duration) : failedCheck(name, says, duration),
+    ];
   });
   return { do: 'done', outcome: 'done', detail: formatChecks(checks), data: { checks } };
 }

@@ -31,17 +31,17 @@ export const snapshotStale: Step<StaleClusterObservation, string, SnapshotData> 
   observe: async (context) => {
     const { ledger, operation } = context;
     const client = requireRebuildClient(context);
-    const [home, snapshot, earlier, writer] = await Promise.all([
+    const [home, snapshot, earlierResults, writer] = await Promise.all([
       client.observeHome(),
       client.observeSnapshot(getSnapshotName(context)),
       loadEarlierResults(ledger, operation),
       client.observeWriter(),
     ]);
-    const [keyState, obstacle] = await Promise.all([
+    const [keyState, rebuildBlocker] = await Promise.all([
       client.observeKey(snapshot),
       home && findRebuildBlocker(context, home, writer.engineVersion),
     ]);
-    return { home, snapshot, keyState, obstacle, before: earlier };
+    return { home, snapshot, keyState, obstacle: rebuildBlocker, before: earlierResults };
   },
   decide: decideSnapshot,
   perform: (name, context) => requireRebuildClient(context).takeSnapshot(name, context.operation.id),
@@ -101,9 +101,14 @@ function decideSnapshot(
 }
 
 /** The old cluster no longer exists. An earlier failback may have kept its data. */
-function adoptEarlierSnapshot(kept: SnapshotData | undefined): Decision<string, SnapshotData> {
-  if (kept !== undefined) {
-    return { do: 'done', outcome: 'adopted', detail: `${kept.snapshot} was kept by an earlier failback`, data: kept };
+function adoptEarlierSnapshot(keptSnapshot: SnapshotData | undefined): Decision<string, SnapshotData> {
+  if (keptSnapshot !== undefined) {
+    return {
+      do: 'done',
+      outcome: 'adopted',
+      detail: `${keptSnapshot.snapshot} was kept by an earlier failback`,
+      data: keptSnapshot,
+    };
   }
   const data = { snapshot: null, at: null, since: null, shape: null };
   return { do: 'done', outcome: 'not-needed', detail: 'there is no old cluster to keep anything of', data };

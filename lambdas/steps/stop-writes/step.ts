@@ -18,7 +18,7 @@ interface StopWritesObservation {
   readonly tables: TableObservations;
 }
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 /** Users are cut off, or wait to move. After this time people decide. A load balancer drains for 5 minutes by default. */
 const MAX_WAIT_S = 15 * 60;
 
@@ -37,11 +37,11 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   // Users are cut off, so it goes on as soon as the last task has ended.
   pollsWhilePaused: true,
   observe: async (context) => {
-    const [left, tables] = await Promise.all([
-      observeFence(getFenceScope(context), context.config, CALL_MS),
+    const [sourceRegion, tables] = await Promise.all([
+      observeFence(getFenceScope(context), context.config, CALL_TIMEOUT_MS),
       observeTables(context),
     ]);
-    return { left, tables };
+    return { left: sourceRegion, tables };
   },
   eventsToRecord: ({ left }, context) => {
     const isStopped = decideFence(left, getFenceScope(context)).fence === 'fenced';
@@ -52,7 +52,7 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   },
   decide: decideStopWrites,
   perform: (action, context) =>
-    applyFenceAction(action, getFenceScope(context), context.config, CALL_MS, context.now_ms),
+    applyFenceAction(action, getFenceScope(context), context.config, CALL_TIMEOUT_MS, context.now_ms),
   refused: (_, failure) => handleFenceRefusal(failure),
   // Until then `promote-database` asks.
   needsOldRegion: hasWriterMoved,
@@ -72,8 +72,8 @@ const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'
 
 /** Since when nothing has run there, Unix milliseconds. */
 function stoppedSince_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
-  const last = operation.notes.findLast(({ step }) => step === 'stop-writes')?.note;
-  return last?.kind === 'writes-stopped' ? Date.parse(last.since) : undefined;
+  const lastNote = operation.notes.findLast(({ step }) => step === 'stop-writes')?.note;
+  return lastNote?.kind === 'writes-stopped' ? Date.parse(lastNote.since) : undefined;
 }
 
 export function decideStopWrites(
@@ -92,15 +92,16 @@ export function decideStopWrites(
   const ownStepBlocker = findOwnCapacityBlocker(operation);
   if (ownStepBlocker !== undefined) return { do: 'wait', why: ownStepBlocker, forStep: true };
   const isStopping = (state?.acted.length ?? 0) > 0;
-  const behind = listTablesBehind(tables, plan);
-  if (!isStopping && behind.length > 0) return waitOrPause(`${plan.from} still serves users: ${behind.join('; ')}`);
+  const laggingTables = listTablesBehind(tables, plan);
+  if (!isStopping && laggingTables.length > 0)
+    return waitOrPause(`${plan.from} still serves users: ${laggingTables.join('; ')}`);
   const { changes, fence, detail } = decideFence(left, getFenceScope(context));
   if (changes.length > 0) return { do: 'change', changes };
   if (fence !== 'fenced') return waitOrPause(detail);
-  const copied_s = Math.max(...tables.map(replicationDrainTime_s));
+  const drainTime_s = Math.max(...tables.map(replicationDrainTime_s));
   const stopped_s = (now_ms - (stoppedSince_ms(context) ?? now_ms)) / 1000;
-  if (stopped_s < copied_s)
-    return waitOrPause(`${detail}; its last writes are copied within ${formatDuration(copied_s)}`);
+  if (stopped_s < drainTime_s)
+    return waitOrPause(`${detail}; its last writes are copied within ${formatDuration(drainTime_s)}`);
   return {
     do: 'done',
     outcome: isStopping ? 'done' : 'adopted',

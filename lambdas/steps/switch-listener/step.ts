@@ -47,8 +47,8 @@ export function decideListener(
   const { arn } = configured;
   const { active, listener } = observation;
   if (listener.targetGroupArn === active.arn) {
-    const acted = (context.state?.acted.length ?? 0) > 0;
-    return { do: 'done', outcome: acted ? 'done' : 'adopted', detail: `the listener forwards to ${active.arn}` };
+    const hasActed = (context.state?.acted.length ?? 0) > 0;
+    return { do: 'done', outcome: hasActed ? 'done' : 'adopted', detail: `the listener forwards to ${active.arn}` };
   }
   const neighbours = getOtherGroupOwners(context.config, context.operation.application);
   const otherApplication = listener.groups?.flatMap((group) => neighbours.get(group) ?? [])[0];

@@ -84,11 +84,13 @@ async function loadMovesSinceLeavingHome({
   const { to } = operation.plan;
   const isReturn = (candidate: Operation): boolean => hasMoved(candidate) && candidate.plan.to === to;
   const { recent } = await loadOperationsBackTo(ledger, operation.application, isReturn);
-  const last = recent.findIndex(isReturn);
-  const away = (last < 0 ? recent : recent.slice(0, last)).filter((candidate) => candidate.plan.from === to);
+  const returnIndex = recent.findIndex(isReturn);
+  const movesAway = (returnIndex < 0 ? recent : recent.slice(0, returnIndex)).filter(
+    (candidate) => candidate.plan.from === to,
+  );
   const listRetargetedMoves = (candidate: Operation): readonly RecordSetChange[] =>
     listRecordMoves(candidate).map((move) =>
       retarget(move, getApprovedAppOr(configured, candidate).traffic.home, configured.traffic),
     );
-  return listNewestMoves(away.map(listRetargetedMoves));
+  return listNewestMoves(movesAway.map(listRetargetedMoves));
 }

@@ -33,13 +33,13 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
   limit_s: (_, operation) => 15 * 60 + waitedForRoute53_s(operation),
   delaysUsers: true,
   atLimit: 'pause',
-  observe: async (context, last) => {
+  observe: async (context, previous) => {
     const { app, operation, state, now_ms } = context;
     const pendingRouting = observeUsers(context);
     const acceptedAt = findAcceptedAt(operation);
     const progress: SwitchProgress = {
       tried: (state?.acted ?? []).map(({ act }) => act),
-      wasSet: last?.observation.isSet === true,
+      wasSet: previous?.observation.isSet === true,
       wereRoutedEarly: (operation.steps.get('early-traffic')?.acted.length ?? 0) > 0,
       acceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
       changedAgo_s: (before) => {
@@ -70,14 +70,14 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     }
     if (answer !== 'standby') {
       const { verify, traffic } = context.app;
-      const isBlind = verify.regionHeader === undefined && hasSharedAddresses(traffic.standby.target);
-      const hint = isBlind ? '. API Gateway’s addresses do not tell the region: set verify.regionHeader' : '';
+      const isRegionUnknown = verify.regionHeader === undefined && hasSharedAddresses(traffic.standby.target);
+      const hint = isRegionUnknown ? '. API Gateway’s addresses do not tell the region: set verify.regionHeader' : '';
       return { do: 'wait', why: `${formatCurrentRouting(answer, context)} (${addresses.join(', ')})${hint}` };
     }
-    const acted = (context.state?.acted.length ?? 0) > 0;
+    const hasActed = (context.state?.acted.length ?? 0) > 0;
     return {
       do: 'done',
-      outcome: acted ? 'done' : 'adopted',
+      outcome: hasActed ? 'done' : 'adopted',
       detail: `${listRecordNames(context.app.traffic).join(', ')} answers ${addresses.join(', ')} in ${context.operation.plan.to}${observation.note}`,
       data: {
         pinned:

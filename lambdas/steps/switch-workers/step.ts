@@ -31,9 +31,9 @@ export interface WorkerAction {
 }
 
 /** Home is given this long in all, from the step's start. */
-const HOME_BOUND_S = 3;
+const HOME_BUDGET_S = 3;
 /** Once home has answered, one call more costs at most this. */
-const HOME_CALL_MS = 1_000;
+const HOME_TIMEOUT_MS = 1_000;
 
 /**
  * Moves the workers that may run in one region only to the standby. It first disables home's, as far as home answers
@@ -74,7 +74,7 @@ export const switchWorkers: Step<
       return;
     }
     // Best effort, because home must not delay the standby. The next check shows the result.
-    const home = workerClient(from, 'home', getClientOptions(context.app, bestEffort(HOME_CALL_MS)));
+    const home = workerClient(from, 'home', getClientOptions(context.app, bestEffort(HOME_TIMEOUT_MS)));
     await tryCall(home.set(worker, action.enabled, context.now_ms));
   },
 };
@@ -85,13 +85,13 @@ async function observeWorkers(context: StepContext): Promise<readonly WorkerPair
   const home = workerClient(context.operation.plan.from, 'home', getClientOptions(context.app, bestEffort(timeout_ms)));
   return Promise.all(
     context.app.workers.map(async (worker) => {
-      const [there, homeResult] = await Promise.all([
+      const [inStandby, homeResult] = await Promise.all([
         tryCall(standby.observe(worker)),
         timeout_ms === 0 ? undefined : tryCall(home.observe(worker)),
       ]);
       return {
         worker,
-        standby: toObserved(there),
+        standby: toObserved(inStandby),
         home: toHomeWorkerResult(homeResult),
       };
     }),
@@ -102,15 +102,15 @@ type AnyDecision = Decision<WorkerAction | CapacityAction, WorkersData>;
 
 /** Makes the changes of both at once. Done when both are done. */
 function mergeDecisions(workers: AnyDecision | undefined, services: AnyDecision | undefined): AnyDecision {
-  const both = [workers, services].flatMap((decision) => decision ?? []);
-  const changes = both.flatMap((entry) => (entry.do === 'change' ? entry.changes : []));
+  const decisions = [workers, services].flatMap((decision) => decision ?? []);
+  const changes = decisions.flatMap((entry) => (entry.do === 'change' ? entry.changes : []));
   if (changes.length > 0) return { do: 'change', changes };
-  const [first, second] = both;
-  const open = both.find((entry) => entry.do !== 'done') ?? first;
-  if (open === undefined) throw new Error('there are no workers to start');
-  if (open.do !== 'done' || second?.do !== 'done') return open;
-  const outcome = open.outcome === 'adopted' ? second.outcome : open.outcome;
-  return { ...open, outcome, detail: `${open.detail}; ${second.detail}` };
+  const [first, second] = decisions;
+  const unfinished = decisions.find((entry) => entry.do !== 'done') ?? first;
+  if (unfinished === undefined) throw new Error('there are no workers to start');
+  if (unfinished.do !== 'done' || second?.do !== 'done') return unfinished;
+  const outcome = unfinished.outcome === 'adopted' ? second.outcome : unfinished.outcome;
+  return { ...unfinished, outcome, detail: `${unfinished.detail}; ${second.detail}` };
 }
 
 function toHomeWorkerResult(result: Awaited<ReturnType<typeof tryCall<WorkerObserved>>> | undefined): HomeWorkerResult {
@@ -120,43 +120,43 @@ function toHomeWorkerResult(result: Awaited<ReturnType<typeof tryCall<WorkerObse
 
 /** Returns how long one call to home may take. 0 means that home is no longer asked. */
 export function homeTimeout_ms(context: Pick<StepContext, 'state' | 'elapsed_s' | 'operation'>): number {
-  const left_s = HOME_BOUND_S - context.elapsed_s;
-  if (left_s > 0) return Math.round(Math.max(0.5, left_s) * 1000);
-  return isHomeWorthCalling(context) ? HOME_CALL_MS : 0;
+  const remaining_s = HOME_BUDGET_S - context.elapsed_s;
+  if (remaining_s > 0) return Math.round(Math.max(0.5, remaining_s) * 1000);
+  return isHomeWorthCalling(context) ? HOME_TIMEOUT_MS : 0;
 }
 
 /** Returns whether home is worth a question still: it answers in a planned move, and may after a call of this step. */
 const isHomeWorthCalling = ({ state, operation: { plan } }: Pick<StepContext, 'state' | 'operation'>): boolean =>
-  !plan.forced || state?.acted.some((done) => done.change?.region === plan.from) === true;
+  !plan.forced || state?.acted.some((recorded) => recorded.change?.region === plan.from) === true;
 
 export function decideWorkers(
   observation: readonly WorkerPairObservation[],
   context: Pick<StepContext, 'operation' | 'state' | 'elapsed_s'>,
 ): Decision<WorkerAction, WorkersData> {
   const { from, to } = context.operation.plan;
-  const atHome = observation.flatMap(({ worker, home }) =>
+  const homeChanges = observation.flatMap(({ worker, home }) =>
     home.kind === 'seen' && mustChange('enabled', home.value)
       ? [createWorkerChange(worker, 'home', from, home.value)]
       : [],
   );
   const wasTried = (change: StepChange<WorkerAction>): boolean =>
-    context.state?.acted.some((done) => isSameAct(done.act, change.act)) === true;
-  const untried = atHome.filter((change) => !wasTried(change));
-  const inTime = context.elapsed_s < HOME_BOUND_S;
+    context.state?.acted.some((recorded) => isSameAct(recorded.act, change.act)) === true;
+  const untried = homeChanges.filter((change) => !wasTried(change));
+  const isInTime = context.elapsed_s < HOME_BUDGET_S;
   // Disable home's first, once. So a worker runs in only one region if home answers.
-  if (inTime && untried.length > 0) return { do: 'change', changes: untried };
-  const there = observation.flatMap(({ worker, standby }) =>
+  if (isInTime && untried.length > 0) return { do: 'change', changes: untried };
+  const inStandby = observation.flatMap(({ worker, standby }) =>
     standby.known && mustChange('disabled', standby.value)
       ? [createWorkerChange(worker, 'standby', to, standby.value)]
       : [],
   );
-  if (there.length > 0) return { do: 'change', changes: inTime ? [...there, ...atHome] : there };
-  const waiting = observation.flatMap(({ worker, standby }) => {
+  if (inStandby.length > 0) return { do: 'change', changes: isInTime ? [...inStandby, ...homeChanges] : inStandby };
+  const waitReasons = observation.flatMap(({ worker, standby }) => {
     if (!standby.known) return [`${worker.name} in ${to} cannot be seen (${standby.why})`];
     const isSettled = standby.value.state === 'enabled' || standby.value.barred !== undefined;
     return isSettled ? [] : [`${worker.name} in ${to} is ${standby.value.raw}`];
   });
-  if (waiting.length > 0) return { do: 'wait', why: waiting.join('; ') };
+  if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
   return completeSwitch(observation, context);
 }
 
@@ -198,10 +198,10 @@ function completeSwitch(
       data: { stranded, idle },
     };
   }
-  const acted = (context.state?.acted.length ?? 0) > 0;
+  const hasActed = (context.state?.acted.length ?? 0) > 0;
   return {
     do: 'done',
-    outcome: acted ? 'done' : 'adopted',
+    outcome: hasActed ? 'done' : 'adopted',
     detail: `${enabledText}, disabled in ${from}`,
     data: { stranded, idle },
   };

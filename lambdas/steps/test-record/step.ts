@@ -17,11 +17,11 @@ const RESOLVE_TIMEOUT_MS = 3_000;
  * "Changes generally propagate to all Route 53 name servers within 60 seconds" (API reference, ChangeResourceRecordSets). A
  * resolver that asks earlier remembers that there is no such name, for a quarter of an hour by the zone's own SOA record.
  */
-const PUBLISHED_AFTER_S = 65;
+const PUBLISH_DELAY_S = 65;
 
 export interface TestRecordObservation {
   readonly sets: readonly RecordSetSummary[];
-  /** Each resolver's addresses, or undefined if it does not answer. Empty until `PUBLISHED_AFTER_S` has passed. */
+  /** Each resolver's addresses, or undefined if it does not answer. Empty until `PUBLISH_DELAY_S` has passed. */
   readonly answers: readonly { readonly resolver: string; readonly addresses: readonly string[] | undefined }[];
 }
 
@@ -55,7 +55,7 @@ export function isPublished(
   { state, operation, now_ms }: Pick<StepContext, 'state' | 'operation' | 'now_ms'>,
 ): boolean {
   const createdAt = state?.acted.at(-1)?.at ?? operation.request.draftedAt;
-  return sets.length > 0 && now_ms >= Date.parse(createdAt) + PUBLISHED_AFTER_S * 1000;
+  return sets.length > 0 && now_ms >= Date.parse(createdAt) + PUBLISH_DELAY_S * 1000;
 }
 
 /** Pure. */
@@ -69,23 +69,28 @@ export function decideTestRecord(
       unmeasuredCheck('test record', 'no name for it: write drill.record of the application into muster.yaml'),
     );
   }
-  const what = `test record ${name}`;
+  const checkName = `test record ${name}`;
   const foreign = sets.find((set) => !isTestRecord(set, app));
   if (foreign !== undefined) {
     return completeWith(
-      failedCheck(what, `the name is in use (${foreign.type} to ${foreign.target}): nothing was changed; name another`),
+      failedCheck(
+        checkName,
+        `the name is in use (${foreign.type} to ${foreign.target}): nothing was changed; name another`,
+      ),
     );
   }
   if (sets.length === 0) return { do: 'change', changes: [createRecordChange(name, app, operation.plan.to)] };
-  const silent = answers.filter(({ addresses }) => addresses === undefined).map(({ resolver }) => resolver);
+  const silentResolvers = answers.filter(({ addresses }) => addresses === undefined).map(({ resolver }) => resolver);
   const answered = answers.filter(({ addresses }) => (addresses ?? []).length > 0);
-  if (answered.length === 0 || answered.length + silent.length < answers.length) {
+  if (answered.length === 0 || answered.length + silentResolvers.length < answers.length) {
     return { do: 'wait', why: `resolvers do not answer ${name} yet` };
   }
   const changedAt = state?.acted.at(-1)?.at;
-  const quiet = silent.length === 0 ? '' : `; no answer from ${silent.join(', ')}`;
-  const says = `${answered.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${quiet}`;
-  return completeWith(passedCheck(what, changedAt === undefined ? `${says}; an earlier rehearsal had left it` : says));
+  const silentNote = silentResolvers.length === 0 ? '' : `; no answer from ${silentResolvers.join(', ')}`;
+  const says = `${answered.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
+  return completeWith(
+    passedCheck(checkName, changedAt === undefined ? `${says}; an earlier rehearsal had left it` : says),
+  );
 }
 
 const completeWith = (check: StepCheckData['checks'][number]): Decision<string, StepCheckData> => ({

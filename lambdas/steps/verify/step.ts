@@ -67,8 +67,8 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
     let checks = 0;
     const silent = new Set<string>();
     const checksPerInvocation = isSpreadOverInvocations(app) ? 1 : app.verify.inARow;
-    for (let nth = 0; nth < checksPerInvocation; nth += 1) {
-      if (nth > 0) await sleep(app.verify.every_s * 1000);
+    for (let checkIndex = 0; checkIndex < checksPerInvocation; checkIndex += 1) {
+      if (checkIndex > 0) await sleep(app.verify.every_s * 1000);
       const { wrong, ...observation } = await checkHealthOnce(context);
       for (const resolver of observation.silent) silent.add(resolver);
       if (wrong !== undefined) {
@@ -162,35 +162,36 @@ function evaluateCapacity(
   { capacity, loweredBy }: GoalObservation,
   { app, operation, elapsed_s }: Context,
 ): CapacityEvaluation {
-  const found: CapacityEvaluation = { changes: [], short: [], starting: [], bounds: [], unseen: [] };
+  const results: CapacityEvaluation = { changes: [], short: [], starting: [], bounds: [], unseen: [] };
   const wereBoundsUnset = (getStepData(operation, scaleOut)?.bounds ?? []).length > 0;
   for (const [index, service] of app.services.entries()) {
     const serviceObservation = capacity[index];
     if (serviceObservation === undefined) continue;
     if (!serviceObservation.known) {
-      if (elapsed_s < MAX_UNOBSERVED_S) found.short.push(`${service.name} cannot be seen (${serviceObservation.why})`);
-      else found.unseen.push(`the tasks of ${service.name} (${serviceObservation.why})`);
+      if (elapsed_s < MAX_UNOBSERVED_S)
+        results.short.push(`${service.name} cannot be seen (${serviceObservation.why})`);
+      else results.unseen.push(`the tasks of ${service.name} (${serviceObservation.why})`);
       continue;
     }
-    const wanted = service.active;
+    const required = service.active;
     const revertedBy =
       loweredBy[service.name] ?? (wereBoundsUnset ? undefined : 'not by its scaling: a person or another tool');
     const { change, bounds, isHeld } = findCapacityGap(
       service,
       serviceObservation.value,
-      wanted,
+      required,
       operation.steps.get('verify'),
       revertedBy,
     );
-    if (change !== undefined && isHeld !== true) found.changes.push(change);
-    if (bounds !== undefined) found.bounds.push(bounds);
-    const progress = formatScalingProgress(serviceObservation.value, wanted.desired);
-    const awaited = getAwaitedCount(service, operation);
-    if (isHeld !== true && !isServiceUp(serviceObservation.value, getMinimumHealthy(awaited, app.enough_percent)))
-      found.short.push(progress);
-    else if (!isServiceUp(serviceObservation.value, wanted.desired)) found.starting.push(progress);
+    if (change !== undefined && isHeld !== true) results.changes.push(change);
+    if (bounds !== undefined) results.bounds.push(bounds);
+    const progress = formatScalingProgress(serviceObservation.value, required.desired);
+    const awaitedCount = getAwaitedCount(service, operation);
+    if (isHeld !== true && !isServiceUp(serviceObservation.value, getMinimumHealthy(awaitedCount, app.enough_percent)))
+      results.short.push(progress);
+    else if (!isServiceUp(serviceObservation.value, required.desired)) results.starting.push(progress);
   }
-  return found;
+  return results;
 }
 
 const formatSilentResolvers = ({ silent }: Pick<Verification, 'silent'>): string =>
@@ -208,7 +209,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
   const silent: string[] = [];
   const tryResolve = (resolver: string, name: string): Promise<readonly string[] | undefined> =>
     resolveWith(resolver, name, REQUEST_TIMEOUT_MS).catch(() => undefined);
-  const found = await Promise.all(
+  const results = await Promise.all(
     rules.resolvers.map(async (resolver) => {
       const [addresses, home = [], standby = []] = await Promise.all([
         tryResolve(resolver, getHost(app)),
@@ -233,8 +234,11 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
       return findStatusProblem(rules.healthUrl, answer);
     }),
   );
-  const none = `none of the resolvers ${rules.resolvers.join(', ')} answered`;
-  return { wrong: silent.length === found.length ? none : found.find((fault) => fault !== undefined), silent };
+  const noAnswerText = `none of the resolvers ${rules.resolvers.join(', ')} answered`;
+  return {
+    wrong: silent.length === results.length ? noAnswerText : results.find((fault) => fault !== undefined),
+    silent,
+  };
 }
 
 export async function checkWrite(

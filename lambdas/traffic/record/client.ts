@@ -11,7 +11,13 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { swapSides } from '../../../core/base/side.ts';
 import type { RecordTraffic } from '../../../core/traffic/record/rules.ts';
 import { findRecordProblem } from '../../../core/traffic/record/sets.ts';
-import { getRoute53Retry, PROPAGATION_S, ROUTE_53_MS, readRecordSets, writeRecordSets } from '../../aws/records.ts';
+import {
+  getRoute53Retry,
+  PROPAGATION_S,
+  ROUTE_53_TIMEOUT_MS,
+  readRecordSets,
+  writeRecordSets,
+} from '../../aws/records.ts';
 import { bestEffort } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
@@ -88,7 +94,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     reversal: null,
     pin: null,
     observeLeft: async () => {
-      const shortRetry = bestEffort(ROUTE_53_MS);
+      const shortRetry = bestEffort(ROUTE_53_TIMEOUT_MS);
       const sets = await tryCall(readRecordSets(app, shortRetry));
       const state = sets.ok
         ? decideMoveAway(sets.value, (moves) => writeRecordSets(app, moves, shortRetry))

@@ -18,7 +18,7 @@ import { deleteFlag, flagExists, setFlag } from './flag.ts';
 import { countCheckersSeeingFlag, isPinned, pinHealthCheck, readCheckMode, unpinHealthCheck } from './pin.ts';
 
 /** The pin is only mentioned in the step's result, so reading it must not delay that. */
-const PIN_READ_MS = 1_000;
+const PIN_READ_TIMEOUT_MS = 1_000;
 
 export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): TrafficClient {
   const { flag, healthCheckId: healthCheck } = traffic;
@@ -45,12 +45,12 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       // A control plane that does not answer must not delay the step. If users were moved early, no other step waits for
       // it, and the reconciler sets the pin later.
       apply: async () => {
-        await tryCall(pinHealthCheck(app, healthCheck, progress.wereRoutedEarly ? PIN_READ_MS : undefined));
+        await tryCall(pinHealthCheck(app, healthCheck, progress.wereRoutedEarly ? PIN_READ_TIMEOUT_MS : undefined));
       },
     };
     // The pin is read only after users have arrived, because a silent control plane would delay each check of the resolvers.
-    const mayRead = progress.tried.some((act) => isSameAct(act, pinChange.act)) && (await progress.hasArrived());
-    const pinned = mayRead ? await tryCall(isPinned(app, healthCheck, PIN_READ_MS)) : undefined;
+    const shouldRead = progress.tried.some((act) => isSameAct(act, pinChange.act)) && (await progress.hasArrived());
+    const pinned = shouldRead ? await tryCall(isPinned(app, healthCheck, PIN_READ_TIMEOUT_MS)) : undefined;
     if (pinned?.ok && pinned.value) return { ...SWITCH_SET, note: '; the health check is pinned' };
     return { ...SWITCH_SET, changes: [pinChange], note: '; the health check is not pinned yet' };
   }

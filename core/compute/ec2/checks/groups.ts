@@ -96,12 +96,12 @@ export async function readLaunchSettings(read: ReadAws, regional: RegionalGroup)
     },
   });
   const overrides = mixed?.LaunchTemplate.Overrides ?? [];
-  const chosen: typeof overrides = overrides.length > 0 ? overrides : [data];
+  const candidates: typeof overrides = overrides.length > 0 ? overrides : [data];
   const { OnDemandBaseCapacity: base = 0, OnDemandPercentageAboveBaseCapacity: percent = 100 } =
     mixed?.InstancesDistribution ?? {};
   return {
     image: data.ImageId,
-    types: chosen.flatMap(({ InstanceType: name, WeightedCapacity = 1 }) =>
+    types: candidates.flatMap(({ InstanceType: name, WeightedCapacity = 1 }) =>
       name === undefined ? [] : [{ name, units: Number(WeightedCapacity) }],
     ),
     countOnDemand: (units) =>

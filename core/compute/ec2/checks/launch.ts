@@ -111,12 +111,12 @@ export const quotas: ReadinessCheck = {
       const { desired, max } = regional.service.active;
       return [{ type: type.name, desired: countVcpus(desired), max: countVcpus(max) }];
     });
-    const needs = (await Promise.all(found)).flat();
+    const vcpuNeeds = (await Promise.all(found)).flat();
     return checkEach(ON_DEMAND_QUOTAS, ([name, types, QuotaCode]) =>
       checkVcpuQuota(
         context,
         { title: `EC2 (On-Demand ${name} instances)`, ServiceCode: 'ec2', QuotaCode, suffix: ` ${QuotaCode}` },
-        needs.filter(({ type }) => types.test(type)),
+        vcpuNeeds.filter(({ type }) => types.test(type)),
       ),
     );
   },

@@ -31,14 +31,14 @@ export const addressRanges: ReadinessCheck = {
     const [home, standby] = await Promise.all([readVpcs('home'), readVpcs('standby')]);
     const pairs = home.flatMap((vpc) => standby.map((otherVpc) => [vpc, otherVpc] as const));
     const checkPair = async ([vpc, otherVpc]: (typeof pairs)[number]): Promise<CheckOutcome> => {
-      const shared = findOverlap(vpc, otherVpc);
-      if (shared === undefined) return PASS;
+      const overlap = findOverlap(vpc, otherVpc);
+      if (overlap === undefined) return PASS;
       const areOnGateway = await Promise.all([
         isOnTransitGateway(read, app.home, vpc),
         isOnTransitGateway(read, app.standby, otherVpc),
       ]);
       if (areOnGateway.includes(false)) return PASS;
-      const what = `${vpc.VpcId} in ${app.home} and ${otherVpc.VpcId} in ${app.standby} both have ${shared}, and are on transit gateways`;
+      const what = `${vpc.VpcId} in ${app.home} and ${otherVpc.VpcId} in ${app.standby} both have ${overlap}, and are on transit gateways`;
       const fix = `aws ec2 associate-vpc-cidr-block --region ${app.standby} --vpc-id ${otherVpc.VpcId} --cidr-block ..., then move the subnets there`;
       return warn(`overlap ${vpc.VpcId} ${otherVpc.VpcId}`, what, fix);
     };

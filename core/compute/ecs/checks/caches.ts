@@ -43,8 +43,8 @@ export const caches: ReadinessCheck = {
         );
       const { GlobalReplicationGroupId } = group.GlobalReplicationGroupInfo ?? {};
       if (GlobalReplicationGroupId === undefined) {
-        const create = `aws elasticache create-global-replication-group --region ${home} --global-replication-group-id-suffix ${name} --primary-replication-group-id ${name}`;
-        return warn(`not-replicated ${name}`, `the cache ${name} in ${home} is in no Global Datastore`, create);
+        const createCommand = `aws elasticache create-global-replication-group --region ${home} --global-replication-group-id-suffix ${name} --primary-replication-group-id ${name}`;
+        return warn(`not-replicated ${name}`, `the cache ${name} in ${home} is in no Global Datastore`, createCommand);
       }
       const { Members } = await read({
         action: 'elasticache:DescribeGlobalReplicationGroups',
@@ -53,12 +53,12 @@ export const caches: ReadinessCheck = {
         answer: firstItemSchema('GlobalReplicationGroups', GlobalDatastore),
       });
       const member = Members.find(({ ReplicationGroupRegion }) => ReplicationGroupRegion === standby);
-      const add = `aws elasticache create-replication-group --region ${standby} --replication-group-id ${name} --replication-group-description ${name} --global-replication-group-id ${GlobalReplicationGroupId}`;
+      const addCommand = `aws elasticache create-replication-group --region ${standby} --replication-group-id ${name} --replication-group-description ${name} --global-replication-group-id ${GlobalReplicationGroupId}`;
       if (member === undefined)
         return warn(
           `no-member ${GlobalReplicationGroupId}`,
           `the Global Datastore ${GlobalReplicationGroupId} has no cache in ${standby}`,
-          add,
+          addCommand,
         );
       const describeCommand = `aws elasticache describe-global-replication-groups --region ${standby} --global-replication-group-id ${GlobalReplicationGroupId} --show-member-info`;
       return member.Status === 'associated'

@@ -27,7 +27,7 @@ export const databaseProxies: ReadinessCheck = {
       const { app, read } = context;
       const region = app.standby;
       const [, name, endpointSuffix] =
-        [...standbyValue.matchAll(PROXY_ENDPOINT_PATTERN)].find(([, , , where]) => where === region) ?? [];
+        [...standbyValue.matchAll(PROXY_ENDPOINT_PATTERN)].find(([, , , proxyRegion]) => proxyRegion === region) ?? [];
       if (name !== undefined) return (endpointSuffix === undefined ? checkProxy : checkEndpoint)(name, region, read);
       const what = `home’s tasks reach the database through the proxy ${home}, and those in ${region} through none`;
       return warn(`none-there ${home}`, what, formatCreateCommand(home, region));
@@ -38,8 +38,10 @@ const formatCreateCommand = (name: string, region: string): string =>
   `aws rds create-db-proxy --region ${region} --db-proxy-name ${name} --engine-family ... --auth ... --role-arn ... --vpc-subnet-ids ...`;
 
 async function checkProxy(DBProxyName: string, region: string, read: ReadAws): Promise<CheckOutcome> {
-  const answer = firstItemSchema('DBProxies', v.object({ Status: v.string() }));
-  const found = await unlessAbsent(read({ action: 'rds:DescribeDBProxies', region, input: { DBProxyName }, answer }));
+  const schema = firstItemSchema('DBProxies', v.object({ Status: v.string() }));
+  const found = await unlessAbsent(
+    read({ action: 'rds:DescribeDBProxies', region, input: { DBProxyName }, answer: schema }),
+  );
   if (found === undefined)
     return fail(
       `absent ${DBProxyName}`,
@@ -57,13 +59,13 @@ async function checkProxy(DBProxyName: string, region: string, read: ReadAws): P
 }
 
 async function checkEndpoint(name: string, region: string, read: ReadAws): Promise<CheckOutcome> {
-  const answer = firstItemSchema('DBProxyEndpoints', v.object({ Status: v.string(), DBProxyName: v.string() }));
+  const schema = firstItemSchema('DBProxyEndpoints', v.object({ Status: v.string(), DBProxyName: v.string() }));
   const input = { DBProxyEndpointName: name };
-  const found = await unlessAbsent(read({ action: 'rds:DescribeDBProxyEndpoints', region, input, answer }));
+  const found = await unlessAbsent(read({ action: 'rds:DescribeDBProxyEndpoints', region, input, answer: schema }));
   const endpointArguments = `--region ${region} --db-proxy-endpoint-name ${name}`;
   if (found === undefined) {
-    const create = `aws rds create-db-proxy-endpoint ${endpointArguments} --db-proxy-name ... --vpc-subnet-ids ...`;
-    return fail(`absent endpoint ${name}`, `no proxy in ${region} has the endpoint ${name}`, create);
+    const createCommand = `aws rds create-db-proxy-endpoint ${endpointArguments} --db-proxy-name ... --vpc-subnet-ids ...`;
+    return fail(`absent endpoint ${name}`, `no proxy in ${region} has the endpoint ${name}`, createCommand);
   }
   if (SERVING_STATUSES.includes(found.Status)) return checkProxy(found.DBProxyName, region, read);
   const what = `the endpoint ${name} of the proxy ${found.DBProxyName} in ${region} is ${found.Status}`;

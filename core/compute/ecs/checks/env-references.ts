@@ -18,20 +18,20 @@ export interface EnvReference {
 export const checkEachEnvReference = (
   { app, read }: CheckContext,
   pattern: RegExp,
-  evaluate: (named: EnvReference) => Promise<CheckOutcome | readonly CheckOutcome[]>,
+  evaluate: (references: EnvReference) => Promise<CheckOutcome | readonly CheckOutcome[]>,
 ): Promise<readonly CheckOutcome[]> =>
   checkEach(listEcsServicePairs(app), async ({ home, standby }) => {
-    const named = (await readContainers(read, home)).flatMap(({ name: container, environment }) =>
+    const references = (await readContainers(read, home)).flatMap(({ name: container, environment }) =>
       environment.flatMap(({ name: variable, value }) =>
-        [...value.matchAll(pattern)].map((found) => ({ container, variable, found })),
+        [...value.matchAll(pattern)].map((match) => ({ container, variable, found: match })),
       ),
     );
-    if (named.length === 0) return [];
+    if (references.length === 0) return [];
     const standbyContainers = await readContainers(read, standby);
     const findStandbyValue = (container: string, variable: string): string | undefined =>
       standbyContainers.find(({ name }) => name === container)?.environment.find(({ name }) => name === variable)
         ?.value;
-    return checkEach(named, ({ container, ...reference }) =>
+    return checkEach(references, ({ container, ...reference }) =>
       evaluate({ ...reference, standbyValue: findStandbyValue(container, reference.variable) }),
     );
   });

@@ -15,8 +15,8 @@ async function readImageDigest(read: ReadAws, image: string): Promise<string | n
   if (registryId === undefined || region === undefined) return null;
   const imageIds = [imageDigest === undefined ? { imageTag } : { imageDigest }];
   const input = { registryId, repositoryName, imageIds };
-  const answer = firstItemSchema('imageDetails', v.object({ imageDigest: v.string() }));
-  return (await unlessAbsent(read({ action: 'ecr:DescribeImages', region, input, answer })))?.imageDigest;
+  const schema = firstItemSchema('imageDetails', v.object({ imageDigest: v.string() }));
+  return (await unlessAbsent(read({ action: 'ecr:DescribeImages', region, input, answer: schema })))?.imageDigest;
 }
 
 export const images: ReadinessCheck = {
@@ -28,8 +28,8 @@ export const images: ReadinessCheck = {
       return checkEach(standbyContainers, async ({ name, image }) => {
         const digest = await readImageDigest(read, image);
         if (digest === null) return PASS;
-        const replicate = `aws ecr put-replication-configuration --region ${app.home} --replication-configuration file://...`;
-        if (digest === undefined) return fail(`absent ${image}`, `the image ${image} does not exist`, replicate);
+        const replicateCommand = `aws ecr put-replication-configuration --region ${app.home} --replication-configuration file://...`;
+        if (digest === undefined) return fail(`absent ${image}`, `the image ${image} does not exist`, replicateCommand);
         const homeContainer = (home === undefined ? [] : await readContainers(read, home)).find(
           (container) => container.name === name,
         );

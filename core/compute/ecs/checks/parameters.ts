@@ -13,8 +13,8 @@ const readParameter = async (
   name: string,
 ): Promise<v.InferOutput<typeof Parameter> | undefined> => {
   const ParameterFilters = [{ Key: 'Name', Option: 'Equals', Values: [name] }];
-  const answer = listSchema('Parameters', Parameter);
-  return (await read({ action: 'ssm:DescribeParameters', region, input: { ParameterFilters }, answer }))[0];
+  const schema = listSchema('Parameters', Parameter);
+  return (await read({ action: 'ssm:DescribeParameters', region, input: { ParameterFilters }, answer: schema }))[0];
 };
 
 /** An ARN or, in the service's own region, a name (ECS Developer Guide, "Pass Systems Manager parameters"). */
@@ -38,15 +38,16 @@ export const parameters: ReadinessCheck = {
         secrets.flatMap(({ valueFrom }) => parseParameterName(valueFrom, regional.region)),
       );
       return checkEach([...new Set(names)], async (name) => {
-        const [inStandby, home] = await Promise.all([
+        const [standbyParameter, homeParameter] = await Promise.all([
           readParameter(read, regional.region, name),
           readParameter(read, app.home, name),
         ]);
         const fix = `aws ssm put-parameter --region ${regional.region} --name ${name} --overwrite --value ...`;
-        if (inStandby === undefined)
+        if (standbyParameter === undefined)
           return fail(`absent ${name}`, `the parameter ${name} does not exist in ${regional.region}`, fix);
-        const behind_ms = (home?.LastModifiedDate?.getTime() ?? 0) - (inStandby.LastModifiedDate?.getTime() ?? 0);
-        const isOld = home !== undefined && behind_ms > MAX_SYNC_DELAY_MS;
+        const behind_ms =
+          (homeParameter?.LastModifiedDate?.getTime() ?? 0) - (standbyParameter.LastModifiedDate?.getTime() ?? 0);
+        const isOld = homeParameter !== undefined && behind_ms > MAX_SYNC_DELAY_MS;
         return isOld
           ? warn(`older ${name}`, `the parameter ${name} is older in ${regional.region} than in ${app.home}`, fix)
           : PASS;

@@ -34,11 +34,11 @@ async function checkStandbyQueue(
   { variable, found, standbyValue = '' }: EnvReference,
 ): Promise<CheckOutcome> {
   const region = app.standby;
-  const standbyMatch = [...standbyValue.matchAll(QUEUE_URL_PATTERN)].find(([, where]) => where === region);
+  const standbyMatch = [...standbyValue.matchAll(QUEUE_URL_PATTERN)].find(([, queueRegion]) => queueRegion === region);
   const [, , QueueOwnerAWSAccountId, QueueName] = standbyMatch ?? found;
   const input = { QueueName, QueueOwnerAWSAccountId };
-  const answer = v.object({ QueueUrl: v.string() });
-  const queue = await unlessAbsent(read({ action: 'sqs:GetQueueUrl', region, input, answer }));
+  const schema = v.object({ QueueUrl: v.string() });
+  const queue = await unlessAbsent(read({ action: 'sqs:GetQueueUrl', region, input, answer: schema }));
   const fix = `aws sqs create-queue --region ${region} --queue-name ${QueueName}`;
   return queue === undefined
     ? fail(`absent ${QueueName} ${variable}`, `there is no queue ${QueueName} in ${region} (${variable})`, fix)

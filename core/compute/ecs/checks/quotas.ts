@@ -21,11 +21,11 @@ export const quotas: ReadinessCheck = {
   ...QUOTAS_CHECK,
   run: async (context) => {
     const services = listAppsSharingQuotas(context).flatMap((app) => listEcsServices(app, ['standby']));
-    const needs = services.map(async (regional) => {
+    const vcpuNeeds = services.map(async (regional) => {
       const vcpus = await readVcpus(context.read, regional);
       return { desired: vcpus * regional.config.active.desired, max: vcpus * regional.config.active.max };
     });
-    return checkVcpuQuota(context, FARGATE_VCPUS, await Promise.all(needs));
+    return checkVcpuQuota(context, FARGATE_VCPUS, await Promise.all(vcpuNeeds));
   },
 };
 
@@ -49,7 +49,7 @@ export const ECS_LOAD: LoadReader = {
     const vcpus = await Promise.all(services.map(({ regional }) => unlessAbsent(readVcpus(read, regional))));
     const sum = (key: 'desired' | 'growth'): number =>
       services.reduce((total, service, index) => total + service[key] * (vcpus[index] ?? 0), 0);
-    const room = Math.max(0, (await readQuota(read, app.standby, FARGATE_VCPUS)) - sum('desired'));
-    return sum('growth') <= room ? 1 : room / sum('growth');
+    const spareVcpus = Math.max(0, (await readQuota(read, app.standby, FARGATE_VCPUS)) - sum('desired'));
+    return sum('growth') <= spareVcpus ? 1 : spareVcpus / sum('growth');
   },
 };

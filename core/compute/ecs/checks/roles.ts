@@ -3,7 +3,7 @@ import { checkEach, fail, PASS, type ReadinessCheck, unlessAbsent, warn } from '
 import { listEcsServices } from './services.ts';
 import { readTaskDefinition } from './tasks.ts';
 
-const answer = v.object({ Role: v.object({ RoleName: v.string() }) });
+const RoleResponse = v.object({ Role: v.object({ RoleName: v.string() }) });
 
 export const roles: ReadinessCheck = {
   id: 'roles',
@@ -17,14 +17,14 @@ export const roles: ReadinessCheck = {
         const RoleName = arn.split('/').at(-1) ?? arn;
         // IAM is one for all regions, and answers in us-east-1.
         const role = await unlessAbsent(
-          read({ action: 'iam:GetRole', region: 'us-east-1', input: { RoleName }, answer }),
+          read({ action: 'iam:GetRole', region: 'us-east-1', input: { RoleName }, answer: RoleResponse }),
         );
-        const create = `aws iam create-role --role-name ${RoleName} --assume-role-policy-document file://..., with its policies`;
+        const createCommand = `aws iam create-role --role-name ${RoleName} --assume-role-policy-document file://..., with its policies`;
         if (role === undefined)
           return fail(
             `absent ${RoleName} ${regional.id}`,
             `the role ${RoleName} of ${regional.label} does not exist`,
-            create,
+            createCommand,
           );
         const fix = `register a task definition with a role of its own for the ${regional.label}`;
         return RoleName.includes(app.home)

@@ -25,15 +25,15 @@ export const secrets: ReadinessCheck = {
       );
       return checkEach([...new Set(standbyArns)], async (arn) => {
         const secret = await readSecretMetadata(read, region, arn);
-        const replicate = `aws secretsmanager replicate-secret-to-regions --region ${app.home} --secret-id ... --add-replica-regions Region=${region}`;
-        if (secret === undefined) return fail(`absent ${arn}`, `the secret ${arn} does not exist`, replicate);
-        const home = await readSecretMetadata(read, app.home, secret.Name);
-        const changed_ms = home?.LastChangedDate?.getTime() ?? 0;
+        const replicateCommand = `aws secretsmanager replicate-secret-to-regions --region ${app.home} --secret-id ... --add-replica-regions Region=${region}`;
+        if (secret === undefined) return fail(`absent ${arn}`, `the secret ${arn} does not exist`, replicateCommand);
+        const homeSecret = await readSecretMetadata(read, app.home, secret.Name);
+        const changed_ms = homeSecret?.LastChangedDate?.getTime() ?? 0;
         return changed_ms - (secret.LastChangedDate?.getTime() ?? changed_ms) > MAX_SYNC_DELAY_MS
           ? warn(
               `older ${arn}`,
               `the secret ${secret.Name} is older in ${region} than in ${app.home}`,
-              replicate.replace('...', secret.Name),
+              replicateCommand.replace('...', secret.Name),
             )
           : PASS;
       });

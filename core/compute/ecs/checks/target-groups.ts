@@ -34,10 +34,12 @@ export const targetGroups: ReadinessCheck = {
           const describeCommand = `aws ecs describe-services --region ${region} --cluster ${config.standby.cluster} --services ${config.standby.service} --query 'services[0].events[:5]'`;
           return fail(`no-target ${id}`, `${label} runs tasks, and none of them is in ${names}`, describeCommand);
         }
-        const routed = (await Promise.all(groups.map((group) => readRulesForwardingTo(read, region, group)))).flat();
-        const empty = routed.filter(({ group }) => !nonEmptyGroups.includes(group));
-        if (routed.length === 0 || empty.length < routed.length) return PASS;
-        const [rule] = empty;
+        const forwardingRules = (
+          await Promise.all(groups.map((group) => readRulesForwardingTo(read, region, group)))
+        ).flat();
+        const rulesToEmptyGroups = forwardingRules.filter(({ group }) => !nonEmptyGroups.includes(group));
+        if (forwardingRules.length === 0 || rulesToEmptyGroups.length < forwardingRules.length) return PASS;
+        const [rule] = rulesToEmptyGroups;
         const what = `users are led to ${getGroupName(rule?.group ?? '')}, which is empty: the tasks of ${label} are in ${nonEmptyGroups.map(getGroupName).join(', ')}`;
         return fail(
           `empty-group ${id}`,

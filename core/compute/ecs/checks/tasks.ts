@@ -10,7 +10,7 @@ const Container = v.object({
   environment: v.optional(v.array(EnvironmentVariable), []),
   secrets: v.optional(v.array(Secret), []),
 });
-const answer = v.pipe(
+const TaskDefinitionResponse = v.pipe(
   v.object({
     taskDefinition: v.object({
       /** CPU units, 1,024 for each vCPU. A task on EC2 may leave them out. */
@@ -31,10 +31,15 @@ export type Container = v.InferOutput<typeof Container>;
 export async function readTaskDefinition(
   read: ReadAws,
   regional: RegionalService,
-): Promise<v.InferOutput<typeof answer> | undefined> {
+): Promise<v.InferOutput<typeof TaskDefinitionResponse> | undefined> {
   const { taskDefinition } = await readEcsService(read, regional);
   if (taskDefinition === undefined) return undefined;
-  return read({ action: 'ecs:DescribeTaskDefinition', region: regional.region, input: { taskDefinition }, answer });
+  return read({
+    action: 'ecs:DescribeTaskDefinition',
+    region: regional.region,
+    input: { taskDefinition },
+    answer: TaskDefinitionResponse,
+  });
 }
 
 /** An application's containers name most of what it needs. */

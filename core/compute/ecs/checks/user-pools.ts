@@ -18,24 +18,25 @@ export const userPools: ReadinessCheck = {
     return checkEachEnvReference(context, poolIdPattern(app.home), async ({ found: [UserPoolId] }) => {
       const request = { region: app.home, input: { UserPoolId } } as const;
       const { UserPool } = await read({ ...request, action: 'cognito-idp:DescribeUserPool', answer: Pool });
-      const answer = listSchema('UserPoolReplicas', Replica);
+      const schema = listSchema('UserPoolReplicas', Replica);
       // A pool that cannot be replicated refuses the question.
-      const all = (await unlessAbsent(read({ ...request, action: 'cognito-idp:ListUserPoolReplicas', answer }))) ?? [];
-      const replica = all.find(({ RegionName }) => RegionName === app.standby);
+      const replicas =
+        (await unlessAbsent(read({ ...request, action: 'cognito-idp:ListUserPoolReplicas', answer: schema }))) ?? [];
+      const replica = replicas.find(({ RegionName }) => RegionName === app.standby);
       if (replica?.Status === 'ACTIVE') return PASS;
       const replicaArguments = `--region ${app.home} --user-pool-id ${UserPoolId} --region-name ${app.standby}`;
       if (replica !== undefined) {
-        const activate = `aws cognito-idp update-user-pool-replica ${replicaArguments} --status ACTIVE`;
+        const activateCommand = `aws cognito-idp update-user-pool-replica ${replicaArguments} --status ACTIVE`;
         return fail(
           `${replica.Status} ${UserPoolId}`,
           `the replica of the user pool ${UserPoolId} in ${app.standby} is ${replica.Status}`,
-          activate,
+          activateCommand,
         );
       }
-      const people = roundToFirstDigit(UserPool.EstimatedNumberOfUsers);
-      const what = `the user pool ${UserPoolId} has no replica in ${app.standby}: ${formatUserCount(people)} would have to set a new password`;
+      const userCount = roundToFirstDigit(UserPool.EstimatedNumberOfUsers);
+      const what = `the user pool ${UserPoolId} has no replica in ${app.standby}: ${formatUserCount(userCount)} would have to set a new password`;
       return fail(
-        `absent ${UserPoolId} ${people}`,
+        `absent ${UserPoolId} ${userCount}`,
         what,
         `aws cognito-idp create-user-pool-replica ${replicaArguments}`,
       );
@@ -45,9 +46,9 @@ export const userPools: ReadinessCheck = {
 
 /** Only the first digit counts, so that a person more or less is no news. */
 function roundToFirstDigit(users: number): number {
-  const digits = 10 ** Math.max(0, String(users).length - 1);
-  return users < 10 ? 0 : Math.floor(users / digits) * digits;
+  const magnitude = 10 ** Math.max(0, String(users).length - 1);
+  return users < 10 ? 0 : Math.floor(users / magnitude) * magnitude;
 }
 
-const formatUserCount = (people: number): string =>
-  people === 0 ? 'a few people' : `more than ${people.toLocaleString('en')} people`;
+const formatUserCount = (userCount: number): string =>
+  userCount === 0 ? 'a few people' : `more than ${userCount.toLocaleString('en')} people`;

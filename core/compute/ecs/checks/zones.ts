@@ -9,22 +9,25 @@ export const zones: ReadinessCheck = {
   why: 'Each task needs an address of its own: without a free one it does not start, and in a single zone all of them fall together.',
   run: ({ app, read }) =>
     checkEach(listEcsServicePairs(app), async ({ home, standby }) => {
-      const here = await readSubnets(read, standby);
-      if (here.length === 0) return [];
-      return [checkFreeAddresses(standby, here), checkZoneCount(standby, here, await readSubnets(read, home))];
+      const inStandby = await readSubnets(read, standby);
+      if (inStandby.length === 0) return [];
+      return [
+        checkFreeAddresses(standby, inStandby),
+        checkZoneCount(standby, inStandby, await readSubnets(read, home)),
+      ];
     }),
 };
 
 /** Checks the addresses for the tasks that a promote adds. Running tasks already have theirs. Pure. */
 function checkFreeAddresses({ id, config, region, label }: RegionalService, subnets: readonly Subnet[]): CheckOutcome {
-  const free = subnets.reduce((sum, subnet) => sum + subnet.AvailableIpAddressCount, 0);
+  const freeAddresses = subnets.reduce((sum, subnet) => sum + subnet.AvailableIpAddressCount, 0);
   const { active, idle } = config;
   const fix = `aws ec2 create-subnet --region ${region} --vpc-id ${subnets[0]?.VpcId} --cidr-block ... --availability-zone ..., then name it in the service`;
   const formatShortage = (tasks: number): string =>
     `the subnets of ${label} have no addresses for ${formatCount(tasks, 'task')}`;
-  if (free < active.desired - idle.desired)
+  if (freeAddresses < active.desired - idle.desired)
     return fail(`addresses ${id} ${active.desired}`, formatShortage(active.desired), fix);
-  return free < active.max - idle.desired
+  return freeAddresses < active.max - idle.desired
     ? warn(`addresses ${id} ${active.max}`, formatShortage(active.max), fix)
     : PASS;
 }
@@ -36,13 +39,13 @@ function checkZoneCount(
 ): CheckOutcome {
   const listZones = (all: readonly Subnet[]): readonly string[] =>
     [...new Set(all.map((subnet) => subnet.AvailabilityZone))].toSorted();
-  const [here, homeZones] = [listZones(subnets), listZones(homeSubnets)];
+  const [inStandby, homeZones] = [listZones(subnets), listZones(homeSubnets)];
   const { cluster, service } = config.standby;
   const fix = `aws ecs update-service --region ${region} --cluster ${cluster} --service ${service} --network-configuration 'awsvpcConfiguration={subnets=[...],securityGroups=[...]}'`;
-  return here.length < homeZones.length
+  return inStandby.length < homeZones.length
     ? warn(
-        `zones ${id} ${here.join()} ${homeZones.length}`,
-        `${label} has subnets in ${here.join(', ')} only, and at home in ${homeZones.length} zones`,
+        `zones ${id} ${inStandby.join()} ${homeZones.length}`,
+        `${label} has subnets in ${inStandby.join(', ')} only, and at home in ${homeZones.length} zones`,
         fix,
       )
     : PASS;

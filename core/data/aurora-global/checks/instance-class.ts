@@ -45,11 +45,13 @@ export async function readLargestInstance(
     answer: listSchema('DBInstances', Instance),
   });
   const isServerless = instances.some(({ DBInstanceClass }) => DBInstanceClass === SERVERLESS_CLASS);
-  const limits = isServerless ? (await readCluster(read, app, side))?.ServerlessV2ScalingConfiguration : undefined;
+  const limitsOutcome = isServerless
+    ? (await readCluster(read, app, side))?.ServerlessV2ScalingConfiguration
+    : undefined;
   return findLargest(
     instances.map(({ DBInstanceIdentifier: id, DBInstanceClass }) => ({
       id,
-      ...toInstanceSize(DBInstanceClass, limits?.MaxCapacity),
+      ...toInstanceSize(DBInstanceClass, limitsOutcome?.MaxCapacity),
     })),
   );
 }
@@ -62,7 +64,7 @@ export const instanceClass: ReadinessCheck = {
     const { app, read } = context;
     const { database } = app;
     if (database.kind !== 'aurora-global') return [];
-    const [wanted, largest, cluster] = await Promise.all([
+    const [required, largest, cluster] = await Promise.all([
       readLargestInstance(read, app, 'home'),
       readLargestInstance(read, app, 'standby'),
       readCluster(read, app, 'standby'),
@@ -73,14 +75,14 @@ export const instanceClass: ReadinessCheck = {
     const addedSize = added === null ? undefined : { id: added.id, ...toInstanceSize(added.class, maxAcu) };
     const best = findLargest([largest, addedSize]);
     if (best === undefined) {
-      const command = formatFirstInstanceCommand(app.standby, database.standby, cluster.Engine, wanted);
+      const command = formatFirstInstanceCommand(app.standby, database.standby, cluster.Engine, required);
       const fix = `${command} # or set database.addInstance in muster.yaml`;
       return [fail(`none ${database.standby}`, `${database.standby} has no instance`, fix)];
     }
     const isServerless = best.class === SERVERLESS_CLASS;
-    const limits = isServerless ? await checkServerlessLimits(context, cluster, wanted) : undefined;
+    const limitsOutcome = isServerless ? await checkServerlessLimits(context, cluster, required) : undefined;
     return [
-      limits ?? (wanted === undefined ? PASS : compareMemory(context, best, wanted, best === addedSize)),
+      limitsOutcome ?? (required === undefined ? PASS : compareMemory(context, best, required, best === addedSize)),
       ...(added === null ? [] : await runSafely(() => checkAddedInstance(context, cluster, added))),
     ];
   },
@@ -101,10 +103,10 @@ function compareMemory(context: CheckContext, standby: NamedSize, home: NamedSiz
     return { verdict: 'unknown', id: `memory ${id}`, what: `${what}: the memory of ${unknownClass} is not known`, fix };
   }
   if (!isShort) return PASS;
-  const wanted = chooseProvisionedClass(standby, home);
+  const required = chooseProvisionedClass(standby, home);
   const fix = isAdded
-    ? `write "class: ${wanted}" under database.addInstance in muster.yaml, and deploy Muster`
-    : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${wanted} --apply-immediately # ${formatTiming(context)}`;
+    ? `write "class: ${required}" under database.addInstance in muster.yaml, and deploy Muster`
+    : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${required} --apply-immediately # ${formatTiming(context)}`;
   return warn(`smaller ${id}`, what, fix);
 }
 
@@ -117,17 +119,17 @@ async function checkServerlessLimits(
   const { app, read } = context;
   const isAlike = home?.class === SERVERLESS_CLASS;
   const homeRange = isAlike ? (await readCluster(read, app, 'home'))?.ServerlessV2ScalingConfiguration : undefined;
-  const wanted = homeRange ?? { MaxCapacity: ((home && findMemory_GiB(home)) ?? 0) / ACU_GIB };
-  const command = formatServerlessCommand({ region: app.standby, cluster }, [range, wanted]);
+  const required = homeRange ?? { MaxCapacity: ((home && findMemory_GiB(home)) ?? 0) / ACU_GIB };
+  const command = formatServerlessCommand({ region: app.standby, cluster }, [range, required]);
   const fix = `${command} # then reboot its instances, to raise max_connections; ${formatTiming(context)}`;
   if (range === undefined) return fail(`no-limits ${cluster}`, `${cluster} has no range for serverless instances`, fix);
-  const fault = findServerlessProblem(
+  const problem = findServerlessProblem(
     range,
-    wanted,
+    required,
     isAlike || home === undefined ? undefined : formatInstanceSize(home),
   );
   const id = `limits ${cluster} ${JSON.stringify([range, homeRange])}`;
-  return fault === undefined ? undefined : warn(id, `${cluster} ${fault}`, fix);
+  return problem === undefined ? undefined : warn(id, `${cluster} ${problem}`, fix);
 }
 
 /** Otherwise people would learn in the outage that AWS cannot create it. */

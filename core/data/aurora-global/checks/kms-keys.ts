@@ -54,7 +54,8 @@ export const kmsKeys: ReadinessCheck = {
 /** KMS Developer Guide, "Key states of AWS KMS keys". */
 function failUnusableKey(key: string, state: string, region: string): CheckOutcome {
   const keyArguments = `--region ${region} --key-id ${key}`;
-  const enable = `aws kms enable-key ${keyArguments}`;
-  const fix = state === 'PendingDeletion' ? `aws kms cancel-key-deletion ${keyArguments} && ${enable}` : enable;
+  const enableCommand = `aws kms enable-key ${keyArguments}`;
+  const fix =
+    state === 'PendingDeletion' ? `aws kms cancel-key-deletion ${keyArguments} && ${enableCommand}` : enableCommand;
   return fail(`${state} ${key}`, `the standby database’s key ${key} is ${state}`, fix);
 }

@@ -36,8 +36,8 @@ const EncryptionRule = v.object({
 });
 const UsesKms = v.pipe(
   v.object({ ServerSideEncryptionConfiguration: v.object({ Rules: v.array(EncryptionRule) }) }),
-  v.transform(({ ServerSideEncryptionConfiguration: { Rules: all } }) =>
-    all.some((rule) => isKmsAlgorithm(rule.ApplyServerSideEncryptionByDefault?.SSEAlgorithm)),
+  v.transform(({ ServerSideEncryptionConfiguration: { Rules: allRules } }) =>
+    allRules.some((rule) => isKmsAlgorithm(rule.ApplyServerSideEncryptionByDefault?.SSEAlgorithm)),
   ),
 );
 
@@ -66,16 +66,16 @@ async function checkReplication(
 ): Promise<readonly CheckOutcome[]> {
   const { source, destination } = copy;
   const input = { Bucket: source };
-  const all =
+  const allRules =
     (await unlessAbsent(read({ action: 's3:GetReplicationConfiguration', region, input, answer: Rules }))) ?? [];
-  const rules = listDecidingRules(all, copy);
+  const rules = listDecidingRules(allRules, copy);
   const fix = `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration file://...`;
   if (rules.length === 0) {
     return [reportMissing(`not-replicated ${source}`, `${source} is not replicated to ${destination}`, fix)];
   }
   const usesKms = await unlessAbsent(read({ action: 's3:GetEncryptionConfiguration', region, input, answer: UsesKms }));
-  const faults = [
-    ...findReplicationGaps(all, copy, usesKms === true).map((gap) =>
+  const problems = [
+    ...findReplicationGaps(allRules, copy, usesKms === true).map((gap) =>
       lacksObjects(gap)
         ? reportMissing(`${gap.kind} ${source}`, `replication of ${source}: ${gap.says}`, FAULT_FIXES[gap.kind])
         : warn(`delete-markers ${source}`, `delete markers of ${source} are not replicated to ${destination}`, fix),
@@ -84,5 +84,5 @@ async function checkReplication(
       ? []
       : [warn(`metrics ${source}`, `the rule that copies ${source} to ${destination} publishes no metrics`, fix)]),
   ];
-  return faults.length === 0 ? [pass(`the rules of S3 copy ${source} to ${destination}`)] : faults;
+  return problems.length === 0 ? [pass(`the rules of S3 copy ${source} to ${destination}`)] : problems;
 }

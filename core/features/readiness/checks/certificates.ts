@@ -5,7 +5,7 @@ import { checkHasLoadBalancer, readGroupListeners } from '../../../checks/listen
 const Listener = v.object({
   Certificates: v.optional(v.array(v.object({ CertificateArn: v.optional(v.string()) })), []),
 });
-const answer = v.pipe(
+const CertificateResponse = v.pipe(
   v.object({ Certificate: v.object({ Status: v.string(), NotAfter: v.optional(v.date()) }) }),
   v.transform(({ Certificate }) => Certificate),
 );
@@ -26,30 +26,30 @@ export const certificates: ReadinessCheck = {
     return checkEach([...new Set(groups)], async (arn) => {
       const listeners = await readGroupListeners(read, region, arn, Listener);
       if (listeners === undefined) return checkHasLoadBalancer(read, region, arn);
-      const used = listeners.flatMap((listener) =>
+      const certificateArns = listeners.flatMap((listener) =>
         listener.Certificates.flatMap(({ CertificateArn }) => CertificateArn ?? []),
       );
-      const acmArns = [...new Set(used)].filter((certificateArn) => certificateArn.includes(':acm:'));
+      const acmArns = [...new Set(certificateArns)].filter((certificateArn) => certificateArn.includes(':acm:'));
       const outcomes = await checkEach(acmArns, async (CertificateArn) => {
         const certificate = await read({
           action: 'acm:DescribeCertificate',
           region,
           input: { CertificateArn },
-          answer,
+          answer: CertificateResponse,
         });
         const describeCommand = `aws acm describe-certificate --region ${region} --certificate-arn ${CertificateArn}`;
-        const left_ms = (certificate.NotAfter?.getTime() ?? Number.POSITIVE_INFINITY) - Date.parse(now);
-        const until = certificate.NotAfter?.toISOString().slice(0, 10);
-        if (certificate.Status !== 'ISSUED' || left_ms < 0)
+        const remaining_ms = (certificate.NotAfter?.getTime() ?? Number.POSITIVE_INFINITY) - Date.parse(now);
+        const expiryDay = certificate.NotAfter?.toISOString().slice(0, 10);
+        if (certificate.Status !== 'ISSUED' || remaining_ms < 0)
           return fail(
-            `${certificate.Status} ${CertificateArn} ${until ?? 'never-valid'}`,
-            `the certificate ${CertificateArn} is ${certificate.Status}${until === undefined ? '' : `, valid until ${until}`}`,
+            `${certificate.Status} ${CertificateArn} ${expiryDay ?? 'never-valid'}`,
+            `the certificate ${CertificateArn} is ${certificate.Status}${expiryDay === undefined ? '' : `, valid until ${expiryDay}`}`,
             describeCommand,
           );
-        return left_ms < EXPIRY_WARNING_MS
+        return remaining_ms < EXPIRY_WARNING_MS
           ? warn(
-              `ends ${CertificateArn} ${until}`,
-              `the certificate ${CertificateArn} ends on ${until}`,
+              `ends ${CertificateArn} ${expiryDay}`,
+              `the certificate ${CertificateArn} ends on ${expiryDay}`,
               describeCommand,
             )
           : PASS;

@@ -2,14 +2,14 @@ import * as v from 'valibot';
 import { fail, PASS, type ReadAws, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { FUNCTIONS } from '../../../operations/functions.ts';
 
-const answer = v.pipe(
+const AccountLimitResponse = v.pipe(
   v.object({
     AccountLimit: v.object({ ConcurrentExecutions: v.number(), UnreservedConcurrentExecutions: v.number() }),
   }),
   v.transform(({ AccountLimit }) => AccountLimit),
 );
 const readAccountLimits = (read: ReadAws, region: string) =>
-  read({ action: 'lambda:GetAccountSettings', region, input: {}, answer });
+  read({ action: 'lambda:GetAccountSettings', region, input: {}, answer: AccountLimitResponse });
 
 /**
  * The number of Muster's functions that share the account's unreserved concurrency. Each may run once at the same time.
@@ -33,18 +33,18 @@ export const lambdaConcurrency: ReadinessCheck = {
     if (isMusterAccount && standbyLimits.UnreservedConcurrentExecutions < UNRESERVED_FUNCTION_COUNT) {
       const what = `Lambda in ${app.standby} may run ${standbyLimits.UnreservedConcurrentExecutions} at once beside what is reserved, and Muster alone has ${UNRESERVED_FUNCTION_COUNT} functions`;
       // With `reserveConcurrency: false`, people have chosen to run Muster in a new account.
-      const report = deployment?.reserveConcurrency === false ? warn : fail;
-      return [report(`musters ${standbyLimits.UnreservedConcurrentExecutions}`, what, formatIncreaseCommand(1_000))];
+      const toOutcome = deployment?.reserveConcurrency === false ? warn : fail;
+      return [toOutcome(`musters ${standbyLimits.UnreservedConcurrentExecutions}`, what, formatIncreaseCommand(1_000))];
     }
     if (!hasFunctions) return [PASS];
-    const home = await readAccountLimits(read, app.home);
-    const what = `Lambda in ${app.standby} may run ${standbyLimits.ConcurrentExecutions} at once, and ${home.ConcurrentExecutions} in ${app.home}`;
+    const homeLimits = await readAccountLimits(read, app.home);
+    const what = `Lambda in ${app.standby} may run ${standbyLimits.ConcurrentExecutions} at once, and ${homeLimits.ConcurrentExecutions} in ${app.home}`;
     return [
-      standbyLimits.ConcurrentExecutions < home.ConcurrentExecutions
+      standbyLimits.ConcurrentExecutions < homeLimits.ConcurrentExecutions
         ? warn(
-            `below-home ${standbyLimits.ConcurrentExecutions} ${home.ConcurrentExecutions}`,
+            `below-home ${standbyLimits.ConcurrentExecutions} ${homeLimits.ConcurrentExecutions}`,
             what,
-            formatIncreaseCommand(home.ConcurrentExecutions),
+            formatIncreaseCommand(homeLimits.ConcurrentExecutions),
           )
         : PASS,
     ];

@@ -4,7 +4,7 @@ import { checkEach, fail, PASS, type ReadinessCheck, unlessAbsent } from '../../
 import { listOwnRegions } from '../../../plan/own-steps.ts';
 
 /** Unlike GetFunction, this call shows neither code nor variables. */
-const answer = v.object({ ReservedConcurrentExecutions: v.optional(v.number()) });
+const ConcurrencyResponse = v.object({ ReservedConcurrentExecutions: v.optional(v.number()) });
 
 export const ownSteps: ReadinessCheck = {
   id: 'own-steps',
@@ -18,14 +18,16 @@ export const ownSteps: ReadinessCheck = {
     });
     return checkEach(functions, async ({ point, region, name }) => {
       const input = { FunctionName: name };
-      const found = await unlessAbsent(read({ action: 'lambda:GetFunctionConcurrency', region, input, answer }));
+      const concurrency = await unlessAbsent(
+        read({ action: 'lambda:GetFunctionConcurrency', region, input, answer: ConcurrencyResponse }),
+      );
       const subject = `the function ${name} of steps.${point}`;
-      if (found === undefined) {
+      if (concurrency === undefined) {
         const fix = `deploy it in ${region}, or limit the step with steps.${point}.on`;
         return fail(`absent ${point} ${region}`, `${subject} does not exist in ${region}`, fix);
       }
       const fix = `aws lambda delete-function-concurrency --region ${region} --function-name ${name}`;
-      return found.ReservedConcurrentExecutions === 0
+      return concurrency.ReservedConcurrentExecutions === 0
         ? fail(`throttled ${point} ${region}`, `${subject} has a reserved concurrency of 0 in ${region}`, fix)
         : PASS;
     });

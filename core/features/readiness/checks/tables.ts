@@ -24,16 +24,20 @@ export const tables: ReadinessCheck = {
   run: ({ app, read }) => {
     const { home, standby } = app;
     return checkEach(listStoresOfKind(app, 'dynamodb-table'), async ({ name: TableName }) => {
-      const answer = await unlessAbsent(
+      const response = await unlessAbsent(
         read({ action: 'dynamodb:DescribeTable', region: standby, input: { TableName }, answer: Table }),
       );
-      const create = formatCreateReplicaCommand(TableName, { from: home, to: standby });
-      if (answer === undefined)
-        return fail(`absent ${TableName}`, `the table ${TableName} has no replica in ${standby}`, create);
-      const { TableStatus, Replicas } = answer.Table;
+      const createCommand = formatCreateReplicaCommand(TableName, { from: home, to: standby });
+      if (response === undefined)
+        return fail(`absent ${TableName}`, `the table ${TableName} has no replica in ${standby}`, createCommand);
+      const { TableStatus, Replicas } = response.Table;
       const homeReplica = Replicas.find(({ RegionName }) => RegionName === home);
       if (homeReplica === undefined)
-        return fail(`other ${TableName}`, `the table ${TableName} in ${standby} is no replica of ${home}’s`, create);
+        return fail(
+          `other ${TableName}`,
+          `the table ${TableName} in ${standby} is no replica of ${home}’s`,
+          createCommand,
+        );
       const isHealthy = isTableServing(TableStatus) && isTableServing(homeReplica.ReplicaStatus);
       return isHealthy
         ? pass(`the table ${TableName} has a replica in ${standby}`)
