@@ -188,11 +188,9 @@ function findEcsCapacity(service: EcsService, { scaling }: RegionInventory): Sea
   const fixed = { min: desired, desired, max: desired, isFixed: true };
   // A count that was set by hand may lie outside the bounds.
   const scaled = target && { min: Math.min(target.min, desired), desired, max: Math.max(target.max, desired) };
-  const inventory = toSearchResult(scaled, scaling);
-  if (inventory.is === 'absent') return foundValue(fixed);
-  return inventory.is === 'known'
-    ? inventory
-    : undetermined([`{ min: ${desired}, desired: ${desired}, max: ${desired} }`]);
+  const result = toSearchResult(scaled, scaling);
+  if (result.is === 'absent') return foundValue(fixed);
+  return result.is === 'known' ? result : undetermined([`{ min: ${desired}, desired: ${desired}, max: ${desired} }`]);
 }
 
 /**

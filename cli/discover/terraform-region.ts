@@ -51,53 +51,53 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
         .filter(
           (resource) =>
             resource.region === region ||
-            asBlocks(resource.of['replica']).some((resourceAttributes) => asString(resourceAttributes[key]) === region),
+            asBlocks(resource.of['replica']).some((attributes) => asString(attributes[key]) === region),
         )
         .map((resource) => asString(resource.of['name'])),
     );
-  const attributes = <T>(type: string, read: (attributes: Attributes) => T): Listing<T> =>
+  const listOfType = <T>(type: string, read: (attributes: Attributes) => T): Listing<T> =>
     partialListing(byType(type).map(read));
   return {
     region,
-    clusters: attributes('aws_rds_cluster', (resourceAttributes) => ({
-      id: normalizeRdsId(asString(resourceAttributes['cluster_identifier'])),
-      arn: getResourceArn(resourceAttributes),
-      engine: asString(resourceAttributes['engine']),
-      version: asString(resourceAttributes['engine_version_actual']) || asString(resourceAttributes['engine_version']),
-      globalCluster: normalizeRdsId(asString(resourceAttributes['global_cluster_identifier'])) || undefined,
-      instances: listInstances(resourceAttributes),
+    clusters: listOfType('aws_rds_cluster', (attributes) => ({
+      id: normalizeRdsId(asString(attributes['cluster_identifier'])),
+      arn: getResourceArn(attributes),
+      engine: asString(attributes['engine']),
+      version: asString(attributes['engine_version_actual']) || asString(attributes['engine_version']),
+      globalCluster: normalizeRdsId(asString(attributes['global_cluster_identifier'])) || undefined,
+      instances: listInstances(attributes),
     })),
-    services: attributes('aws_ecs_service', (resourceAttributes) => ({
-      cluster: lastArnSegment(asString(resourceAttributes['cluster'])) || 'default',
-      name: asString(resourceAttributes['name']),
-      desired: asNumber(resourceAttributes['desired_count']),
-      isDaemon: asString(resourceAttributes['scheduling_strategy']) === 'DAEMON',
-      ...findServiceTargetGroups(resourceAttributes, findForwards),
+    services: listOfType('aws_ecs_service', (attributes) => ({
+      cluster: lastArnSegment(asString(attributes['cluster'])) || 'default',
+      name: asString(attributes['name']),
+      desired: asNumber(attributes['desired_count']),
+      isDaemon: asString(attributes['scheduling_strategy']) === 'DAEMON',
+      ...findServiceTargetGroups(attributes, findForwards),
     })),
     scaling: partialListing(byType('aws_appautoscaling_target').flatMap(toScalingTargets)),
     timed: partialListing([
-      ...byType('aws_appautoscaling_scheduled_action').map((resourceAttributes) => ({
-        name: asString(resourceAttributes['name']),
-        of: asString(resourceAttributes['resource_id']).replace(/^service\//, ''),
+      ...byType('aws_appautoscaling_scheduled_action').map((attributes) => ({
+        name: asString(attributes['name']),
+        of: asString(attributes['resource_id']).replace(/^service\//, ''),
       })),
-      ...byType('aws_autoscaling_schedule').map((resourceAttributes) => ({
-        name: asString(resourceAttributes['scheduled_action_name']),
-        of: asString(resourceAttributes['autoscaling_group_name']),
+      ...byType('aws_autoscaling_schedule').map((attributes) => ({
+        name: asString(attributes['scheduled_action_name']),
+        of: asString(attributes['autoscaling_group_name']),
       })),
     ]),
-    groups: attributes('aws_autoscaling_group', (resourceAttributes) =>
-      toScalingGroup(resourceAttributes, findAttachments(asString(resourceAttributes['name']))),
+    groups: listOfType('aws_autoscaling_group', (attributes) =>
+      toScalingGroup(attributes, findAttachments(asString(attributes['name']))),
     ),
     targetGroups: partialListing(listTargetGroups(byType)),
     loadBalancers: partialListing(listLoadBalancers(byType, allByType('aws_route53_record'))),
     gateways: partialListing(listTerraformGateways(region, byType, allByType)),
     triggers: partialListing(listTriggers(byType)),
     unmoved: partialListing(listUnmoved(regionResources)),
-    schedules: attributes('aws_scheduler_schedule', (resourceAttributes) => ({
-      name: asString(resourceAttributes['name']),
-      group: asString(resourceAttributes['group_name']) || 'default',
-      enabled: asString(resourceAttributes['state']) !== 'DISABLED',
-      roleName: parseRoleName(asString(asBlocks(resourceAttributes['target'])[0]?.['role_arn'])),
+    schedules: listOfType('aws_scheduler_schedule', (attributes) => ({
+      name: asString(attributes['name']),
+      group: asString(attributes['group_name']) || 'default',
+      enabled: asString(attributes['state']) !== 'DISABLED',
+      roleName: parseRoleName(asString(asBlocks(attributes['target'])[0]?.['role_arn'])),
     })),
     tables: partialListing(listNamesWithReplicas('aws_dynamodb_table', 'region_name')),
     secrets: partialListing(listNamesWithReplicas('aws_secretsmanager_secret', 'region')),

@@ -4,7 +4,7 @@ import { isStepId } from '../../core/engine/steps.ts';
 import { getTrafficMove } from '../../core/traffic/kinds.ts';
 import { type Endpoint, playTrial, type Target, type Trial } from './play.ts';
 
-export interface NeedsRow extends Endpoint {
+interface NeedsRow extends Endpoint {
   /** The steps that call it. Empty if only the command, the approval or the messages do. */
   readonly steps: readonly string[];
   /** Without it, users do not reach the standby, or only after a decision by people. */

@@ -15,7 +15,7 @@ export const GROUP = 'all';
 const ASKED = { application: GROUP, reason: `${HOME} does not answer` };
 
 /** Returns an application like `shop` with resources of its own. `nth` tells its health check from the others. */
-export function copyShop(shop: ApplicationConfig, name: string, nth: number): ApplicationConfig {
+function copyShop(shop: ApplicationConfig, name: string, nth: number): ApplicationConfig {
   const text = JSON.stringify(shop).replaceAll('shop', name).replace('standby-test.', `standby-${name}.`);
   return JSON.parse(text.replace(/(?<="healthCheckId":")[0-9a-f]{8}/, String(nth).padStart(8, '0')));
 }
