@@ -67,7 +67,7 @@ interface Shape {
 export function commandsOf(page: string): readonly AwsCommand[] {
   const blocks = [...page.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map((match) => match[1] ?? '');
   return blocks.flatMap((block) =>
-    commandsIn(block, /^\s*aws (?<service>[a-z0-9]+(?:-[a-z]+)*) (?<operation>[a-z0-9-]+)(?<rest>.*)$/gm),
+    commandsIn(block, /^\s*aws (?<service>[a-z0-9]+(?:-[a-z]+)*) (?<operation>(?:wait )?[a-z0-9-]+)(?<rest>.*)$/gm),
   );
 }
 
@@ -88,7 +88,7 @@ const unquoted = (text: string): string => text.replace(/'[^']*'|"(?:\\.|[^"\\])
 
 /** Returns why AWS would refuse this command, or undefined if it would accept it. */
 export function complaint({ line, service, operation, options }: AwsCommand): string | undefined {
-  const shape = shapeOf(service, operation);
+  const shape = shapeOf(service, WAITERS[operation] ?? operation);
   if (shape === undefined) return `${line}: AWS has no such operation`;
   const given = options.filter((option) => !GLOBAL.includes(option)).map((option) => RENAMED[option] ?? option);
   const members = shape.members.map(hyphenated);
@@ -101,12 +101,16 @@ export function complaint({ line, service, operation, options }: AwsCommand): st
   return missing === undefined ? undefined : `${line}: --${missing} is required`;
 }
 
+/** A waiter takes the options of the operation that it polls. */
+const WAITERS: Readonly<Record<string, string>> = { 'wait db-snapshot-available': 'describe-db-snapshots' };
+
 /** Negated flags, as the command line writes them. */
 const RENAMED: Readonly<Record<string, string>> = {
   'no-scan-index-forward': 'scan-index-forward',
   'no-confirmation-required': 'confirmation-required',
   'no-enabled': 'enabled',
   'no-deletion-protection': 'deletion-protection',
+  'no-delete-automated-backups': 'delete-automated-backups',
   'no-disabled': 'disabled',
   'no-inverted': 'inverted',
 };

@@ -28,7 +28,11 @@ test('a planned move stops every service if the kind asks for it', () => {
 });
 
 test('the call waits for the kind, which knows since when home is stopped', () => {
-  expect(decide('fenced', { why: 'still copying', isLasting: false })).toEqual({ do: 'wait', why: 'still copying' });
+  expect(decide('fenced', { why: 'still copying', isLasting: false })).toEqual({
+    do: 'wait',
+    why: 'still copying',
+    every_s: 3,
+  });
   expect(findCallObstacle).toHaveBeenLastCalledWith(expect.anything(), later(110));
   expect(decide('fenced').do).toBe('change');
 });

@@ -30,7 +30,11 @@ function heardOn(standing: OpenIssue, every_days = 0): readonly Day[] {
 const operation = (over: object): Operation =>
   ({ id: 'x', steps: new Map(), rounds: [], ...over }) as unknown as Operation;
 const moved = (kind: string, to: string, at: string) =>
-  operation({ id: kind, plan: { kind, to, from: 'x' }, ended: { outcome: 'succeeded', at } });
+  operation({
+    id: kind,
+    plan: { kind, to, from: 'x', database: { method: 'none' } },
+    ended: { outcome: 'succeeded', at },
+  });
 
 test('people are reminded of a lock after a day, three days, a week, and then weekly', () => {
   const [lock] = listLockIssues(
