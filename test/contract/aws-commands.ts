@@ -102,7 +102,10 @@ export function complaint({ line, service, operation, options }: AwsCommand): st
 }
 
 /** A waiter takes the options of the operation that it polls. */
-const WAITERS: Readonly<Record<string, string>> = { 'wait db-snapshot-available': 'describe-db-snapshots' };
+const WAITERS: Readonly<Record<string, string>> = {
+  'wait db-snapshot-available': 'describe-db-snapshots',
+  'wait db-instance-deleted': 'describe-db-instances',
+};
 
 /** Negated flags, as the command line writes them. */
 const RENAMED: Readonly<Record<string, string>> = {
