@@ -7,6 +7,7 @@ import { listInterruptions, listUsersObserved } from '../../engine/users.ts';
 import { isOutage, summarizeUsers, type UsersObserved } from '../../plan/users.ts';
 import { verify } from '../verify/definition.ts';
 import { getAwsShare_s } from './aws-share.ts';
+import { listWokenWriterObservations } from './woken-writer.ts';
 
 /** What the watch adds to an operation's own observations. */
 export interface WatchRecords {
@@ -61,10 +62,21 @@ export function measureOutage(operation: Operation, watchRecords: WatchRecords =
 export const totalOutage_s = ({ noticing_s = 0, deciding_s, approval_s, muster_s }: Outage): number =>
   noticing_s + deciding_s + approval_s + muster_s;
 
-const listObservations = (operation: Operation, { placements }: WatchRecords): readonly UsersObserved[] =>
-  [...placements.map(({ placement }) => summarizeUsers(placement)), ...listUsersObserved(operation)]
+function listObservations(operation: Operation, { placements }: WatchRecords): readonly UsersObserved[] {
+  const woken = listWokenWriterObservations(operation, placements);
+  // The reconciler keeps too little of what it observed to tell a woken writer from none.
+  const isReplaced = ({ at, writer }: UsersObserved): boolean =>
+    writer === null && woken.some((observation) => isWithinInterval(observation.at, at));
+  const watched = placements
+    .filter(({ placement }) => !woken.some(({ at }) => at === placement.at))
+    .map(({ placement }) => summarizeUsers(placement));
+  return [...watched, ...woken, ...listUsersObserved(operation).filter((observation) => !isReplaced(observation))]
     .filter(({ canWrite }) => canWrite !== 'unknown')
     .toSorted(byTime);
+}
+
+const isWithinInterval = (from: string, at: string): boolean =>
+  at >= from && Date.parse(at) - Date.parse(from) <= OBSERVATION_INTERVAL_MS;
 
 /** Returns when the outage began that this move ends. Undefined if it is not known, or if there is none yet. */
 export function findOutageStart(

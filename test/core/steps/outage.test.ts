@@ -111,6 +111,41 @@ test('the start of an outage is known although every record that is read is youn
   expect(measureOutage(moved(200), { placements })).toMatchObject({ bound: 'seen', since: '2026-11-20T23:12:00.000Z' });
 });
 
+describe('home answers while its writer is failed over', () => {
+  /** The call is at 88 s, and the outage counts until 322 s. The watch finds `scene` from 210 s on. */
+  const estimate_s = (atCall: Scene, scene: Scene): number => {
+    const moving = { writer: null, dns: [STANDBY], takesRemoteWrites: true };
+    const operation = moved(0, (streams) => {
+      const act = { kind: 'move-writer', method: 'failover', globalCluster: 'shop', target: 'west' } as const;
+      streams.start('promote-database').op('step-acting', { step: 'promote-database', act }).pass(150);
+      streams.op('users-observed', { ...summarizeUsers(placementOf(moving)), at: streams.now }).pass(90);
+      streams.done('promote-database', 'the writer is in us-west-2');
+    });
+    const placements = watched(
+      { seconds: -90 },
+      { home: 'lost', seconds: -30 },
+      { ...atCall, seconds: 60 },
+      { ...moving, home: 'lost', seconds: 150 },
+      ...[210, 270].map((seconds) => ({ ...moving, ...scene, seconds })),
+    );
+    const outage = measureOutage(operation, { placements });
+    if (outage?.bound !== 'seen') throw new Error('it was estimated');
+    return totalOutage_s(outage);
+  };
+  const lost: Scene = { home: 'lost' };
+
+  test('the time in which users reach a writer that Aurora could not fence is no downtime', () => {
+    expect(estimate_s(lost, lost) - estimate_s(lost, {})).toBe(322 - 210);
+  });
+  test.each<[string, Scene, Scene]>([
+    ['Aurora could fence the writer', { home: 'failing' }, {}],
+    ['the standby’s tasks do not reach it', lost, { takesRemoteWrites: false }],
+    ['the standby shows a page', lost, { standby: 'page' }],
+  ])('it is downtime if %s', (_, atCall, scene) => {
+    expect(estimate_s(atCall, scene)).toBe(estimate_s(lost, lost));
+  });
+});
+
 test('a planned move from a home that fails users begins with the first look, not with the switchover', () => {
   const probes = [
     { part: 'controlPlane', what: 'RDS', result: 'ok', detail: '' },
