@@ -5,7 +5,7 @@ import { formatRefusal, isRefusal, type Refusal, refuse } from '../../core/base/
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
 import type { VetoPoll } from '../../core/engine/armed.ts';
-import { escapeProse, section } from '../../core/engine/format/block-kit.ts';
+import { escapeProse, sections } from '../../core/engine/format/block-kit.ts';
 import { prefixIfDrill } from '../../core/engine/format/text.ts';
 import { CONFIRMATION_FIELDS } from '../../core/plan/approval.ts';
 import {
@@ -95,17 +95,22 @@ async function confirmVote(context: RequestContext, payload: SlackPayload, incom
   await context.slack.respond(responseUrl ?? '', operation === undefined ? text : prefixIfDrill(operation.plan, text));
 }
 
-/** A dialog closes, unless it has to name the operations that go on. */
+/** Enough for thirty members that each have a reason of their own. */
+const MAX_RECEIPT_SECTIONS = 5;
+
+/** A dialog closes, unless it has to name the operations that the vote did not reach. */
 async function confirmGroupVote(
   { slack, terminal }: RequestContext,
   payload: SlackPayload,
   { receipt, isPartial }: { readonly receipt: string; readonly isPartial: boolean },
 ): Promise<SubmissionResponse> {
   const text = escapeProse(receipt);
-  if (payload.kind === 'command' || terminal !== undefined)
-    await slack.respond(payload.kind === 'command' ? payload.responseUrl : '', text);
-  else if (isPartial)
-    return { response_action: 'update', view: modalView('receipt', {}, 'Some go on', [section(text)]) };
+  if (payload.kind === 'submission' && terminal === undefined) {
+    const blocks = sections('', text.split('\n'), MAX_RECEIPT_SECTIONS);
+    return isPartial ? { response_action: 'update', view: modalView('receipt', {}, 'Not for all', blocks) } : null;
+  }
+  if (payload.kind === 'command' || terminal !== undefined || isPartial)
+    await slack.respond(payload.kind === 'submission' ? '' : (payload.responseUrl ?? ''), text);
   return null;
 }
 

@@ -167,10 +167,13 @@ export async function retry(person: Person): Promise<void> {
 
 /** The confirmation that a press of Retry has opened. The step may have ended, or been decided, meanwhile. */
 export async function confirmRetry(person: Person): Promise<void> {
+  // A Retry for a group names the members that it did not count for.
+  const isReceipt = (view: View): boolean => view.content['callback_id'] === 'receipt';
   const isTooLate = (view: View): boolean => refuses('nothing-to-decide')(view) || refuses('already-decided')(view);
   const view = await person.waitForModal((one) => confirms('retry')(one) || isTooLate(one), { timeout_s: 60 });
   const seen = isTooLate(view) ? undefined : await person.submit();
-  if (seen === undefined || (seen.kind === 'modal' && isTooLate(seen.view))) await person.dismiss();
+  if (seen === undefined || (seen.kind === 'modal' && (isTooLate(seen.view) || isReceipt(seen.view))))
+    await person.dismiss();
   else if (seen.kind !== 'closed') throw new Error(`not retried: ${JSON.stringify(seen)}`);
 }
 

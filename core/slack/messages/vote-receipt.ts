@@ -1,6 +1,6 @@
 import type { VoteChoice } from '../../engine/ledger.ts';
 
-const VOTE_LABELS = {
+export const VOTE_LABELS = {
   approve: 'approval',
   'approve-alone': 'decision to go on alone',
   armed: 'vote',

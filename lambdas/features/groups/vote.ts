@@ -1,5 +1,5 @@
 import { canonicalJson } from '../../../core/base/canonical.ts';
-import { type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
 import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
@@ -10,7 +10,7 @@ import { renderGroupConfirmation } from '../../../core/features/groups/group-mod
 import { listHeld } from '../../../core/features/groups/state.ts';
 import { isConfirmedChoice, isStepChoice } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
-import { formatVoteReceipt } from '../../../core/slack/messages/vote-receipt.ts';
+import { formatVoteReceipt, VOTE_LABELS } from '../../../core/slack/messages/vote-receipt.ts';
 import { digest } from '../../base/digest.ts';
 import { loadNewestOperations } from '../../engine/groups.ts';
 import type { ButtonPress } from '../../slack/approve/confirmation.ts';
@@ -77,6 +77,35 @@ export async function renderGroupVoteModal(context: RequestContext, press: Butto
 
 const refuseNoQuestion = (group: string): Refusal => refuse('group-asks-nothing', { group });
 
+interface MemberResult {
+  readonly application: string;
+  /** Undefined if the vote counts. */
+  readonly refusal: Refusal | undefined;
+}
+
+/** Returns why a vote does not count for a member that has stopped asking, unless this person's vote is already there. */
+function explainClosed({ config }: RequestContext, incoming: IncomingVote, question: Question): MemberResult {
+  const { member, round, nonce } = question;
+  const { application } = member;
+  const hasVoted = member.rounds[round - 1]?.votes.some(
+    ({ slackUser, choice }) => slackUser === incoming.slackUser && choice === incoming.choice,
+  );
+  if (hasVoted) return { application, refusal: undefined };
+  const verdict = evaluateVote(createBallot(config, member), { ...incoming, round, nonce }, new Date().toISOString());
+  return { application, refusal: verdict.accepted ? refuse('request-outdated') : verdict.refusal };
+}
+
+/** Returns a line for each reason, with the members that it holds for. */
+function formatRefused(label: string, results: readonly MemberResult[]): readonly string[] {
+  const refused = results.flatMap(({ application, refusal }) =>
+    refusal === undefined ? [] : [{ application, why: formatRefusal(refusal) }],
+  );
+  return [...new Set(refused.map(({ why }) => why))].map((why) => {
+    const names = refused.filter((entry) => entry.why === why).map(({ application }) => application);
+    return `Your ${label} did not count for ${formatList(names, 30)}. ${why}`;
+  });
+}
+
 /**
  * Records one ordinary vote for each operation that a vote on a group is about. Returns the answer for the person, or
  * why the vote counts nowhere. A repetition adds the votes that are missing.
@@ -90,13 +119,14 @@ export async function recordGroupVote(
   const name = findGroupName(context.config, target) ?? target;
   const selected = await selectQuestions(context, incoming, name);
   if ('code' in selected) return selected;
-  const { questions, hash, members } = selected;
+  const { questions, closed = [], hash, members } = selected;
   let verification: ReturnType<VerifyVoter> | undefined;
   const verifyOnce: VerifyVoter = (...voter) => (verification ??= verifyVoter(...voter));
-  const results = await finishAll(questions, async ({ member, round, nonce }) => {
+  const recorded = await finishAll(questions, async ({ member, round, nonce }) => {
     const vote = { ...incoming, operation: member.id, round, nonce, step: getStep(choice), groupHash: hash };
     return { application: member.application, refusal: await recordVote(context, vote, verifyOnce) };
   });
+  const results = [...recorded, ...closed.map((question) => explainClosed(context, incoming, question))];
   const listNames = (code: string | undefined): readonly string[] =>
     results.filter(({ refusal }) => refusal?.code === code).map(({ application }) => application);
   const [counted, late] = [listNames(undefined), listNames('past-no-return')];
@@ -112,7 +142,12 @@ export async function recordGroupVote(
     const rest = ` It does not stop ${formatList(names, 30)}. \`/dr abort ${name}\` stops what is before its point of no return.`;
     return { receipt: `${formatVoteReceipt(incoming)}${names.length === 0 ? '' : rest}`, isPartial: names.length > 0 };
   }
-  if (choice !== 'abort') return { receipt: formatVoteReceipt(incoming), isPartial: false };
+  if (choice !== 'abort') {
+    const refused = formatRefused(VOTE_LABELS[choice], results);
+    if (refused.length === 0) return { receipt: formatVoteReceipt(incoming), isPartial: false };
+    const rest = `It counts for ${formatList(counted, 30)}. \`/dr watch ${target}\` shows what follows.`;
+    return { receipt: [...refused, rest].join('\n'), isPartial: true };
+  }
   const receipt = [
     `Muster is aborting ${formatCount(counted.length, 'operation')} of the group ${name}: ${formatList(counted, 30)}.`,
     ...(late.length === 0 ? [] : [`Past the point of no return, so they go on: ${late.join(', ')}.`]),
@@ -124,6 +159,8 @@ export async function recordGroupVote(
 interface Selection {
   readonly members: readonly Operation[];
   readonly questions: readonly Question[];
+  /** The dialog showed them, but they have stopped asking since. They get no vote. */
+  readonly closed?: readonly Question[];
   readonly hash?: string;
 }
 
@@ -155,13 +192,11 @@ async function selectQuestions(
   // A wrong region must not approve the plans that ask for none.
   const plans = open.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
   const missing = plans.map((plan) => checkRequiredInputs(plan, incoming)).find(Boolean);
+  if (missing !== undefined) return missing;
+  if (asked.length === 0) return refuseNoQuestion(name);
   // If nothing is open any more, one member says why.
-  return (
-    missing ??
-    (asked.length === 0
-      ? refuseNoQuestion(name)
-      : { members, questions: open.length > 0 ? open : asked.slice(0, 1), hash })
-  );
+  const questions = open.length > 0 ? open : asked.slice(0, 1);
+  return { members, questions, closed: shown.filter((question) => !questions.includes(question)), hash };
 }
 
 /** An abort by the group's name also stops a promote that was requested for one of its applications alone. */
