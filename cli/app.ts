@@ -1,9 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { App } from 'aws-cdk-lib';
 import type { Config } from '../core/base/config/schema.ts';
 import { InvalidConfigError } from '../infra/config-file.ts';
-import { findTemplateLimitProblem } from '../infra/limits.ts';
+import { listLimitProblems, NO_CDK_RESOURCE_LIMIT } from '../infra/limits.ts';
 import { createMusterApp } from '../infra/muster-app.ts';
 import { ensureBuilt } from './built.ts';
 import { readConfig } from './config-file.ts';
@@ -19,7 +18,8 @@ exit status: 0 described, 1 CloudFormation would refuse it, 2 wrong usage`;
 /** CDK says where it reads the description; by hand it is written into the folder that CDK itself would choose. */
 function createApp(config: Config): App {
   try {
-    return createMusterApp(config, { outdir: process.env['CDK_OUTDIR'] ?? 'cdk.out' }).app;
+    return createMusterApp(config, { outdir: process.env['CDK_OUTDIR'] ?? 'cdk.out', context: NO_CDK_RESOURCE_LIMIT })
+      .app;
   } catch (error) {
     // A flag of cdk deploy with a value that its key cannot have.
     if (error instanceof InvalidConfigError) throw new UsageError(error.message);
@@ -43,10 +43,7 @@ export function appCommand(args: readonly string[]): Promise<number> {
     const config = await readConfig(values.config);
     await ensureBuilt('wire');
     const { stacks } = createApp(config).synth();
-    const limitProblems = stacks.flatMap(
-      ({ stackName, templateFullPath }) =>
-        findTemplateLimitProblem(stackName, readFileSync(templateFullPath, 'utf8')) ?? [],
-    );
+    const limitProblems = listLimitProblems(stacks);
     for (const why of limitProblems) console.error(`muster app: ${why}`);
     return limitProblems.length === 0 ? 0 : 1;
   });

@@ -15,7 +15,7 @@ const USAGE = `usage: muster package [--out DIR] [--config muster.yaml] [--deplo
   --deploy-during-operation OPERATION
                     deploys although this operation is running
 
-exit status: 0 written, 2 wrong usage`;
+exit status: 0 written, 2 wrong usage or too many applications for one deployment`;
 
 export function packageCommand(args: readonly string[]): Promise<number> {
   return withUsage('package', USAGE, async () => {

@@ -5,6 +5,7 @@ import {
   REGIONS,
 } from '../core/base/config/regions.ts';
 import { findNearest } from '../core/base/nearest.ts';
+import { TemplateLimitError } from '../infra/limits.ts';
 
 /** A problem that the person can fix, in one sentence. `todo` says how, if the command's options do not. */
 export class UsageError extends Error {
@@ -40,7 +41,7 @@ function printUsageError(command: string, usage: string, why: string, todo: stri
 
 /** `parseArgs` of node throws plain TypeErrors with a code; whatever is wrong with a file, the system names it by one. */
 function describeUserError(error: unknown): string | undefined {
-  if (error instanceof UsageError) return error.message;
+  if (error instanceof UsageError || error instanceof TemplateLimitError) return error.message;
   const { code, message, path } = (error ?? {}) as { code?: unknown; message?: string; path?: string };
   if (typeof code !== 'string') return undefined;
   // The error has no path if the file was opened before it was read.

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+
 /** CloudFormation user guide, "Understand CloudFormation quotas". */
 const MAX_RESOURCES = 500;
 const MAX_BYTES = 1_000_000;
@@ -12,6 +14,31 @@ interface TemplateResource {
   };
 }
 type Resources = Readonly<Record<string, TemplateResource>>;
+
+/** Context for an app whose stacks are checked here. CDK's own count would throw first, and names no next action. */
+export const NO_CDK_RESOURCE_LIMIT = { '@aws-cdk/core:stackResourceLimit': 0 };
+
+/** `muster.yaml` describes more than one deployment takes. Each line names a limit and what to do. */
+export class TemplateLimitError extends Error {
+  override readonly name = 'TemplateLimitError';
+}
+
+interface SynthesizedStack {
+  readonly stackName: string;
+  readonly templateFullPath: string;
+}
+
+export const listLimitProblems = (stacks: readonly SynthesizedStack[]): readonly string[] =>
+  stacks.flatMap(
+    ({ stackName, templateFullPath }) =>
+      findTemplateLimitProblem(stackName, readFileSync(templateFullPath, 'utf8')) ?? [],
+  );
+
+/** Throws TemplateLimitError. */
+export function requireWithinLimits(stacks: readonly SynthesizedStack[]): void {
+  const problems = listLimitProblems(stacks);
+  if (problems.length > 0) throw new TemplateLimitError(problems.join('\n'));
+}
 
 /** Returns why CloudFormation or IAM would refuse a stack, or undefined if the stack is within the limits. */
 export function findTemplateLimitProblem(stack: string, template: string): string | undefined {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { CfnParameter, DefaultStackSynthesizer, type IReusableStackSynthesizer, type Stack } from 'aws-cdk-lib';
 import { AssetManifestArtifact, type CloudAssembly } from 'aws-cdk-lib/cx-api';
 import type { Config } from '../../core/base/config/schema.ts';
-import { findTemplateLimitProblem } from '../limits.ts';
+import { NO_CDK_RESOURCE_LIMIT, requireWithinLimits } from '../limits.ts';
 import { createMusterApp, listStacks } from '../muster-app.ts';
 import { packagePath } from '../package-path.ts';
 import { createZip } from './zip.ts';
@@ -25,7 +25,7 @@ export interface PackagedStack {
   readonly bucketParameters: readonly string[];
 }
 
-/** A deployment as files that need neither Muster nor CDK. Throws Error where CloudFormation would refuse it. */
+/** A deployment as files that need neither Muster nor CDK. Throws TemplateLimitError where CloudFormation would refuse it. */
 export function writePackage(
   config: Config,
   out: string,
@@ -35,7 +35,7 @@ export function writePackage(
   try {
     const musterApp = createMusterApp(config, {
       outdir,
-      context,
+      context: { ...NO_CDK_RESOURCE_LIMIT, ...context },
       defaultStackSynthesizer: new DefaultStackSynthesizer({
         fileAssetsBucketName: `\${${BUCKET_PARAMETER}}`,
         generateBootstrapVersionRule: false,
@@ -51,6 +51,8 @@ export function writePackage(
     for (const stack of stacks.filter((candidate) => stacksWithCode.has(candidate)))
       new CfnParameter(stack, BUCKET_PARAMETER, { type: 'String', description: 'Has the archives of the folder code' });
     const assembly = musterApp.app.synth();
+    // Before anything is removed, so that a refusal leaves the last package whole.
+    requireWithinLimits(assembly.stacks);
     for (const folder of ['templates', 'code']) {
       rmSync(join(out, folder), { recursive: true, force: true });
       mkdirSync(join(out, folder), { recursive: true });
@@ -73,8 +75,6 @@ function writeStack(
   out: string,
 ): PackagedStack {
   const template = readFileSync(assembly.getStackArtifact(stack.artifactId).templateFullPath, 'utf8');
-  const limitProblem = findTemplateLimitProblem(stack.stackName, template);
-  if (limitProblem !== undefined) throw new Error(limitProblem);
   const file = `templates/${stack.artifactId}.json`;
   writeFileSync(join(out, file), template);
   const foreignAccount = config.account !== stack.account && /^\d{12}$/.test(stack.account) && stack.account;

@@ -1,11 +1,17 @@
-import { App, Stack } from 'aws-cdk-lib';
+import { App, CfnResource, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { withUsage } from '../../cli/usage.ts';
 import { createRole } from '../../infra/constructs/policy.ts';
 import { arn } from '../../infra/deployment-target.ts';
 import type { Grant } from '../../infra/grants/grant.ts';
-import { findTemplateLimitProblem, shortenTemplate } from '../../infra/limits.ts';
+import {
+  findTemplateLimitProblem,
+  NO_CDK_RESOURCE_LIMIT,
+  requireWithinLimits,
+  shortenTemplate,
+} from '../../infra/limits.ts';
 
 describe('synth refuses templates that CloudFormation would refuse', () => {
   const template = (count: number, size = 1): string =>
@@ -19,6 +25,24 @@ describe('synth refuses templates that CloudFormation would refuse', () => {
     if (words === undefined) expect(said).toBeUndefined();
     else expect(said).toMatch(words);
   });
+});
+
+test.each([
+  [501, 1, 'has 501 resources, and CloudFormation takes 500'],
+  [1, 1_000_000, 'bytes long, and CloudFormation takes 1000000'],
+])('%i resources of %i bytes are wrong usage, with the limit and the next action', async (count, size, limit) => {
+  const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
+  onTestFinished(() => printed.mockRestore());
+  const app = new App({ context: NO_CDK_RESOURCE_LIMIT, stackTraces: false, treeMetadata: false });
+  const stack = new Stack(app, 'muster');
+  for (let nth = 0; nth < count; nth += 1)
+    new CfnResource(stack, `Part${nth}`, { type: 'Custom::Part', properties: { Text: 'x'.repeat(size) } });
+  const status = await withUsage('package', '', async () => {
+    requireWithinLimits(app.synth().stacks);
+    return 0;
+  });
+  expect(status).toBe(2);
+  expect(printed.mock.calls.join('\n')).toMatch(new RegExp(`${limit}: describe fewer applications.*another Muster`));
 });
 
 /** IAM user guide, "IAM and AWS STS quotas". */
