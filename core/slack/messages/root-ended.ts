@@ -113,7 +113,7 @@ const formatToDoList = (items: readonly string[]): readonly string[] =>
     : [TO_DO_HEADING, ...items.map((item, index) => `${index + 1}. ${item}`)];
 
 /** Returns what Muster could not do or does not do, most dangerous first. */
-function listToDos(operation: Operation, { report }: Ended, { deployment }: Config): readonly string[] {
+function listToDos(operation: Operation, { at, report }: Ended, { deployment }: Config): readonly string[] {
   const { plan, undone } = operation;
   // What the guard holds back is not for people to do. Muster calls them if it lasts.
   const failedRollbacks = undone?.left.filter((adjustment) => !isRefusedByGuard(adjustment)) ?? [];
@@ -143,7 +143,12 @@ function listToDos(operation: Operation, { report }: Ended, { deployment }: Conf
       ? [`Restore ${failedRollbacks.length - 2} more resources. The thread names them.`]
       : []),
     ...notes.slice(0, 2).map((note) => withFullStop(capitalize(firstSentence(note, 200)))),
-    ...(notes.length > 2 ? [`Read ${notes.length - 2} more in the report in the thread.`] : []),
+    // Only the event of the end has them. The report's document does not.
+    ...(notes.length > 2
+      ? [
+          `Read ${notes.length - 2} more under \`toDo\` in the output of \`npx muster ledger export --since ${at.slice(0, 10)}\`.`,
+        ]
+      : []),
     ...format('code', 'snapshot', 'pin'),
   ];
   const [noStandby] = format('standby');
