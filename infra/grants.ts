@@ -211,7 +211,8 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowDescribeExecutions(deployment),
     ...allowInvoke(deployment, 'notify', 'readiness'),
   ],
-  // The watch checks applications from outside, records news and notifies people. It cannot start an operation or vote.
+  // The watch checks applications from outside, records news and notifies people. It cannot vote. It may ask
+  // `command` for a promote only if an application is armed.
   watch: (deployment, ownArns) => [
     ...allowReadSecrets(ownArns, 'botToken'),
     ...allowLedger(deployment, ownArns, ['app', 'watch', 'placement', ...OPERATION_STREAMS], ['watch', 'placement']),

@@ -5,7 +5,7 @@ import { findSharingWarnings } from './shared-warnings.ts';
 /** Settings that are valid but surprise people during a move. Every command that reads `muster.yaml` shows them. */
 export const findConfigWarnings = (config: Config): readonly Contradiction[] => [
   ...Object.entries(config.applications).flatMap(([name, app]) =>
-    warnOfZeroCapacity(app).map((warning) => ({
+    [...warnOfZeroCapacity(app), ...warnOfIneffectiveArming(app)].map((warning) => ({
       ...warning,
       path: ['applications', name, ...warning.path],
     })),
@@ -22,6 +22,13 @@ function warnOfDeletionQuorum({ people, approvals, applications }: Config): Cont
   if (!canDelete || rule.requesterCounts || rule.people < approvers) return [];
   const fix = `the request of an approver does not count here, and ${approvers} of the people listed may approve. So no approver can ask for a failback that deletes home's stale database: name one more`;
   return [{ path: ['approvals', 'delete', 'people'], value: rule.people, fix }];
+}
+
+/** Muster never makes a move by itself that leaves the old writer running. */
+function warnOfIneffectiveArming(app: ApplicationConfig): Contradiction[] {
+  if (app.armed === undefined || getDatabaseRules(app).plannedFence !== 'everything') return [];
+  const fix = "it has no effect: AWS leaves home's database writable, so every promote waits for people. Remove it";
+  return [{ path: ['armed'], value: app.armed, fix }];
 }
 
 /** A promote sets the active capacity, so it would stop the tasks that the standby has. */

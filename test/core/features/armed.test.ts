@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
+import { findConfigWarnings } from '../../../core/config/warnings.ts';
 import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
 import { findVetoWindow, MUSTER } from '../../../core/engine/armed.ts';
 import { hasQuorum } from '../../../core/engine/gate.ts';
@@ -279,6 +280,14 @@ describe('the permission', () => {
     [/armed.*first wave of the group all/s, (raw) => Object.assign(raw, { groups: { all: [['blog'], ['shop']] } })],
   ])('is refused with %s', (message, change) => {
     expect(() => armedConfig(change)).toThrow(message);
+  });
+
+  test('has no effect with a read replica, and a warning says so', () => {
+    const replica = armedConfig(inShop({ database: { kind: 'rds-replica', home: 'shop-a', standby: 'shop-b' } }));
+    expect(findConfigWarnings(replica)).toMatchObject([
+      { path: ['applications', 'shop', 'armed'], fix: expect.stringContaining('waits for people') },
+    ]);
+    expect(findConfigWarnings(CONFIG)).toEqual([]);
   });
 
   test('doctor shows it, and warns of a limit below 240 s', async () => {
