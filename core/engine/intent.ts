@@ -1,9 +1,11 @@
 import { getMoveRules } from '../data/kinds.ts';
 import { deriveIntent, type Intent } from '../plan/intent.ts';
 import { isMove } from '../plan/plan.ts';
+import { findInterruption_s, MIN_INTERRUPTION_S } from './folds/interruption.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { LedgerEvent } from './ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
+import { secondsSince } from './waiting.ts';
 
 /** Returns the intent that the newest approval recorded. Ledgers before version 4 have none, so it comes from the plan. */
 export const getIntent = (operation: Operation): Intent =>
@@ -110,6 +112,16 @@ export function isHomeNeeded(operation: Operation): boolean {
   const isAtHome =
     decidingStep === 'switch-traffic' || (database?.movement === 'settled' && database.writer === plan.from);
   return isAtHome && (movingStep.status === 'paused' || getCurrentRound(operation)?.decision === undefined);
+}
+
+/**
+ * Returns whether a writer in the region that is left can only be the old one, which this move is about to replace. After
+ * an interruption, or long after the writer has moved, people may have brought it back. Pure.
+ */
+export function isReplacingWriter(operation: Operation, now: string): boolean {
+  if (operation.ended !== undefined || isHomeNeeded(operation)) return false;
+  const sinceMove_s = secondsSince(operation.steps.get('promote-database')?.endedAt, Date.parse(now));
+  return sinceMove_s < MIN_INTERRUPTION_S && findInterruption_s(operation, now) === undefined;
 }
 
 /** Returns whether the fence that stands since the newest irreversible call was already lifted. Pure. */

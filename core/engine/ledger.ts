@@ -161,6 +161,8 @@ export interface EventData {
     readonly canSkip?: true;
     /** An earlier wave of its group does not serve users. Skip ends only that wait. */
     readonly isOfWave?: true;
+    /** The operation stood still for long. Retry says that no one has moved the application meanwhile. */
+    readonly isAfterInterruption?: true;
     /** `why` is a team's own question. Retry confirms it, and ends the step. */
     readonly isQuestion?: true;
     /** What to run before Retry, to copy from the thread. */

@@ -3,6 +3,7 @@ import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import { type Abort, foldAbort, type NoReturn } from './abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, refenceAfterNoReturn } from './folds/home.ts';
+import { type Activity, foldActivity } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
 import { foldRequest, type OperationRequest, readRequest } from './folds/request.ts';
 import { type ApprovalRound, foldRounds, foldVote } from './folds/rounds.ts';
@@ -45,6 +46,8 @@ export interface Operation extends CurrentPlan {
   readonly users: readonly UsersObserved[];
   /** A region that did not answer in the last observation while the move was planned. */
   readonly lostRegion?: LostRegion | undefined;
+  /** Undefined while it is only a draft. */
+  readonly activity?: Activity;
   /** Undefined if nothing was rolled back yet. */
   readonly undone: (EventData['operation-undone'] & { readonly at: string }) | undefined;
   /** The reconciler's last count of the operations that run at the same time, including this one. */
@@ -112,6 +115,7 @@ export function foldOperation(
 }
 
 function applyEvent(state: FoldState, event: LedgerEvent): void {
+  state.activity = foldActivity(event, state);
   state.request = foldRequest(event, state.request);
   state.rounds = foldRounds(event, state.rounds, state);
   state.home = foldHome(event, state.home);

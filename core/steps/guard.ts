@@ -2,7 +2,7 @@ import type { FailedAdjustment } from '../aws/changes.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasTrafficPropagated } from '../engine/fence/lift.ts';
 import { hasReachedGoal } from '../engine/goal-state.ts';
-import { getIntent, hasMoved, isHomeNeeded, isMoving } from '../engine/intent.ts';
+import { getIntent, hasMoved, isMoving, isReplacingWriter } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import {
   canWrite,
@@ -134,13 +134,13 @@ function checkStoppedInOtherRegion(
   return isFenced ? undefined : refuse('unobserved', `Muster cannot see whether it runs in ${otherRegion}`);
 }
 
-/** A fence may close a region that has users. It may close one that has the writer only while its move runs. */
-function checkFence(holder: Operation, region: string, { writer }: Placement): GuardRefusal | undefined {
+/** A fence may close a region that has users. It may close one that has the writer only while its move replaces that writer. */
+function checkFence(holder: Operation, region: string, { at, writer }: Placement): GuardRefusal | undefined {
   const { fenced } = getIntent(holder);
   if (fenced.region !== region || fenced.parts !== 'everything') {
     return refuse('users-there', `no one has approved a fence of ${region}`);
   }
-  if (writer === undefined || (holder.ended === undefined && !isHomeNeeded(holder))) return undefined;
+  if (writer === undefined || isReplacingWriter(holder, at)) return undefined;
   // A stale writer that wakes up takes writes that are lost. So a silent API does not hold up the fence of a finished move.
   if (!writer.known) return hasReachedGoal(holder, 'promote-database') ? undefined : WRITER_UNKNOWN;
   return writer.value.region === region ? refuse('writer-there', `the writer may be in ${region}`) : undefined;

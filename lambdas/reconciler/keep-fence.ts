@@ -10,7 +10,7 @@ import {
 } from '../../core/engine/fence/decide.ts';
 import { createLiftByTraffic, type FenceLift, findLiftByWriter } from '../../core/engine/fence/lift.ts';
 import type { FenceState } from '../../core/engine/fence/observation.ts';
-import { findFenceHolder, isFenceLifted, isHomeNeeded } from '../../core/engine/intent.ts';
+import { findFenceHolder, isFenceLifted, isHomeNeeded, isReplacingWriter } from '../../core/engine/intent.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
@@ -57,7 +57,8 @@ export async function enforceFence(
   if (fenceLift !== undefined) return recordLiftAndRestore(fenceLift, operation, history, deps, guard);
   // An operation holds a fence only while its call that moves the application stands.
   if (operation !== holder) return;
-  if (canEnd && decision.changes.length > 0 && (await isWriterDisputed(app, await guard.observe()))) return;
+  const mayBeMovedBack = canEnd || !isReplacingWriter(operation, new Date(deps.now_ms).toISOString());
+  if (mayBeMovedBack && decision.changes.length > 0 && (await isWriterDisputed(app, await guard.observe()))) return;
   const check = () => guard.check({ kind: 'fence', region: operation.plan.from, holder });
   const refusal = await applyFenceChanges(decision.changes, operation, scope, check, deps);
   if (refusal === undefined) await recordFenceState(operation, decision, deps);

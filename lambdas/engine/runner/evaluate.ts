@@ -1,5 +1,6 @@
 import type { Act } from '../../../core/aws/acts.ts';
 import { assertNever } from '../../../core/base/refusals.ts';
+import { MIN_INTERRUPTION_S } from '../../../core/engine/folds/interruption.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import { isOutageLimitExceeded } from '../../../core/engine/outage-limit.ts';
@@ -9,7 +10,8 @@ import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type Attempt, createStepContext, findAccessBlocker, giveUp } from './attempt.ts';
-import { appendUnlessEnded, finishStep, repeatIn, STOP } from './entries.ts';
+import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP } from './entries.ts';
+import { pauseIfInterrupted } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { withdrawIneffectiveCall, withdrawNoReturn } from './no-return.ts';
 import { observeAndDecide, type StepEvaluation } from './observe.ts';
@@ -40,6 +42,8 @@ export async function evaluateStep<Observation, Action, Data>(
   if (configured === undefined) throw new Error(`muster.yaml no longer has the application ${operation.application}`);
   // The plan that people approved used the same rule.
   const description = step.definition.describe(operation.plan, configured);
+  const interruption = description.applies ? await pauseIfInterrupted(attempt) : undefined;
+  if (interruption !== undefined) return interruption;
   // The start is written in parallel with the first observation. The step does not act on that before the start is in
   // the ledger. Parallel steps append in turn while users wait, so an idle one writes it only to name the old region.
   const needsStart = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
@@ -60,7 +64,9 @@ export async function evaluateStep<Observation, Action, Data>(
     // Reading the error also counts that AWS throttled the call.
     const { text } = toCallFailure(error);
     const why = findReasonToGiveUp(attempt, context, () => `still not seen after ${formatElapsed(context)}: ${text}`);
-    return why === undefined ? repeatIn(nextPoll_s(context)) : giveUp(attempt, why);
+    if (why !== undefined) return giveUp(attempt, why);
+    await recordProgressIfSilent(attempt, context, text);
+    return repeatIn(nextPoll_s(context));
   }
   return applyDecision(attempt, context, evaluation);
 }
@@ -88,8 +94,9 @@ async function applyDecision<Observation, Action, Data>(
       return requestNewApproval(deps, operation, id, decision);
     case 'stop':
       return STOP;
-    case 'change':
-      if (isOverdue(attempt, context) && decision.changes.every((change) => wasTried(change, context.state))) {
+    case 'change': {
+      const isRepeat = decision.changes.every((change) => wasTried(change, context.state));
+      if (isRepeat && isOverdue(attempt, context)) {
         // The last check has just shown that the changes had no effect.
         for (const { act, closesAbort } of decision.changes) {
           if (closesAbort === true) await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect');
@@ -97,7 +104,13 @@ async function applyDecision<Observation, Action, Data>(
         const actsText = decision.changes.map(({ act }) => formatAct(act)).join('; ');
         return giveUp(attempt, `not finished after ${formatElapsed(context)} of trying: ${actsText}`);
       }
-      return performChanges(step, deps, context, decision.changes, (why, options) => giveUp(attempt, why, options));
+      const result = await performChanges(step, deps, context, decision.changes, (why, options) =>
+        giveUp(attempt, why, options),
+      );
+      if (isRepeat && result.status === 'again')
+        await recordProgressIfSilent(attempt, context, 'AWS has not carried out the change yet');
+      return result;
+    }
     default:
       return assertNever(decision);
   }
@@ -175,6 +188,19 @@ async function recordProgress<Observation, Action, Data>(
   if (secondsSince(since, now_ms) < interval_s) return false;
   await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data: { step: id, says } });
   return true;
+}
+
+/** A step that only fails or repeats its calls writes nothing else, which would look like an interruption. */
+async function recordProgressIfSilent<Observation, Action, Data>(
+  attempt: Attempt<Observation, Action, Data>,
+  context: StepContext,
+  says: string,
+): Promise<void> {
+  const { deps, operation, now_ms } = attempt;
+  if (secondsSince(operation.activity?.lastEventAt, now_ms) < MIN_INTERRUPTION_S / 2) return;
+  // This attempt may have written an event itself.
+  if ((await requireOperation(deps, operation.id)).size === operation.size)
+    await recordProgress(attempt, context, says);
 }
 
 /** Records that AWS accepted an act and gave it up. It then no longer prevents an abort. */

@@ -162,6 +162,8 @@ async function recheckPausedStep<Observation, Action, Data>(
   const description = step.definition.describe(operation.plan, configured);
   if (!description.applies) return finishStep(deps, operation, id, 'not-needed', description.why);
   const context = createStepContext(attempt, configured);
+  // What a region says of itself right after it wakes up must not end that pause.
+  if (context.state?.pause?.isAfterInterruption === true) return undefined;
   const isEarly = step.delaysUsers === true && !isPastLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isEarly) return undefined;
   try {

@@ -120,6 +120,12 @@ describe('a fence', () => {
     ]);
     expect(fence(cut, { ...AT_HOME, writer: null })).toBe('allowed');
   });
+  test('spares the writer’s region after an interruption, and long after the writer has moved', () => {
+    const interrupted = operationWith([...approvedBy(60), ended('preflight', 62), noReturn(80)], approvals);
+    const waitsLong = operationWith([...approvedBy(60), noReturn(80), ended('promote-database', 200)], approvals);
+    expect([fence(interrupted, AT_HOME), fence(waitsLong, AT_HOME)]).toEqual(['writer-there', 'writer-there']);
+    expect([fence(interrupted, AWAY), fence(waitsLong, AWAY)]).toEqual(['allowed', 'allowed']);
+  });
   test('needs no answer of RDS once the writer was seen to move', () => {
     const silent = { ...AWAY, writer: 'unknown' };
     expect([fence(forced, silent), fence(cut, silent)]).toEqual(['allowed', 'unobserved']);
