@@ -1,9 +1,12 @@
+import { getMoveRules } from '../../data/kinds.ts';
 import { type Claims, toUserClaims } from '../../engine/claims.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
 import { getCurrentUsers, listUsersObserved } from '../../engine/users.ts';
 import { isMove } from '../../plan/plan.ts';
 import { isOutage, type UsersObserved } from '../../plan/users.ts';
+import { promoteDatabase } from '../../steps/promote-database/definition.ts';
 
 /** A sentence about users, and the same as data. */
 export interface UsersStatement {
@@ -25,6 +28,30 @@ const toStatement = (users: Pick<UsersObserved, 'at' | 'canWrite' | 'regions'>):
   claims: toUserClaims(users),
 });
 
+const UNCERTAIN_USERS: UsersStatement = { sentence: 'Users may not be served.', claims: {} };
+
+/**
+ * Returns whether the observation may be wrong. It infers writes from health pages and from the writer that AWS names, and
+ * in two cases the tasks write elsewhere.
+ */
+function isInconclusive(operation: Operation, { at, canWrite, regions, writer }: UsersObserved): boolean {
+  const { home, noReturn, plan, steps } = operation;
+  const { changesEndpoint, oldSide } = getMoveRules(plan);
+  // After a detach, tasks keep the old endpoint until people replace it. Only `verify` shows that they have.
+  if (writer === plan.to && regions.includes(plan.to)) {
+    const isDetached = oldSide === 'stale' || getStepData(operation, promoteDatabase)?.standalone === true;
+    return changesEndpoint && isDetached && steps.get('verify')?.outcome !== 'done';
+  }
+  // A home that was lost has missed the order to stop writing. Once it is back, it may take writes until the writer has moved.
+  const promotion = steps.get('promote-database');
+  const isWriterMoving = writer === null && promotion !== undefined && at <= (promotion.endedAt ?? at);
+  if (canWrite !== 'none' || !isWriterMoving || noReturn === undefined) return false;
+  return home.observed !== undefined && home.observed.verdict !== 'lost' && wasHomeLost(operation, noReturn.at);
+}
+
+const wasHomeLost = ({ facts, home }: Operation, at: string): boolean =>
+  (home.states.findLast((state) => state.at <= at)?.is ?? facts.verdict) === 'lost';
+
 /** Returns what was last observed of the users. Undefined if the operation does not affect them, or has no observation. */
 export function describeUsers(operation: Operation): UsersStatement | undefined {
   const { ended, plan, steps } = operation;
@@ -45,6 +72,7 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
     return { sentence: `Users are sent to ${plan.to}. Muster checks whether they are served.`, claims: {} };
   }
   if (newest === undefined) return undefined;
+  if (isInconclusive(operation, newest)) return UNCERTAIN_USERS;
   if (newest.canWrite !== 'all' || getCurrentUsers(operation) !== undefined) return toStatement(newest);
   return {
     sentence: `Users were served at ${formatSlackTime(newest.at)}. The move interrupts their writes.`,
@@ -58,5 +86,5 @@ export function describeRemainingOutage(operation: Operation): UsersStatement | 
   const users = describeUsers(operation);
   if (users?.claims.users !== undefined) return observed.some(isOutage) ? users : undefined;
   const isInterrupted = users !== undefined && getCurrentUsers(operation) === undefined;
-  return isInterrupted ? { sentence: 'Users may not be served.', claims: {} } : undefined;
+  return isInterrupted || users === UNCERTAIN_USERS ? UNCERTAIN_USERS : undefined;
 }

@@ -4,9 +4,9 @@ import { readClaims } from '../../../core/engine/claims.ts';
 import { formatAbortLimit, formatPointOfNoReturn } from '../../../core/engine/format/text.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
-import { describeUsers } from '../../../core/slack/messages/users.ts';
+import { describeRemainingOutage, describeUsers } from '../../../core/slack/messages/users.ts';
 import { readable } from '../messages-text.ts';
-import { config, type Scene, Streams } from '../messages-world.ts';
+import { config, type Scene, Streams, underWay } from '../messages-world.ts';
 import { type Scene as Placed, placementOf, STANDBY } from '../placements.ts';
 
 /** Home serves its users, and people move them all the same. */
@@ -80,4 +80,30 @@ test('follows a home that comes back while people read, and is lost again', () =
   const gone = said('lost');
   expect(gone).toMatch(/\*Why:\* us-east-1 has not answered since .*\. Users are not served\./);
   expect(gone).not.toContain('again');
+});
+
+test('after a detach a health page does not show that users can write, since the endpoint has changed', () => {
+  const moved = observe(underWay().done('promote-database', 'moved'), { writer: STANDBY, dns: [STANDBY] });
+  const detached = (kind?: 'rds-replica') => {
+    const operation = moved.operation();
+    const database = { ...operation.plan.database, method: 'detach', ...(kind && { kind }) };
+    return { ...operation, plan: { ...operation.plan, database } } as typeof operation;
+  };
+  expect(sentenceOf(moved)).toBe('Users are served in us-west-2.');
+  expect(describeUsers(detached())).toEqual({ sentence: 'Users may not be served.', claims: {} });
+  expect(describeRemainingOutage(detached())?.sentence).toBe('Users may not be served.');
+  // A promoted replica keeps its endpoint.
+  expect(describeUsers(detached('rds-replica'))?.sentence).toBe('Users are served in us-west-2.');
+  moved.start('verify').done('verify', 'a write was served');
+  expect(describeUsers(detached())?.sentence).toBe('Users are served in us-west-2.');
+});
+
+test('a home that returns during the failover may take writes, so no outage is claimed', () => {
+  const moving = observe(underWay(), { home: 'lost', writer: null, dns: [STANDBY] });
+  expect(sentenceOf(moving)).toBe('Users are not served.');
+  moving.pass(30).op('home-observed', { verdict: 'healthy', says: 'HTTP 200' });
+  expect(describeUsers(moving.operation())).toEqual({ sentence: 'Users may not be served.', claims: {} });
+  expect(sentenceOf(moving.pass(30).done('promote-database', 'moved'))).toBe('Users may not be served.');
+  moving.pass(30).op('home-observed', { verdict: 'lost', says: 'no answer' });
+  expect(sentenceOf(moving)).toBe('Users are not served.');
 });
