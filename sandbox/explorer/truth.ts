@@ -1,5 +1,5 @@
 import type { AutoScalingGroupsType } from '@aws-sdk/client-auto-scaling';
-import { getHost } from '../../core/aws/alias.ts';
+import { getHost, listRecordNames } from '../../core/aws/alias.ts';
 import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { Service } from '../../simulator/aws/service.ts';
@@ -15,8 +15,10 @@ export interface Truth {
   /** The regions in which users' writes succeed, and those whose databases commit them. */
   readonly servedIn: readonly string[];
   readonly committedIn: readonly string[];
-  /** No user can write. */
+  /** No user of the application's first name can write. */
   readonly isDown: boolean;
+  /** Nor can those of its other names, which resolvers refresh at other times. */
+  readonly isDownOnAllNames: boolean;
   /** Every user can write. */
   readonly isWell: boolean;
   /** What users meet, for people. */
@@ -31,12 +33,14 @@ const ELSEWHERE = { served: false, region: 'no region', reason: 'no-application'
 export function readTruth(world: World, app: RunningApplication): Truth {
   const { application, config } = app;
   const at_ms = world.clock.now_ms();
-  const writes = config.verify.resolvers.map((resolver) => {
-    const { records } = world.route53.resolverAnswer(resolver, getHost(config), 'A', at_ms);
-    const address = records.find(({ type }) => type === 'A')?.data ?? '';
-    const region = application.regionOf(address, at_ms);
-    return region === undefined ? ELSEWHERE : application.write(region);
-  });
+  const writeThrough = (name: string) =>
+    config.verify.resolvers.map((resolver) => {
+      const { records } = world.route53.resolverAnswer(resolver, getHost(config, name), 'A', at_ms);
+      const address = records.find(({ type }) => type === 'A')?.data ?? '';
+      const region = application.regionOf(address, at_ms);
+      return region === undefined ? ELSEWHERE : application.write(region);
+    });
+  const [writes = [], ...otherWrites] = listRecordNames(config.traffic).map(writeThrough);
   const served = writes.filter((one) => one.served);
   const where = (works: (side: Side) => boolean): string[] =>
     SIDES.filter((side) => world.environment.regionServes(config[side]) && works(side)).map((side) => config[side]);
@@ -46,6 +50,7 @@ export function readTruth(world: World, app: RunningApplication): Truth {
     servedIn: served.map(({ region }) => region),
     committedIn: served.map(({ writer }) => writer),
     isDown: served.length === 0,
+    isDownOnAllNames: served.length === 0 && !otherWrites.flat().some((one) => one.served),
     isWell: served.length === writes.length,
     users: [...new Set(writes.map((one) => `${one.region} ${one.served ? 'ok' : one.reason}`))].sort().join(', '),
     writer: app.writerRegion(),

@@ -8,9 +8,12 @@ import { findApproval_ms, type Hooks, type Rule, SAMPLE_EVERY_MS, type Scene } f
 
 const SAMPLE_S = SAMPLE_EVERY_MS / 1000;
 
-function isFalse({ canWrite, regions }: NonNullable<Claims['users']>, { isDown, isWell, servedIn }: Truth): boolean {
+function isFalse(
+  { canWrite, regions }: NonNullable<Claims['users']>,
+  { isDownOnAllNames, isWell, servedIn }: Truth,
+): boolean {
   if (canWrite === 'none') return isWell;
-  if (canWrite === 'some') return isDown;
+  if (canWrite === 'some') return isDownOnAllNames;
   return !isWell || (regions.length > 0 && !regions.some((region) => servedIn.includes(region)));
 }
 
