@@ -1,9 +1,11 @@
 import type { Config } from '../../base/config/schema.ts';
-import { quoteText } from '../../engine/format/block-kit.ts';
+import { context, type Message, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
 import { formatMethod, formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage } from './decision.ts';
 import { findOpenApproval, formatPersonName, formatPersonNames, formatSoloOption, type Phase } from './state.ts';
+
+const DETAILS_HINT = 'Details are in the thread.';
 
 /**
  * Returns the text below the buttons: who asked and approved while people are asked, where the details are, and which
@@ -29,7 +31,26 @@ export function formatFooter(
   // When people are asked again, the last line is the longest anyway, and each line above it counts.
   return rounds.length > 1
     ? `${people.join(' ')}\n${identifiers} · details in the thread`
-    : `${people.join(' ')} Details are in the thread.\n${identifiers}`;
+    : `${people.join(' ')} ${DETAILS_HINT}\n${identifiers}`;
+}
+
+/** A foot up to the end of the plan's hash and round. */
+const FOOTER_START = /^[\s\S]* · plan `\w+`(?:, round \d+)?/;
+
+/**
+ * Returns the message with a note at its end. A request for a decision has no row to spare, so there the note takes the
+ * place of the foot's time and hint, and of an earlier note.
+ */
+export function withFootnote({ text, blocks }: Message, note: string): Message {
+  const isDecision = blocks.some(
+    (block) => block.type === 'actions' && block.elements.some(({ style }) => style === 'primary'),
+  );
+  const last = blocks.at(-1);
+  const footer = isDecision && last?.type === 'context' ? last.elements[0]?.text.match(FOOTER_START)?.[0] : undefined;
+  if (footer === undefined)
+    return { text, blocks: [...blocks.slice(0, SLACK_LIMITS.messageBlocks - 1), context(note)] };
+  const shortFooter = footer.replace(` ${DETAILS_HINT}`, '').replace('\n', ' ');
+  return { text, blocks: [...blocks.slice(0, -1), context(`${shortFooter} · ${note}`)] };
 }
 
 /** Returns the parts of it that a decision needs, for a notification. */

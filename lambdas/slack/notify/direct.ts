@@ -1,9 +1,10 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { listEligibleApprovers } from '../../../core/engine/approvals.ts';
 import { isArmedRequest } from '../../../core/engine/armed.ts';
-import { context, type Message } from '../../../core/engine/format/block-kit.ts';
+import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
+import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
 import { listPendingApprovers } from '../../../core/slack/messages/state.ts';
 import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
@@ -42,10 +43,11 @@ const DEFAULT_FIX =
   'unarchive it, invite Muster or let it post there, or name another channel in `slack.channel` of muster.yaml';
 
 /** The message of an operation with the reason why it is not in the channel. Beside buttons every line counts. */
-export function withChannelWarning({ text, blocks }: Message, { slack }: Config, fix: string = DEFAULT_FIX): Message {
-  const explanation = blocks.some(({ type }) => type === 'actions') ? '' : `, so it writes to people directly; ${fix}`;
-  const note = `:warning: Muster cannot write in <#${slack.channel}>${explanation}.`;
-  return { text, blocks: [...blocks.slice(0, 49), context(note)] };
+export function withChannelWarning(message: Message, { slack }: Config, fix: string = DEFAULT_FIX): Message {
+  const explanation = message.blocks.some(({ type }) => type === 'actions')
+    ? ''
+    : `, so it writes to people directly; ${fix}`;
+  return withFootnote(message, `:warning: Muster cannot write in <#${slack.channel}>${explanation}.`);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import { context, type Message } from '../../../core/engine/format/block-kit.ts';
+import type { Message } from '../../../core/engine/format/block-kit.ts';
 import { messageUrl } from '../../../core/engine/format/link.ts';
 import { hasReport } from '../../../core/engine/has-report.ts';
 import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
@@ -7,6 +7,7 @@ import { foldOperation, type Operation } from '../../../core/engine/operation.ts
 import { getOperationConfig } from '../../../core/engine/self-test.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { renderNotificationReply, renderRootMessage } from '../../../core/slack/messages/root.ts';
+import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
 import { findOpenApproval, getPhase } from '../../../core/slack/messages/state.ts';
 import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
 import { setLogContext } from '../../base/log.ts';
@@ -248,8 +249,7 @@ async function updateRoot(
   const updated = await sendWithFallback(message, (simplified) => deps.slack.update(messageRef, simplified));
   if (updated.ok) return messageRef;
   if (!isMessageGone(updated.failure)) throw new SlackRefusal('update the message', updated.failure);
-  const note = context(`Goes on from ${linkTo(messageRef)}, which can no longer be updated.`);
-  return await postRoot(deps, id, { text: message.text, blocks: [...message.blocks.slice(0, 49), note] }, messageRef);
+  return await postRoot(deps, id, withFootnote(message, `Replaces ${linkTo(messageRef)}.`), messageRef);
 }
 
 const linkTo = (messageRef: MessageRef): string => `<${messageUrl(messageRef)}|an earlier message>`;

@@ -5,6 +5,7 @@ import { createTerms } from '../../../core/engine/terms.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../core/slack/messages/confirm.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
+import { withFootnote } from '../../../core/slack/messages/root-footer.ts';
 import { hiddenButtons } from '../../../sandbox/rehearsal/invariants/people-are-called.ts';
 import { dialogFaults, messageFaults } from '../../../sandbox/rehearsal/invariants/short-decisions.ts';
 import type { Message, View } from '../../../simulator/slack/model.ts';
@@ -136,4 +137,32 @@ test('warnings that do not fit above the buttons are counted there, and the dial
   expect([...messageFaults(message), ...hiddenButtons(message)]).toEqual([]);
   expect(renderMessage(message)).toMatch(/Users cannot move until .* Approve shows \d more warnings?\./);
   expect(JSON.stringify(renderApprovalModal(operation, config, streams.now))).toContain('Writes to the old database');
+});
+
+test.each([
+  ['a request', new Streams().draft().request().ask(), 'Requested and approved by Ana Souza'],
+  [
+    'a pause',
+    new Streams()
+      .draft()
+      .request()
+      .ask()
+      .approve()
+      .start('preflight')
+      .op('step-paused', { step: 'preflight', why: 'a table is behind '.repeat(6), deadline: '2027', nonce: 'n' }),
+    'plan `',
+  ],
+])('notes below %s take no row of their own', (_, streams, kept) => {
+  const root = renderRootMessage(streams.operation(), config, streams.now);
+  const noted = withFootnote(
+    withFootnote(root, 'Replaces an earlier message.'),
+    ':warning: Muster cannot write in #incidents.',
+  );
+  const [before = '', after = ''] = [root, noted].map((one) =>
+    renderMessage({ ...one, files: [] } as unknown as Message),
+  );
+  const countRows = (text: string) => text.split('\n').reduce((sum, line) => sum + Math.ceil(line.length / 80), 0);
+  expect(countRows(after)).toBeLessThanOrEqual(countRows(before));
+  expect(after).toContain(kept);
+  expect(after).toMatch(/`promote-shop-.*Muster cannot write in #incidents\.$/);
 });
