@@ -173,7 +173,7 @@ export function formatLocations(operation: Operation): { readonly writer: string
 }
 
 /** Returns the steps that wait for a decision, the oldest pause first. So a step that pauses again holds up no other. */
-export const listPausedSteps = ({ steps }: Operation): readonly StepState[] =>
+export const listPausedSteps = ({ steps }: Pick<Operation, 'steps'>): readonly StepState[] =>
   [...steps.values()]
     .filter(({ status }) => status === 'paused')
     .toSorted((a, b) => Date.parse(a.pause?.at ?? '') - Date.parse(b.pause?.at ?? ''));

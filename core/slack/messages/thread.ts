@@ -7,6 +7,7 @@ import { formatHold } from '../../engine/armed.ts';
 import { EXTENSION_MINUTES } from '../../engine/extension.ts';
 import type { FenceState } from '../../engine/fence/observation.ts';
 import { isVoteTooLate } from '../../engine/folds/rounds.ts';
+import { foldStep, type StepState } from '../../engine/folds/steps.ts';
 import { formatAct } from '../../engine/format/acts.ts';
 import { escapeEntities, packLines, quoteText, SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
 import { formatNote } from '../../engine/format/notes.ts';
@@ -30,6 +31,7 @@ import {
   formatMentions,
   formatPersonName,
   formatPersonNames,
+  listPausedSteps,
   listPeopleToNotify,
   type Phase,
 } from './state.ts';
@@ -76,11 +78,12 @@ export function buildThreadUpdate(
   if (KIND_TRAITS[operation.plan.kind].isInternal) return { lines: [], notification: undefined, cursor: nextCursor };
   const shouldNotify = ({ at }: LedgerEvent): boolean =>
     rootMessageState !== undefined && Date.parse(at) > rootMessageState.posted_ms;
+  const pauseShownSeq = rootMessageState?.phase.phase === 'paused' ? findPauseShownSeq(history) : undefined;
   const notifyingEvent =
     rootMessageState &&
     events.findLast(
       (event) =>
-        needsAttention(event, operation, rootMessageState.phase) &&
+        (event.seq === pauseShownSeq || needsAttention(event, rootMessageState.phase)) &&
         (shouldNotify(event) || event.type === 'operation-ended'),
     );
   return {
@@ -90,13 +93,26 @@ export function buildThreadUpdate(
   };
 }
 
-/** Returns whether the event calls for people now. It does not if it was decided or aborted since. */
-function needsAttention(event: LedgerEvent, operation: Operation, phase: Phase): boolean {
+/**
+ * Returns the event since which the message shows its present pause. People decide about one step at a time, so a pause
+ * behind another calls for them when that one is over.
+ */
+function findPauseShownSeq({ events }: OperationHistory): number | undefined {
+  const steps = new Map<StepId, StepState>();
+  let shown: { readonly pause: StepState['pause']; readonly seq: number } | undefined;
+  for (const event of events) {
+    foldStep(event, steps, '');
+    const pause = listPausedSteps({ steps })[0]?.pause;
+    if (pause !== shown?.pause) shown = { pause, seq: event.seq };
+  }
+  return shown?.seq;
+}
+
+/** Returns whether an approval or the end calls for people now. It does not if it was decided or aborted since. */
+function needsAttention(event: LedgerEvent, phase: Phase): boolean {
   switch (event.type) {
     case 'operation-ended':
       return true;
-    case 'step-paused':
-      return phase.phase === 'paused' && isPaused(operation, event.data.step);
     case 'approval-asked':
       return findOpenApproval(phase) !== undefined;
     // A pause has waited behind this approval.
@@ -260,9 +276,6 @@ const formatFenceState = (fence: FenceState): string => FENCE_TEXTS[fence];
  */
 const isRepeatedNote = ({ at, data }: Extract<LedgerEvent, { type: 'step-noted' }>, { notes }: Operation): boolean =>
   notes.some((note) => note.at < at && note.step === data.step && isSameData(note.note, data.note));
-
-const isPaused = (operation: Operation, step: StepId): boolean =>
-  operation.steps.get(step)?.status === 'paused' && operation.ended === undefined;
 
 /** Converts the ledger's words for people: `not-needed`, `already-decided`. */
 const humanizeCode = (code: string): string => quoteText(code.replaceAll('-', ' '), 200);

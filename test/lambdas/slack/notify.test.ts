@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { isUpdatePublished } from '../../../lambdas/slack/notify/publish.ts';
 import { SlackRefusal } from '../../../lambdas/slack/notify/refusal.ts';
 import { listOperationUpdates } from '../../../lambdas/slack/notify/stream-updates.ts';
-import { asked, ID, over, Streams } from '../../core/messages-world.ts';
+import { asked, ID, over, Streams, underWay } from '../../core/messages-world.ts';
 import { NotifyWorld, shownIn } from '../notify-world.ts';
 
 afterEach(() => {
@@ -267,4 +267,23 @@ describe('drawing', () => {
     expect(world.replies().flatMap((message) => message.files)).toHaveLength(2);
     expect(world.replies().filter(({ text }) => text.startsWith('DONE: '))).toHaveLength(1);
   });
+});
+
+test('of two paused steps, each calls for people once, when its buttons are shown', async () => {
+  const world = new NotifyWorld(underWay().start('scale-out'));
+  const listCalls = async () => {
+    await world.draw();
+    return world.replies().flatMap(({ text }) => /^DECISION NEEDED.*"(.*)" in \S+ is paused/.exec(text)?.[1] ?? []);
+  };
+  const pause = (step: 'scale-out' | 'promote-database') =>
+    world.streams.pass(60).op('step-paused', { step, why: 'no answer', deadline: '2027', nonce: step });
+  await world.draw();
+  pause('scale-out');
+  expect(await listCalls()).toEqual(['Scale out']);
+  pause('promote-database');
+  expect(await listCalls()).toEqual(['Scale out']);
+  world.streams.pass(60).op('step-resumed', { step: 'scale-out', choice: 'retry', by: 'bo' });
+  expect(await listCalls()).toEqual(['Scale out', 'Promote the database']);
+  pause('scale-out');
+  expect(await listCalls()).toEqual(['Scale out', 'Promote the database']);
 });
