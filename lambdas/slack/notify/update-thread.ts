@@ -1,5 +1,6 @@
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
+import type { OperationHistory } from '../../../core/engine/stored.ts';
 import { listNotices } from '../../../core/slack/messages/notices.ts';
 import type { Phase } from '../../../core/slack/messages/state.ts';
 import {
@@ -22,6 +23,13 @@ export const POST_INTERVAL_MS = 1_100;
 export function findThreadCursor(view: readonly LedgerRecord[]): ThreadCursor {
   const event = view.findLast(({ event }) => event.type === 'thread-told' && !event.data.isOfGroup)?.event;
   return event?.type === 'thread-told' ? event.data : { opSeq: 0, voteSeq: 0 };
+}
+
+/** Returns the history up to the operation's end. Undefined unless more has happened since. */
+function cutAtEnd({ events, votes, head }: OperationHistory): OperationHistory | undefined {
+  const end = events.find(({ type }) => type === 'operation-ended');
+  if (end === undefined || end === events.at(-1)) return undefined;
+  return { events: events.filter(({ seq }) => seq <= end.seq), votes: votes.filter(({ at }) => at <= end.at), head };
 }
 
 /** `words` is the message that notifies people, if `phase` is worth a notification. */
@@ -82,11 +90,10 @@ export async function updateThread(
   };
 
   const posted_ms = 1000 * Number(root.ts);
-  const {
-    notification,
-    lines,
-    cursor: postedCursor,
-  } = buildThreadUpdate(operation, history, snapshot.told, deps.config, { phase, posted_ms });
+  const { notification, cursor: postedCursor } = buildThreadUpdate(operation, history, snapshot.told, deps.config, {
+    phase,
+    posted_ms,
+  });
   // A question cannot wait. The end comes last: below it there is nothing left to read.
   if (notification !== undefined && phase.phase !== 'ended') await postNotification(notification);
   for (const { seq, message } of listNotices(operation, history.events, snapshot.told.opSeq, deps.config)) {
@@ -97,8 +104,16 @@ export async function updateThread(
   }
   const { pendingBatch } = getProgress();
   if (pendingBatch !== undefined) await postBatch(pendingBatch);
-  const remainingLines =
-    pendingBatch === undefined ? lines : buildThreadUpdate(operation, history, pendingBatch.told, deps.config).lines;
+  let told = pendingBatch?.told ?? snapshot.told;
+  // Slack may have the last lines although the ledger does not say so. It recognises a batch by where it ends, so what
+  // the reconciler adds later is a batch of its own.
+  const untilEnd = cutAtEnd(history);
+  const closing = untilEnd && buildThreadUpdate(operation, untilEnd, told, deps.config);
+  if (closing !== undefined && closing.lines.length > 0) {
+    await postBatch({ texts: packThreadLines(closing.lines, operation), told: closing.cursor });
+    told = closing.cursor;
+  }
+  const remainingLines = buildThreadUpdate(operation, history, told, deps.config).lines;
   await postBatch({ texts: packThreadLines(remainingLines, operation), told: postedCursor });
   await deps.ledger.append(deps.ledger.view(operation.id), (view) => {
     const recordedCursor = findThreadCursor(view);

@@ -165,3 +165,21 @@ describe('when Slack fails', () => {
     await expect(world.draw()).rejects.toMatchObject({ failure: { code: 'not_in_channel' } });
   });
 });
+
+test('the last lines are not repeated if the region was lost before the ledger noted them', async () => {
+  const world = new NotifyWorld(over());
+  await world.draw();
+  const view = world.ledger.view(world.streams.id);
+  const records = world.streams.records.get(view) ?? [];
+  world.streams.records.set(
+    view,
+    records.slice(
+      0,
+      records.findIndex(({ event }) => event.type === 'thread-told'),
+    ),
+  );
+  world.streams.pass(5_400).op('fence-lifted', { cause: 'home-writes', why: 'it has the writer', restores: false });
+  await world.draw(new Map());
+  const count = (words: string) => world.replies().filter(({ text }) => text.includes(words)).length;
+  expect(['Verify from outside, done', 'DONE: ', 'no longer fenced'].map(count)).toEqual([1, 1, 1]);
+});
