@@ -283,7 +283,9 @@ describe('the permission', () => {
   });
 
   test('has no effect with a read replica, and a warning says so', () => {
-    const replica = armedConfig(inShop({ database: { kind: 'rds-replica', home: 'shop-a', standby: 'shop-b' } }));
+    const replica = armedConfig(
+      inShop({ database: { kind: 'rds-replica', home: 'shop-a', standby: 'shop-b', maxLoss_s: 30 } }),
+    );
     expect(findConfigWarnings(replica)).toMatchObject([
       { path: ['applications', 'shop', 'armed'], fix: expect.stringContaining('waits for people') },
     ]);
