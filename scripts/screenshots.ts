@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { installedBrowser, openBrowser, openSandbox, say, submit } from './drive-browser.ts';
 
 /** `npm run screenshots`: two people promote shop, and the README gets its pictures of it. */
@@ -9,9 +10,12 @@ const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
 // A busy machine is slow, and a picture can wait.
 page.setDefaultTimeout(180_000);
 const shoot = async (name: string): Promise<void> => {
+  const path = `docs/pictures/${name}.png`;
   // A cursor would make each picture another one.
-  await page.screenshot({ path: `docs/pictures/${name}.png`, caret: 'hide' });
-  console.log(`docs/pictures/${name}.png`);
+  await page.screenshot({ path, caret: 'hide' });
+  // The package carries the pictures. With a palette they have a third of the size.
+  execFileSync('pngquant', ['--force', '--strip', '--nofs', '--ext', '.png', '256', path]);
+  console.log(path);
 };
 await page.goto(`${sandbox.url}?as=ana`);
 await page.getByRole('button', { name: 'Lose us-east-1' }).click();
