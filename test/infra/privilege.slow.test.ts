@@ -121,6 +121,8 @@ const judgeRun = (scenario: string, change: (judges: Judges) => Judges = (judges
   return judge(recording.needed, change({ roles: rolesOf(found), trusted: trustedBy(found) }), found);
 };
 
+const hasGroups = ({ groups }: Recording['config']): boolean => Object.keys(groups ?? {}).length > 0;
+
 /** Every role of each function, with what all scenarios needed of it: configurations that make the same role are one. */
 function heldRoles(): ReadonlyMap<string, readonly Held[]> {
   const held = new Map(
@@ -129,7 +131,8 @@ function heldRoles(): ReadonlyMap<string, readonly Held[]> {
       new Map<string, { statements: readonly Statement[]; needed: Map<string, Asked> }>(),
     ]),
   );
-  for (const recording of recordings.values()) {
+  // A group has no grant of its own. Its members are copies of the shop, whose statements the shop's scenarios judge.
+  for (const recording of [...recordings.values()].filter(({ config }) => !hasGroups(config))) {
     const found = templatesOf(recording);
     const known = knownOf(found.muster);
     const roles = rolesOf(found);
