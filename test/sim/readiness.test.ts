@@ -127,7 +127,7 @@ test('every check finds a fault that was planted: the rest of them in another ap
   await stage.play(() => plantInBlog(stage.world));
   await look();
   expect(amongst(found('blog'), FOUND_IN_BLOG)).toEqual(FOUND_IN_BLOG);
-  // Neither application has a read replica (test/core/data/replica.test.ts), routing controls (readiness-controls.test.ts) or a group (test/cli/doctor-groups.test.ts).
+  // Neither application has a read replica (test/core/data/replica.test.ts), routing controls (readiness-controls.test.ts) or a group (test/cli/doctor-groups.slow.test.ts).
   const planted = [
     ...Object.keys({ ...FOUND, ...FOUND_IN_BLOG }),
     'routing-controls',

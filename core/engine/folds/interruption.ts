@@ -1,6 +1,9 @@
+import type { Plan } from '../../plan/plan.ts';
 import type { LedgerEvent } from '../ledger.ts';
-import type { Operation } from '../operation.ts';
-import { getStepRules } from '../steps.ts';
+import { getStepRules, type StepId } from '../steps.ts';
+import type { OperationRequest } from './request.ts';
+import type { ApprovalRound } from './rounds.ts';
+import type { StepState } from './steps.ts';
 
 /** What an operation knows about times in which it should have run, and did not. */
 export interface Activity {
@@ -14,7 +17,15 @@ export const MIN_INTERRUPTION_S = 30 * 60;
 /** Both of those intervals grow with the age of the operation, and together stay below this share of it. */
 const SHARE_OF_AGE = 1 / 12;
 
-type State = Pick<Operation, 'activity' | 'ended' | 'plan' | 'request' | 'rounds' | 'steps'>;
+/** The parts of an operation that show whether it should be running. */
+interface State {
+  readonly activity?: Activity;
+  readonly ended: object | undefined;
+  readonly plan: Plan;
+  readonly request: OperationRequest;
+  readonly rounds: readonly ApprovalRound[];
+  readonly steps: ReadonlyMap<StepId, StepState>;
+}
 
 /**
  * Returns for how many seconds a promote stood still although it waited for no person, or undefined if it never did.
