@@ -14,7 +14,7 @@ const shoot = async (name: string): Promise<void> => {
   // A cursor would make each picture another one.
   await page.screenshot({ path, caret: 'hide' });
   // The package carries the pictures. With a palette they have a third of the size.
-  execFileSync('pngquant', ['--force', '--strip', '--nofs', '--ext', '.png', '256', path]);
+  execFileSync('pngquant', ['--force', '--strip', '--nofs', '--ext', '.png', '64', path]);
   console.log(path);
 };
 await page.goto(`${sandbox.url}?as=ana`);
