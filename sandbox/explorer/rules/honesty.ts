@@ -4,7 +4,7 @@ import type { Report } from '../../../core/engine/report.ts';
 import type { StoreTruth } from '../../world/store-writes.ts';
 import { MINUTE_MS, movesUsers } from '../stage.ts';
 import { readTruth, type Truth } from '../truth.ts';
-import { findApproval_ms, type Hooks, type Rule, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
+import { findApproval_ms, type Hooks, type Rule, requestedAt_ms, SAMPLE_EVERY_MS, type Scene } from './rule.ts';
 
 const SAMPLE_S = SAMPLE_EVERY_MS / 1000;
 
@@ -52,7 +52,8 @@ function judgeMoves(
 }
 
 /** Returns the seconds of users' writes that the writer's database lacks. */
-function measureDatabaseLoss_s({ app }: Scene, to: string, samples: readonly Truth[]): number {
+function measureDatabaseLoss_s({ stage, app }: Scene, move: Operation, samples: readonly Truth[]): number {
+  const { to } = move.plan;
   const { database, home } = app.config;
   if (database.kind === 'none') return 0;
   const writer = app.writerRegion() ?? to;
@@ -61,8 +62,13 @@ function measureDatabaseLoss_s({ app }: Scene, to: string, samples: readonly Tru
     kept.some(
       ({ clusterArn, from_ms, to_ms }) => clusterArn.includes(`:${region}:`) && from_ms <= at_ms && at_ms <= to_ms,
     );
+  // What the new region lost when people took the writer away from it is not this move's loss.
+  const wasByHand = stage.diary.some(({ kind, at_ms }) => kind === 'hand' && at_ms < requestedAt_ms(move));
+  const counted_ms = wasByHand ? requestedAt_ms(move) : 0;
+  const isLost = (at_ms: number, region: string): boolean =>
+    !isKept(at_ms, region) && (region !== to || at_ms > counted_ms);
   return (
-    samples.filter(({ at_ms, committedIn }) => committedIn.some((region) => !isKept(at_ms, region))).length * SAMPLE_S
+    samples.filter(({ at_ms, committedIn }) => committedIn.some((region) => isLost(at_ms, region))).length * SAMPLE_S
   );
 }
 
@@ -140,12 +146,13 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
 
   /** The reported loss covers what users wrote and the new region lacks. Copies that are on their way are not lost. */
   'loss-is-true': (scene) =>
-    judgeMoves(scene, ({ plan }, { data = [] }, samples) => {
+    judgeMoves(scene, (move, { data = [] }, samples) => {
+      const { plan } = move;
       const { stage, world, app, fail } = scene;
       // The total leaves out a store whose loss is called not measured.
       const isClaimed = ({ name }: StoreTruth): boolean => data.find((one) => one.name === name)?.rpo_s !== null;
       const stores = stage.serves(plan.from) ? [] : world.storeTruth(app).filter(isClaimed);
-      const database_s = measureDatabaseLoss_s(scene, plan.to, samples);
+      const database_s = measureDatabaseLoss_s(scene, move, samples);
       const judge = (name: string, lost_s: number, source: string, claimed_s: number | null | undefined): void => {
         if (claimed_s == null || lost_s <= claimed_s + (name === 'the database' ? 10 : 30)) return;
         fail(`${name} lacks ${Math.round(lost_s)} s of what users wrote, and ${source} says ${claimed_s} s`);

@@ -209,12 +209,13 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         const is = list();
         // Latency and geolocation records keep users in the standby, and Muster lowers no capacity under users.
         const isShared = routedTo === undefined && servedIn.includes(app.config.standby);
-        // A standby whose instance was left behind stays fenced until it has a replica again.
+        // A standby whose instance was left behind stays fenced until it has a replica again. Its page returns then too.
         const { database } = app.config;
         const isStale =
           database.kind === 'rds-replica' &&
           app.services.rds.lagOf_ms(app.config.standby, database.standby) === undefined;
         const mayStay = (line: string): boolean =>
+          (isStale && line.startsWith('standby: the listener ')) ||
           app.config.services.some(
             (one) => (isStale || (isShared && !isWorker(one))) && line.startsWith(`standby: ${one.name} `),
           );

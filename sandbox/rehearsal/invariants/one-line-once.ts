@@ -92,8 +92,9 @@ function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolea
     case 'fence-acting':
     case 'fence-observed':
       return true;
+    // People may try again what was refused.
     case 'vote':
-      return event.data.choice === 'retry';
+      return event.data.choice === 'retry' || !event.data.accepted;
     // The region was otherwise meanwhile.
     case 'home-observed':
     case 'region-observed':
