@@ -52,6 +52,11 @@ function isInconclusive(operation: Operation, { at, canWrite, regions, writer }:
 const wasHomeLost = ({ facts, home }: Operation, at: string): boolean =>
   (home.states.findLast((state) => state.at <= at)?.is ?? facts.verdict) === 'lost';
 
+function contradictsVerify({ plan, lostRegion }: Operation, users: UsersObserved): boolean {
+  const areElsewhere = users.regions.length > 0 && !users.regions.includes(plan.to);
+  return isOutage(users) || areElsewhere || lostRegion?.region === plan.to;
+}
+
 /** Returns what was last observed of the users. Undefined if the operation does not affect them, or has no observation. */
 export function describeUsers(operation: Operation): UsersStatement | undefined {
   const { ended, plan, steps } = operation;
@@ -61,8 +66,11 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
   // `isolate` records data only after the same checks have passed again.
   const lastCheck = isolate?.data === undefined ? verify : isolate;
   const verifiedAt = verify?.outcome === 'done' ? (lastCheck?.endedAt ?? '') : undefined;
-  // A failback goes on after `verify`, and its users may fail meanwhile.
-  if (verifiedAt !== undefined && (newest === undefined || newest.at < verifiedAt || !isOutage(newest))) {
+  // A failback goes on after `verify`, and its users may fail or be sent elsewhere meanwhile.
+  if (
+    verifiedAt !== undefined &&
+    (newest === undefined || newest.at < verifiedAt || !contradictsVerify(operation, newest))
+  ) {
     return toStatement({ at: verifiedAt, canWrite: 'all', regions: [plan.to] });
   }
   // `switch-traffic` asks the resolvers every few seconds, and `verify` follows at once.
