@@ -7,7 +7,7 @@ import { getLatestFenceVerdict } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { observeFence } from '../fence/fence-home.ts';
 import { findNewestCall } from './calls.ts';
-import { escalateIfStuck, proposeFallback } from './stuck.ts';
+import { escalateIfOutageLasts, escalateIfStuck, proposeFallback } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 
@@ -59,7 +59,10 @@ export function decideIfObstructed(
     getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ?? (oldRegion === 'unseen' ? unseen : undefined);
   if (obstacle === undefined) return undefined;
   const { why, isLasting } = obstacle;
-  if (!isLasting) return escalateIfStuck(context, called, why) ?? { do: 'wait', why, every_s: POLL_INTERVAL_S };
+  if (!isLasting) {
+    const escalation = escalateIfStuck(context, called, why) ?? escalateIfOutageLasts(context, why);
+    return escalation ?? { do: 'wait', why, every_s: POLL_INTERVAL_S };
+  }
   const next = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/steps.md, section "promote-database"`;
   return proposeFallback(context, why) ?? { do: 'pause', why: `${why}, so the move could lose writes. ${next}` };
 }

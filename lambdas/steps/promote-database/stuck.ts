@@ -2,6 +2,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../../../core/data/kinds.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
+import { isOutageLimitExceeded, MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { countRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import { listUsersObserved } from '../../../core/engine/users.ts';
@@ -44,6 +45,17 @@ export function escalateIfStuck(
       why: `the ${method} has not ended after ${formatCount(minutes, 'minute')}: ${stateText}. Retry waits ${formatCount(minutes, 'minute')} more. If you end it by hand (docs/steps.md, section "promote-database"), Muster sees that and continues`,
     }
   );
+}
+
+/** A slow fence and the wait for the last writes add up. So people are asked at the limit of the outage at the latest. */
+export function escalateIfOutageLasts(context: Context, obstacle: string): Escalation | undefined {
+  const { operation, state, now_ms } = context;
+  if (!needsWritesStopped(operation.plan)) return undefined;
+  const fencedAt = operation.steps.get('fence')?.endedAt;
+  const wait = state && fencedAt !== undefined ? { ...state, startedAt: fencedAt } : undefined;
+  if (!isOutageLimitExceeded(operation, wait, now_ms)) return undefined;
+  const cause = `users have waited for ${formatCount(MAX_OUTAGE_S / 60, 'minute')} (${obstacle})`;
+  return proposeFallback(context, cause) ?? { do: 'pause', why: cause };
 }
 
 /** One refused read must not take the place of the question about the fallback. A silent one has taken that long itself. */
