@@ -37,12 +37,14 @@ const ROUTING_DETECTION_DELAY_MS = 6_000;
 export function measureOutage(operation: Operation, watchRecords: WatchRecords = { placements: [] }): Outage | null {
   const until = getStepData(operation, verify)?.writtenAt;
   const observed = listObservations(operation, watchRecords).filter(({ at }) => until != null && at < until);
-  const outageStart = findOutageStart(operation, observed, watchRecords.placements);
-  if (until == null || outageStart === undefined || until < outageStart.since) return null;
+  const observedStart = findOutageStart(operation, observed, watchRecords.placements);
+  if (until == null || observedStart === undefined || until < observedStart.since) return null;
+  const isEndObserved = !wasBlindAtEnd(operation, observed);
+  const outageStart = isEndObserved ? observedStart : toUpperBound(observedStart);
   const { since, bound } = outageStart;
   const isUpperBound = bound === 'at-most';
   const duringOutage = observed.filter(({ at }) => at >= since);
-  const end = isUpperBound ? until : getLastKnownDown(operation, duringOutage, outageStart, until);
+  const end = isUpperBound ? until : getLastKnownDown(operation, duringOutage, outageStart, until, isEndObserved);
   const servedSpans = isUpperBound
     ? listCertainlyServed(operation, duringOutage)
     : listServedSpans(operation, duringOutage, outageStart, end);
@@ -119,13 +121,29 @@ export function findOutageStart(
   return { since, bound: lastServedIndex < 0 ? 'at-least' : 'seen' };
 }
 
+/** Returns whether Muster could not see the users for a time before they were found in the new region. */
+function wasBlindAtEnd(operation: Operation, observed: readonly UsersObserved[]): boolean {
+  const routedAt = operation.steps.get('switch-traffic')?.endedAt;
+  const last = observed.findLast(({ at }) => routedAt !== undefined && at < routedAt);
+  if (routedAt === undefined || last === undefined || !isOutage(last)) return false;
+  const blind = listUsersObserved(operation).find(({ at, canWrite }) => at > last.at && canWrite === 'unknown');
+  return blind !== undefined && Date.parse(routedAt) - Date.parse(blind.at) > OBSERVATION_INTERVAL_MS;
+}
+
+/** An estimate needs both ends. The observation before the first one of an outage is at most two intervals older. */
+const toUpperBound = (start: OutageStart): OutageStart =>
+  start.bound === 'seen'
+    ? { since: new Date(Date.parse(start.since) - 2 * OBSERVATION_INTERVAL_MS).toISOString(), bound: 'at-most' }
+    : start;
+
 /** Returns the last instant at which users could not write. They write some time before `verify` does. */
 function getLastKnownDown(
   { plan, steps }: Operation,
   observed: readonly UsersObserved[],
   { since, bound }: OutageStart,
   until: string,
-) {
+  isEndObserved: boolean,
+): string {
   const newest = observed.at(-1);
   const traffic = steps.get('switch-traffic');
   // Users who were there before the step looked could write as soon as everything else was ready.
@@ -135,7 +153,7 @@ function getLastKnownDown(
   const lowerBounds_ms = [
     Date.parse(observed.findLast(isOutage)?.at ?? since),
     // An estimate takes the likely end, and a lower bound the earliest.
-    isRoutedEarlier && bound === 'at-least' ? ready_ms - OBSERVATION_INTERVAL_MS : ready_ms,
+    ...(isEndObserved ? [isRoutedEarlier && bound === 'at-least' ? ready_ms - OBSERVATION_INTERVAL_MS : ready_ms] : []),
     steps.get('promote-database')?.outcome === 'done' ? writable_ms : 0,
   ];
   return new Date(Math.min(Math.max(...lowerBounds_ms), Date.parse(until))).toISOString();
