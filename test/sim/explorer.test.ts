@@ -44,6 +44,17 @@ describe('muster rehearse --explore', () => {
     expect(status).toBe(0);
   });
 
+  test('a promote after force-home.sh names the health check that holds users at home', async () => {
+    const acts = [
+      { rest_min: 21, troubles: [{ what: 'standby-lost', at: 'ended', lasts_min: 12 }] },
+      { isDisaster: true, troubles: [{ what: 'home-wakes', at: 'switch-traffic', after_s: 90 }] },
+    ];
+    const { out } = await type('--tell', JSON.stringify({ seed: '1', acts }));
+    expect(out).toMatch(
+      /holds users at home\. To let them go, run aws route53 update-health-check .* --disabled --inverted/,
+    );
+  });
+
   test.each([
     [['--explore', '0'], /--explore takes a whole number/],
     [['--explore', '5', '--seed', 'x'], /--seed takes a whole number/],

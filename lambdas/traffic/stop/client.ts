@@ -1,9 +1,9 @@
-import { isSameAct } from '../../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { flagUri, isSameResource } from '../../../core/base/resources.ts';
 import { getSettleTime_s, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
+  blockedSwitchState,
   pendingSwitchState,
   SWITCH_SET,
   type SwitchChange,
@@ -19,6 +19,8 @@ import { countCheckersSeeingFlag, isPinned, pinHealthCheck, readCheckMode, unpin
 
 /** The pin is only mentioned in the step's result, so reading it must not delay that. */
 const PIN_READ_TIMEOUT_MS = 1_000;
+/** Checkers and resolvers usually follow the flag within two minutes. */
+const USERS_OVERDUE_S = 150;
 
 export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): TrafficClient {
   const { flag, healthCheckId: healthCheck } = traffic;
@@ -49,9 +51,16 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       },
     };
     // The pin is read only after users have arrived, because a silent control plane would delay each check of the resolvers.
-    const shouldRead = progress.tried.some((act) => isSameAct(act, pinChange.act)) && (await progress.hasArrived());
-    const pinned = shouldRead ? await tryCall(isPinned(app, healthCheck, PIN_READ_TIMEOUT_MS)) : undefined;
-    if (pinned?.ok && pinned.value) return { ...SWITCH_SET, note: '; the health check is pinned' };
+    // Users who are overdue may be held at home by the check itself.
+    const triedAgo_s = progress.changedAgo_s('watching');
+    const shouldRead = triedAgo_s !== undefined && (triedAgo_s > USERS_OVERDUE_S || (await progress.hasArrived()));
+    const mode = shouldRead ? await tryCall(readCheckMode(app, healthCheck, PIN_READ_TIMEOUT_MS)) : undefined;
+    if (mode?.ok && mode.value === 'pinned') return { ...SWITCH_SET, note: '; the health check is pinned' };
+    if (mode?.ok && mode.value === 'held-home') {
+      return blockedSwitchState(
+        `the health check is disabled and not inverted, as force-home.sh leaves it, so it holds users at home. To let them go, run aws route53 update-health-check --health-check-id ${healthCheck} --disabled --inverted`,
+      );
+    }
     return { ...SWITCH_SET, changes: [pinChange], note: '; the health check is not pinned yet' };
   }
 
