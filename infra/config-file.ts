@@ -2,6 +2,7 @@ import { TOO_LARGE_PROBLEM } from '../core/base/config/decode.ts';
 import { formatConfigProblem } from '../core/base/config/problem.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { FILE_LIMITS } from '../core/base/file-limits.ts';
+import { err } from '../core/base/result.ts';
 import { type ConfigResult, parseConfig } from '../core/config/parse.ts';
 import { readLimited } from './read-limited.ts';
 
@@ -13,7 +14,7 @@ export class InvalidConfigError extends Error {
 /** The one place that reads `muster.yaml`, for the CDK app, the scripts and every command. */
 export function checkConfigFile(file: string): ConfigResult {
   const bytes = readLimited(file, FILE_LIMITS.config_bytes);
-  return bytes === undefined ? { ok: false, problems: [TOO_LARGE_PROBLEM] } : parseConfig(bytes);
+  return bytes === undefined ? err([TOO_LARGE_PROBLEM]) : parseConfig(bytes);
 }
 
 /** `muster.yaml`, valid, after its warnings were written to the standard error. Throws InvalidConfigError. */
@@ -26,11 +27,11 @@ export function loadConfigFile(file: string): Config {
 /** A warning changes no exit status. */
 export function printWarnings(result: ConfigResult, file: string): void {
   if (!result.ok) return;
-  for (const warning of result.warnings) console.error(`warning: ${formatConfigProblem(warning, file)}`);
+  for (const warning of result.value.warnings) console.error(`warning: ${formatConfigProblem(warning, file)}`);
 }
 
 /** Throws InvalidConfigError with every problem. */
 export function requireValidConfig(result: ConfigResult, file: string): Config {
-  if (result.ok) return result.config;
-  throw new InvalidConfigError(result.problems.map((problem) => formatConfigProblem(problem, file)).join('\n'));
+  if (result.ok) return result.value.config;
+  throw new InvalidConfigError(result.failure.map((problem) => formatConfigProblem(problem, file)).join('\n'));
 }

@@ -75,7 +75,7 @@ export function renderConfig(
     ]),
   ];
   const result = parseConfig(body.join('\n'));
-  const problems = result.ok ? [] : result.problems;
+  const problems = result.ok ? [] : result.failure;
   const noteLines = listNotes(drafts, sources.found).map((note) => `# NOTE: ${collapseWhitespace(note)}`);
   const text = [
     ...renderHeader(sources, problems),
@@ -87,7 +87,7 @@ export function renderConfig(
     '',
   ].join('\n');
   const noteCount = text.match(/^ *# NOTE: /gm)?.length ?? 0;
-  return { text, problems, warnings: result.ok ? result.warnings : [], notes: noteCount };
+  return { text, problems, warnings: result.ok ? result.value.warnings : [], notes: noteCount };
 }
 
 function renderHeader(

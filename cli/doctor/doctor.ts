@@ -62,7 +62,7 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
     const configResult = checkConfig(file);
     const status = printReport(
       await runDoctor(configResult, file, prefix, values['before-deploy']),
-      configResult.ok ? configResult.config : undefined,
+      configResult.ok ? configResult.value.config : undefined,
     );
     return configResult.ok ? status : 2;
   });
@@ -82,7 +82,7 @@ export async function runDoctor(
 ): Promise<DoctorReport> {
   if (!result.ok) {
     const means = 'Muster is neither built nor deployed with it';
-    const findings = result.problems.map((problem) =>
+    const findings = result.failure.map((problem) =>
       bad('configuration', {
         what: formatConfigProblem(problem, file),
         means,
@@ -91,7 +91,7 @@ export async function runDoctor(
     );
     return createDoctorReport(findings, '');
   }
-  const { config } = result;
+  const { config } = result.value;
   const deployment = toDeploymentTarget(config, prefix);
   const { account, findings } = await checkCredentials(deployment.region);
   const initialFindings = [

@@ -23,12 +23,12 @@ export function editConfig(bytes: Uint8Array, ids: readonly ConfigId[]): Uint8Ar
   const [oldResult, newResult] = [parseConfig(bytes), parseConfig(edited)];
   if (oldResult.ok && newResult.ok) {
     for (const { path, id } of [...ids, { path: PROTECTED_KEY_PATH, id: true }]) {
-      const parent = getValueAt(oldResult.config, path.slice(0, -1));
+      const parent = getValueAt(oldResult.value.config, path.slice(0, -1));
       if (isMapping(parent) || Array.isArray(parent)) Object.assign(parent, { [String(path.at(-1))]: id });
     }
-    if (isDeepStrictEqual(oldResult.config, newResult.config)) return edited;
+    if (isDeepStrictEqual(oldResult.value.config, newResult.value.config)) return edited;
   }
-  const [problem] = newResult.ok ? [] : newResult.problems;
+  const [problem] = newResult.ok ? [] : newResult.failure;
   const why = problem === undefined ? 'other keys would change too' : `${problem.key}: ${problem.fix}`;
   const values = [...ids.map((at) => `${formatKey(at)}: ${at.id}`), 'deployment.protected: true'].join(', ');
   throw new SetupError(`the file stays as it is (${why}): check and write ${values} yourself, ${RUN_AGAIN_HINT}`);

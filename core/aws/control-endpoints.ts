@@ -1,10 +1,13 @@
+import type { Result } from '../base/result.ts';
+
 /**
- * What one endpoint of an ARC cluster answered about one routing control. `isRefusal`: the endpoint works, and refused
- * the call.
+ * The state of one routing control, as one endpoint of its ARC cluster reports it. `isRefusal`: the endpoint works, and
+ * refused the call.
  */
-export type ControlResponse =
-  | { readonly ok: true; readonly state: string }
-  | { readonly ok: false; readonly error: unknown; readonly why: string; readonly isRefusal: boolean };
+export type ControlResponse = Result<
+  string,
+  { readonly error: unknown; readonly why: string; readonly isRefusal: boolean }
+>;
 
 /** An endpoint that a promote cannot use. */
 export interface EndpointProblem {
@@ -20,7 +23,7 @@ export const COMPARE_ENDPOINTS_FIX =
 
 /** Returns whether no endpoint answered at all. `controls` has the answers of each control, in the order of the endpoints. */
 export const isClusterUnreachable = (controls: readonly (readonly ControlResponse[])[]): boolean =>
-  controls.flat().every((response) => !response.ok && !response.isRefusal);
+  controls.flat().every((response) => !response.ok && !response.failure.isRefusal);
 
 /** Returns the endpoints that a promote cannot use. A refusal counts only if another endpoint knows the control. Pure. */
 export function listEndpointProblems(
@@ -31,7 +34,7 @@ export function listEndpointProblems(
     const [problem] = controls.flatMap((answers) => {
       const answer = answers[index];
       if (answer === undefined || answer.ok) return [];
-      const { why, isRefusal } = answer;
+      const { why, isRefusal } = answer.failure;
       return !isRefusal || answers.some(({ ok }) => ok) ? [{ endpoint, why, isRefusal }] : [];
     });
     return problem ?? [];
@@ -40,4 +43,4 @@ export function listEndpointProblems(
 
 /** Returns the best answer of any endpoint about a control, because a promote needs only one. */
 export const pickBestResponse = (answers: readonly ControlResponse[]): ControlResponse | undefined =>
-  answers.find(({ ok }) => ok) ?? answers.find((response) => !response.ok && response.isRefusal) ?? answers[0];
+  answers.find(({ ok }) => ok) ?? answers.find((response) => !response.ok && response.failure.isRefusal) ?? answers[0];

@@ -1,5 +1,6 @@
 import type { Config } from './config/schema.ts';
 import { type Refusal, refuse } from './refusals.ts';
+import { err, ok, type Result } from './result.ts';
 import { findIneligibility, OTHER_WORKSPACE, type SlackAccount } from './slack-account.ts';
 
 /** A person as the configuration knows them. */
@@ -39,10 +40,10 @@ export function requireRole(
   config: Config,
   role: Exclude<Role, 'anyone'>,
   person: Identity | undefined,
-): Identity | Refusal {
+): Result<Identity, Refusal> {
   const approvers = formatApproverNames(config);
-  if (person === undefined) return refuse('not-listed', { approvers });
-  return role === 'listed' || person.approver ? person : refuse('not-an-approver', { approvers });
+  if (person === undefined) return err(refuse('not-listed', { approvers }));
+  return role === 'listed' || person.approver ? ok(person) : err(refuse('not-an-approver', { approvers }));
 }
 
 export const formatApproverNames = (config: Config): string =>

@@ -310,8 +310,6 @@ export function refuse(code: RefusalCode, values: Readonly<Record<string, string
 /** With the places `{...}` that are filled in. */
 export const getRefusalTemplate = (code: RefusalCode): string => REFUSALS[code][0];
 
-export const isRefusal = (value: object): value is Refusal => 'code' in value && 'sentence' in value;
-
 export const formatRefusal = (refusal: Refusal): string => `${refusal.sentence} ${refusal.next}`;
 
 export function assertNever(value: never): never {

@@ -7,12 +7,14 @@ import type { Path } from '../base/config/values-at.ts';
 import { suggestValueFix } from '../base/config/wrong-value.ts';
 import { readYaml, type YamlFile } from '../base/config/yaml-file.ts';
 import { groupBy } from '../base/group-by.ts';
+import { err, ok, type Result } from '../base/result.ts';
 import { findContradictions } from './rules.ts';
 import { findConfigWarnings } from './warnings.ts';
 
-export type ConfigResult =
-  | { readonly ok: true; readonly config: Config; readonly warnings: readonly ConfigProblem[] }
-  | { readonly ok: false; readonly problems: readonly ConfigProblem[] };
+export type ConfigResult = Result<
+  { readonly config: Config; readonly warnings: readonly ConfigProblem[] },
+  readonly ConfigProblem[]
+>;
 
 /** Finding the line of a problem takes time. A file with more problems is no `muster.yaml`. */
 const MAX_PROBLEMS = 1_000;
@@ -38,13 +40,11 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
   const config = parsed.output;
   const ruleProblems = findContradictions(config).map(toProblem);
   if (ruleProblems.length > 0) return toFailure(ruleProblems);
-  return { ok: true, config, warnings: [...normalized.warnings, ...findConfigWarnings(config)].map(toProblem) };
+  return ok({ config, warnings: [...normalized.warnings, ...findConfigWarnings(config)].map(toProblem) });
 }
 
-const toFailure = (problems: readonly ConfigProblem[]): ConfigResult => ({
-  ok: false,
-  problems: problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0)),
-});
+const toFailure = (problems: readonly ConfigProblem[]): ConfigResult =>
+  err(problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0)));
 
 function issueToContradiction(issue: v.BaseIssue<unknown>): Contradiction {
   const path = (issue.path ?? []).map((item) => item.key as PropertyKey);

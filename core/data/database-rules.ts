@@ -5,6 +5,7 @@ import type { ApplicationConfig, Contradiction, DatabaseConfig } from '../base/c
 import type { Observed } from '../base/observed.ts';
 import type { Refusal } from '../base/refusals.ts';
 import type { Resource } from '../base/resources.ts';
+import type { Result } from '../base/result.ts';
 import type { Side } from '../base/side.ts';
 import type * as Planning from './database-plan.ts';
 
@@ -44,7 +45,7 @@ export interface DatabaseRules {
   readonly creationLimit_s: number;
   /** When home follows well enough for a failback. Null if nothing is copied. */
   readonly sync: SyncRules | null;
-  planPromote(facts: Planning.PromoteFacts, choice: Planning.MethodChoice): Planning.DatabaseDecision | Refusal;
+  planPromote(facts: Planning.PromoteFacts, choice: Planning.MethodChoice): Result<Planning.DatabaseDecision, Refusal>;
   /** Returns the lag that bounds the loss if home has been silent for so long. */
   findLagBefore(observed: DatabaseObserved, homeSilentFor_s: number): Observed<LagPoint>;
   /** Returns the loss that people accept, or null if it cannot be measured. */
@@ -53,7 +54,7 @@ export interface DatabaseRules {
   findWritesAcross(observed: Observed<DatabaseObserved> | undefined): string | null;
   /** Returns a refusal if AWS contradicts the names in muster.yaml. */
   findMisnamed(application: string, observed: DatabaseObserved): Refusal | undefined;
-  planFailback(facts: Planning.FailbackFacts): Planning.FailbackDecision | Refusal;
+  planFailback(facts: Planning.FailbackFacts): Result<Planning.FailbackDecision, Refusal>;
   describe(task: DatabaseTask): TaskWork;
   /** Returns why users must not move before the writer, if no page stands between them and the database. */
   findEarlyObstacle(isForced: boolean): string | undefined;

@@ -9,7 +9,8 @@ import {
   listIdentities,
   requireRole,
 } from '../base/people.ts';
-import { isRefusal, type Refusal, refuse } from '../base/refusals.ts';
+import { type Refusal, refuse } from '../base/refusals.ts';
+import { err, ok, type Result } from '../base/result.ts';
 import { getDeletion } from '../data/rebuild.ts';
 import type { TypedConfirmation } from '../plan/approval.ts';
 import { getRepeatCommand } from '../plan/live-drill.ts';
@@ -189,16 +190,16 @@ export function evaluateVote(ballot: Ballot, request: VoteRequest, now: string):
     ? // The requester may always withdraw the request.
       requireRole(config, identity?.id === operation.request.requester ? 'listed' : 'approver', identity)
     : requireEligibleApprover(config, operation, identity, request.slackUser);
-  if (isRefusal(person)) return no(person);
+  if (!person.ok) return no(person.failure);
   const endedRefusal = checkNotEnded(operation);
   if (endedRefusal !== undefined) return no(endedRefusal);
   const refusal =
     request.choice === 'abort'
       ? checkAbort(operation)
       : request.choice === 'retry' || request.choice === 'skip'
-        ? checkPauseDecision(ballot, person, request)
-        : checkApprovalVote(ballot, person, request, now);
-  return refusal === undefined ? { accepted: true, identity: person } : no(refusal);
+        ? checkPauseDecision(ballot, person.value, request)
+        : checkApprovalVote(ballot, person.value, request, now);
+  return refusal === undefined ? { accepted: true, identity: person.value } : no(refusal);
 }
 
 /** The person, if their word takes the operation further, or why it does not. */
@@ -207,11 +208,11 @@ function requireEligibleApprover(
   operation: Operation,
   identity: Identity | undefined,
   slackUser: string,
-): Identity | Refusal {
+): Result<Identity, Refusal> {
   if (identity === undefined) return requireRole(config, 'approver', identity);
-  if (canAdvance(config, operation, { identity: identity.id, slackUser })) return identity;
+  if (canAdvance(config, operation, { identity: identity.id, slackUser })) return ok(identity);
   const approvers = formatNames(listEligibleApprovers(config, operation));
-  return refuse(identity.approver ? 'approver-since' : 'not-an-approver', { approvers });
+  return err(refuse(identity.approver ? 'approver-since' : 'not-an-approver', { approvers }));
 }
 
 /**

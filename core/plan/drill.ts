@@ -2,6 +2,7 @@ import { findWriter } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, unknown } from '../base/observed.ts';
 import { refuse } from '../base/refusals.ts';
+import { err, ok } from '../base/result.ts';
 import { isStandalone } from '../data/database-state.ts';
 import { toHomeFacts } from './home.ts';
 import type { Plan, PlanResult } from './plan.ts';
@@ -20,7 +21,7 @@ export function planDrill(
 ): PlanResult {
   const why = findStandbyActivity(standby, topology);
   if (why !== undefined) {
-    return { ok: false, refusal: refuse('no-standby-to-rehearse', { application: name, region: standby, why }) };
+    return err(refuse('no-standby-to-rehearse', { application: name, region: standby, why }));
   }
   const plan: Plan = {
     version: 1,
@@ -35,8 +36,7 @@ export function planDrill(
     maxLoss_s: 0,
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
-  return {
-    ok: true,
+  return ok({
     plan,
     facts: {
       observedAt: topology.at,
@@ -52,7 +52,7 @@ export function planDrill(
         `A promote does not wait for it: \`/dr promote ${name}\` ends the rehearsal and begins at once.`,
       ],
     },
-  };
+  });
 }
 
 /** Returns why users may be served in the standby, or undefined if there is no sign of it. */

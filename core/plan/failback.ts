@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
+import { err, ok } from '../base/result.ts';
 import type { FailbackDecision } from '../data/database-plan.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
 import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
@@ -28,11 +29,11 @@ export function planFailback(
   termsHash?: string,
 ): PlanResult {
   const refusal = checkHomeReachable(name, app, topology);
-  if (refusal !== undefined) return { ok: false, refusal };
+  if (refusal !== undefined) return err(refusal);
   const homeDatabase = getDatabaseRules(app).planFailback({ ...topology, application: name });
-  if ('code' in homeDatabase) return { ok: false, refusal: homeDatabase };
-  if (!topology.isBegun && isHome(app, topology, homeDatabase)) {
-    return { ok: false, refusal: refuse('already-home', { application: name, region: app.home }) };
+  if (!homeDatabase.ok) return homeDatabase;
+  if (!topology.isBegun && isHome(app, topology, homeDatabase.value)) {
+    return err(refuse('already-home', { application: name, region: app.home }));
   }
   const load =
     topology.keptLoad ?? planLoad(app, topology.samples, { region: app.standby, services: topology.standbyServices });
@@ -42,7 +43,7 @@ export function planFailback(
     application: name,
     from: app.standby,
     to: app.home,
-    database: homeDatabase.plan,
+    database: homeDatabase.value.plan,
     forced: false,
     capacity: app.services.map((service) => ({ service: service.name, ...getPlannedCapacity(service, load) })),
     traffic: planTrafficHome(app),
@@ -50,7 +51,7 @@ export function planFailback(
     ...planOneRegionTables(app),
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
-  return { ok: true, plan, facts: buildFailbackFacts(app, topology, homeDatabase, plan, load) };
+  return ok({ plan, facts: buildFailbackFacts(app, topology, homeDatabase.value, plan, load) });
 }
 
 /** Returns a refusal if home does not answer, or differs from muster.yaml. */

@@ -1,5 +1,6 @@
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { refuse } from '../base/refusals.ts';
+import { err, ok } from '../base/result.ts';
 import { getMoveRules } from '../data/kinds.ts';
 import type { Plan, PlanResult } from './plan.ts';
 
@@ -31,12 +32,12 @@ export const getModeRules = (plan: Plan): (typeof MODE_RULES)[RunMode] => MODE_R
  */
 export function asLiveDrill(result: PlanResult): PlanResult {
   if (!result.ok) return result;
-  const { plan, facts } = result;
+  const { plan, facts } = result.value;
   if (facts.verdict === 'healthy' && !plan.forced && getMoveRules(plan).isLossless) {
-    return { ...result, plan: { ...plan, drill: { isLive: true } } };
+    return ok({ plan: { ...plan, drill: { isLive: true } }, facts });
   }
   const why = facts.verdict === 'healthy' ? facts.why : `home is ${facts.verdict}`;
-  return { ok: false, refusal: refuse('no-live-drill', { command: plan.kind, application: plan.application, why }) };
+  return err(refuse('no-live-drill', { command: plan.kind, application: plan.application, why }));
 }
 
 /** Returns what to type after `/dr` to request the same again. The direction depends on where the application runs. */

@@ -7,6 +7,7 @@ import type { OperationKind } from '../base/kinds.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
+import { err, ok, type Result } from '../base/result.ts';
 import type { DatabaseDecision, MethodChoice, PlannedDatabase } from '../data/database-plan.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
 import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../data/kinds.ts';
@@ -101,9 +102,12 @@ export interface PlanFacts {
   readonly warnings?: readonly string[];
 }
 
-export type PlanResult =
-  | { readonly ok: true; readonly plan: Plan; readonly facts: PlanFacts }
-  | { readonly ok: false; readonly refusal: Refusal };
+export interface PlanWithFacts {
+  readonly plan: Plan;
+  readonly facts: PlanFacts;
+}
+
+export type PlanResult = Result<PlanWithFacts, Refusal>;
 
 /** Returns whether the plan moves an application. The self-test and an unfence do not decide where it runs. */
 export const isMove = ({ from, to }: Pick<Plan, 'from' | 'to'>): boolean => from !== to;
@@ -125,12 +129,13 @@ export function planPromote(
 ): PlanResult {
   const missingServices = listUnobservedServices(app, topology).flatMap(({ name, isGone }) => (isGone ? [name] : []));
   const refusal = checkPromote(name, app, topology, missingServices);
-  if (refusal !== undefined) return { ok: false, refusal };
+  if (refusal !== undefined) return err(refusal);
   const rules = getDatabaseRules(app);
   const homeInstance =
     (topology.database?.known ? topology.database.value.homeInstance : undefined) ?? topology.homeInstance;
-  const database = rules.planPromote({ ...topology, homeInstance, proposal: proposeForTopology(topology) }, choice);
-  if ('code' in database) return { ok: false, refusal: database };
+  const decided = rules.planPromote({ ...topology, homeInstance, proposal: proposeForTopology(topology) }, choice);
+  if (!decided.ok) return decided;
+  const database = decided.value;
   const lag = getLagBeforeSilence(app, topology);
   const users = summarizeUsers(toPlacement(topology, app));
   const outageSince = users.canWrite === 'all' ? undefined : topology.since?.outage;
@@ -176,8 +181,7 @@ export function planPromote(
     ...listPlanWarnings(app, topology, plan, database.notices, crossRegionWrites),
     ...loadNotices.warnings,
   ];
-  return {
-    ok: true,
+  return ok({
     plan,
     facts: {
       observedAt: topology.at,
@@ -199,7 +203,7 @@ export function planPromote(
       notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan)],
       warnings,
     },
-  };
+  });
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, unknown } from '../base/observed.ts';
+import { ok } from '../base/result.ts';
 import { toHomeFacts } from './home.ts';
 import type { Plan, PlanFacts, PlanResult } from './plan.ts';
 import type { Topology } from './topology.ts';
@@ -30,7 +31,7 @@ export function planUnfence(
     maxLoss_s: risk === undefined ? 0 : null,
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
-  return { ok: true, plan, facts: buildUnfenceFacts(home, topology, risk) };
+  return ok({ plan, facts: buildUnfenceFacts(home, topology, risk) });
 }
 
 function buildUnfenceFacts(home: string, topology: Topology, risk: string | undefined): PlanFacts {

@@ -1,7 +1,8 @@
 import { findKindTraits } from '../../core/base/kinds.ts';
 import { findIdentity, formatApproverNames } from '../../core/base/people.ts';
 import { findOverlongField } from '../../core/base/reason-length.ts';
-import { formatRefusal, isRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
+import { formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
+import { ok } from '../../core/base/result.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
 import type { VetoPoll } from '../../core/engine/armed.ts';
@@ -65,8 +66,9 @@ async function dispatch(
   }
   const overlong = payload.kind === 'submission' ? findOverlongField(payload.values) : undefined;
   if (overlong !== undefined) return fieldError(overlong.block, overlong.refusal);
-  const request = payload.kind === 'command' ? await parseVoteCommand(context, payload) : payload;
-  if (isRefusal(request)) return reject(request);
+  const parsed = payload.kind === 'command' ? await parseVoteCommand(context, payload) : ok(payload);
+  if (!parsed.ok) return reject(parsed.failure);
+  const request = parsed.value;
   if ('actionId' in request && isConfirmedChoice(request.actionId)) {
     const isGroup = findGroupName(config, request.ids?.operation) !== undefined;
     await showConfirmation(context, request, viewId, isGroup ? renderGroupVoteModal : undefined);
@@ -75,7 +77,7 @@ async function dispatch(
   const incoming = 'kind' in request ? parseVote(request) : 'actionId' in request ? undefined : request;
   if (incoming !== undefined && selfTest === undefined && findGroupName(config, incoming.operation) !== undefined) {
     const result = await recordGroupVote(context, incoming, verifyAccount);
-    return isRefusal(result) ? reject(result) : confirmGroupVote(context, payload, result);
+    return result.ok ? confirmGroupVote(context, payload, result.value) : reject(result.failure);
   }
   const refusal = incoming === undefined ? refuse('button-unknown') : await castVote(context, incoming, selfTest);
   if (refusal === undefined && incoming !== undefined) {

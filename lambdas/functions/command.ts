@@ -1,6 +1,7 @@
 import { findIdentity, type Identity, requireRole } from '../../core/base/people.ts';
 import { findOverlongField } from '../../core/base/reason-length.ts';
-import { assertNever, formatRefusal, isRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
+import { assertNever, formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
+import { ok, type Result } from '../../core/base/result.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
 import { checkCanStop } from '../../core/engine/approvals.ts';
@@ -100,8 +101,8 @@ async function handleCommand(context: RequestContext, payload: CommandPayload, i
   if (!parsed.ok)
     return (await showPicker(context, request)) ? undefined : showRefusal(context, request, parsed.failure);
   const person = await authorizeCommand(context, parsed.value.spec, payload.user);
-  if (person !== undefined && isRefusal(person)) return showRefusal(context, request, person);
-  await runCommandHandler(context, parsed.value.command, { ...request, person });
+  if (!person.ok) return showRefusal(context, request, person.failure);
+  await runCommandHandler(context, parsed.value.command, { ...request, person: person.value });
 }
 
 /**
@@ -113,8 +114,8 @@ async function authorizeCommand(
   context: RequestContext,
   spec: CommandSpec,
   user: string,
-): Promise<Identity | Refusal | undefined> {
-  if (spec.role === 'anyone' || spec.vote !== undefined) return undefined;
+): Promise<Result<Identity | undefined, Refusal>> {
+  if (spec.role === 'anyone' || spec.vote !== undefined) return ok(undefined);
   return spec.dialog === undefined && spec.changes === undefined
     ? requireRole(context.config, spec.role, findIdentity(context.config, user))
     : identifyPerson(context, user, spec.role);

@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { OperationKind } from '../../core/base/kinds.ts';
-import { isRefusal, type Refusal } from '../../core/base/refusals.ts';
+import type { Refusal } from '../../core/base/refusals.ts';
+import { ok, type Result } from '../../core/base/result.ts';
 import type { MethodChoice } from '../../core/data/database-plan.ts';
 import { getMoveRules } from '../../core/data/kinds.ts';
 import type { PlanChoice } from '../../core/engine/ledger.ts';
@@ -22,25 +23,25 @@ export function planChoices(
   topology: Topology,
   terms: Terms,
   isLiveDrill = false,
-): PlanChoices | Refusal {
-  const plan = (choice: MethodChoice): PlanChoice | Refusal => {
+): Result<PlanChoices, Refusal> {
+  const plan = (choice: MethodChoice): Result<PlanChoice, Refusal> => {
     const planned = getPlanner(kind).plan(application, app, topology, choice, hashTerms(terms, digest));
     return toPlanChoice(choice, isLiveDrill ? asLiveDrill(planned) : planned);
   };
   const proposed = plan('proposed');
-  if (isRefusal(proposed)) return proposed;
-  const { method } = proposed.plan.database;
-  if (getMoveRules(proposed.plan).call === null) return [proposed];
+  if (!proposed.ok) return proposed;
+  const { method } = proposed.value.plan.database;
+  if (getMoveRules(proposed.value.plan).call === null) return ok([proposed.value]);
   const alternatives = getPlanner(kind)
     .methods.filter((choice) => choice !== method)
     .map(plan);
-  return [
-    proposed,
-    ...alternatives.flatMap((other) => (isRefusal(other) || other.plan.database.method === method ? [] : [other])),
-  ];
+  return ok([
+    proposed.value,
+    ...alternatives.flatMap((other) => (!other.ok || other.value.plan.database.method === method ? [] : [other.value])),
+  ]);
 }
 
-const toPlanChoice = (choice: MethodChoice, result: PlanResult): PlanChoice | Refusal =>
+const toPlanChoice = (choice: MethodChoice, result: PlanResult): Result<PlanChoice, Refusal> =>
   result.ok
-    ? { choice, plan: result.plan, planHash: hashPlan(result.plan, digest), facts: result.facts }
-    : result.refusal;
+    ? ok({ choice, plan: result.value.plan, planHash: hashPlan(result.value.plan, digest), facts: result.value.facts })
+    : result;

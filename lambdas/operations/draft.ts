@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
-import { isRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
+import { type Refusal, refuse } from '../../core/base/refusals.ts';
+import { err, ok, type Result } from '../../core/base/result.ts';
 import { VERSION } from '../../core/base/version.ts';
 import { fingerprintChoices, isAwaitingRecheck, readDraft } from '../../core/engine/drafts.ts';
 import { type EventData, type EventType, type PlanChoice, toEvents } from '../../core/engine/ledger.ts';
@@ -42,18 +43,20 @@ interface PlannedDraft {
 }
 
 /** Observes both regions and plans an operation, for `recordDraft`. If no plan is possible, it records the refusal. */
-export async function planOperation(deps: Dependencies, input: PlanInput): Promise<PlannedDraft | Refusal> {
+export async function planOperation(deps: Dependencies, input: PlanInput): Promise<Result<PlannedDraft, Refusal>> {
   const { id, application, requester } = input;
   const app = deps.config.applications[application];
   if (app === undefined) {
-    return refuse('unknown-application', {
-      word: application,
-      known: Object.keys(deps.config.applications).join(', '),
-    });
+    return err(
+      refuse('unknown-application', {
+        word: application,
+        known: Object.keys(deps.config.applications).join(', '),
+      }),
+    );
   }
   const planned = await planDraft(deps, input, app);
-  if (!isRefusal(planned)) return planned;
-  const data = { application, requester, code: planned.code, why: planned.sentence };
+  if (planned.ok) return planned;
+  const data = { application, requester, code: planned.failure.code, why: planned.failure.sentence };
   await deps.ledger.append(deps.ledger.op(id), (records) =>
     records.length > 0 ? undefined : { type: 'operation-refused', by: requester, data },
   );
@@ -64,14 +67,14 @@ async function planDraft(
   deps: Dependencies,
   input: PlanInput,
   app: ApplicationConfig,
-): Promise<PlannedDraft | Refusal> {
+): Promise<Result<PlannedDraft, Refusal>> {
   const { id, kind, application, isLiveDrill } = input;
   // Runs in parallel with the observation of both regions, which takes longer, so the dialog waits no longer.
   const pendingReadiness = KIND_TRAITS[kind].moves.to === 'standby' ? readReadiness(deps, application) : undefined;
   const holder = await findLockHolder(deps, application);
   if (holder !== undefined && !yieldsLock(holder, kind)) {
     await Promise.all([reviveHolder(deps, holder), pendingReadiness]);
-    return refuseAlreadyRunning(deps, holder);
+    return err(refuseAlreadyRunning(deps, holder));
   }
   const { observe } = getPlanner(kind);
   const terms = createTerms(deps.config, kind, application);
@@ -80,7 +83,7 @@ async function planDraft(
     readHistory(deps.ledger, application, app, kind),
     pendingReadiness,
   ]);
-  const planFrom = (observedTopology: Topology): PlanChoices | Refusal =>
+  const planFrom = (observedTopology: Topology): Result<PlanChoices, Refusal> =>
     withHolderWarning(
       planChoices(kind, application, app, { ...observedTopology, ...history }, terms, isLiveDrill),
       holder,
@@ -88,23 +91,26 @@ async function planDraft(
   const firstChoices = planFrom(topology);
   // One time-out is no reason to refuse a failback.
   const shouldResample =
-    isRefusal(firstChoices) && firstChoices.code === 'home-unreachable' && topology.noAccess === undefined;
+    !firstChoices.ok && firstChoices.failure.code === 'home-unreachable' && topology.noAccess === undefined;
   if (shouldResample) for await (const later of resampleHome(application, app, topology, observe)) topology = later;
   const choices = shouldResample ? planFrom(topology) : firstChoices;
-  if (isRefusal(choices)) return choices;
+  if (!choices.ok) return choices;
   const recheck: PlannedDraft['recheck'] = async (onChange) => {
-    let [shownChoice] = choices;
-    let newest: PlanChoices | Refusal = choices;
+    let [shownChoice] = choices.value;
+    let newest: Result<PlanChoices, Refusal> = choices;
     for await (const observedTopology of resampleHome(application, app, topology, observe)) {
-      newest = planFrom({ ...observedTopology, keptLoad: choices[0].facts.load ?? NO_GROWTH });
+      newest = planFrom({ ...observedTopology, keptLoad: choices.value[0].facts.load ?? NO_GROWTH });
       const result = await recordRecheck(deps, id, newest);
       if (result === 'over') return undefined;
-      if (!isRefusal(newest)) [shownChoice] = newest;
+      if (newest.ok) [shownChoice] = newest.value;
       if (result === 'news') await onChange();
     }
-    return isRefusal(newest) && isAwaitingRecheck(shownChoice) ? newest : undefined;
+    return !newest.ok && isAwaitingRecheck(shownChoice) ? newest.failure : undefined;
   };
-  return { draft: { application, choices, terms, ...(readiness === undefined ? {} : { readiness }) }, recheck };
+  return ok({
+    draft: { application, choices: choices.value, terms, ...(readiness === undefined ? {} : { readiness }) },
+    recheck,
+  });
 }
 
 /** Records a draft, which `requestOperation` can then start. Of two deliveries at the same time, the first one stands. */
@@ -147,20 +153,20 @@ async function readReadiness({ ledger }: Dependencies, application: string): Pro
 async function recordRecheck(
   deps: Dependencies,
   id: string,
-  choices: PlanChoices | Refusal,
+  choices: Result<PlanChoices, Refusal>,
 ): Promise<'news' | 'same' | 'over'> {
   // If the plan is no longer possible, the request itself is refused with the reason.
-  if (isRefusal(choices)) return 'same';
+  if (!choices.ok) return 'same';
   let result: 'news' | 'same' | 'over' = 'over';
   await deps.ledger.append(deps.ledger.op(id), (records) => {
     const draft = readDraft(toEvents(records))?.choices;
     result = 'over';
     if (draft === undefined || records.some(({ event }) => DRAFT_CLOSING_EVENTS.has(event.type))) return undefined;
     // A plan that takes the place of the waiting dialog replaces nothing that the requester has read.
-    const [wasWaiting, isWaiting] = [isAwaitingRecheck(draft[0]), isAwaitingRecheck(choices[0])];
-    const hasChanged = !wasWaiting && (isWaiting || fingerprintChoices(choices) !== fingerprintChoices(draft));
+    const [wasWaiting, isWaiting] = [isAwaitingRecheck(draft[0]), isAwaitingRecheck(choices.value[0])];
+    const hasChanged = !wasWaiting && (isWaiting || fingerprintChoices(choices.value) !== fingerprintChoices(draft));
     result = hasChanged || wasWaiting !== isWaiting ? 'news' : 'same';
-    return { type: 'draft-seen-again', by: 'muster', data: { choices, isNews: hasChanged } };
+    return { type: 'draft-seen-again', by: 'muster', data: { choices: choices.value, isNews: hasChanged } };
   });
   return result;
 }
@@ -168,15 +174,18 @@ async function recordRecheck(
 const DRAFT_CLOSING_EVENTS: ReadonlySet<EventType> = new Set(['operation-requested', 'operation-ended']);
 
 /** Warns the requester of a move that it ends the running operation. */
-function withHolderWarning(choices: PlanChoices | Refusal, holder: Operation | undefined): PlanChoices | Refusal {
-  if (holder === undefined || isRefusal(choices)) return choices;
+function withHolderWarning(
+  choices: Result<PlanChoices, Refusal>,
+  holder: Operation | undefined,
+): Result<PlanChoices, Refusal> {
+  if (holder === undefined || !choices.ok) return choices;
   const notice = isMove(holder.plan)
     ? `This request ends the paused ${holder.plan.kind}. Its changes stay (${holder.id}).`
     : `This ends the rehearsal that runs now. The move does not wait for its clean-up (${holder.id}).`;
-  const [firstChoices, ...otherChoices] = choices.map((choice): PlanChoice => {
+  const [firstChoices, ...otherChoices] = choices.value.map((choice): PlanChoice => {
     const { facts } = choice;
     const warnings = [notice, ...(facts.warnings ?? [])];
     return { ...choice, facts: { ...facts, notices: [notice, ...facts.notices], warnings } };
   });
-  return firstChoices === undefined ? choices : [firstChoices, ...otherChoices];
+  return firstChoices === undefined ? choices : ok([firstChoices, ...otherChoices]);
 }

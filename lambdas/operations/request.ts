@@ -2,6 +2,7 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
+import { err, ok, type Result } from '../../core/base/result.ts';
 import { checkConfirmation } from '../../core/engine/approvals.ts';
 import { isAwaitingRecheck, STAY } from '../../core/engine/drafts.ts';
 import type { GroupRequest } from '../../core/engine/group-request.ts';
@@ -83,7 +84,7 @@ export async function requestOperation(
     return { how: 'unread', locks: await loadActiveLocks(ledger, application) };
   }
   const checkedInput = checkInput(operation, input, age_s);
-  if ('refusal' in checkedInput) return checkedInput;
+  if (!checkedInput.ok) return checkedInput.failure;
   const lockPass =
     KIND_TRAITS[plan.kind].changes === 'none' ? undefined : await passLocks(ledger, operation, by, input.override);
   if (lockPass?.how === 'unread') return lockPass;
@@ -91,7 +92,7 @@ export async function requestOperation(
   const holder = await acquireLock(deps, application, id, by);
   if (holder !== undefined) return { ...reject(refuseAlreadyRunning(deps, holder)), holder: holder.id };
   const data = {
-    ...checkedInput,
+    ...checkedInput.value,
     ...(lockPass?.override && { override: lockPass.override }),
     ...(notCounted && { notCounted }),
     ...(input.group && { group: input.group }),
@@ -106,8 +107,10 @@ export async function requestOperation(
 /** Returns what `requestOperation` would refuse in the draft or the input. It changes nothing. */
 export function checkRequest(config: Config, operation: Operation, input: RequestInput, now_ms: number) {
   const age_s = (now_ms - Date.parse(operation.request.draftedAt)) / 1000;
-  const checkedInput = checkDraft(config, operation, input, age_s) ?? checkInput(operation, input, age_s);
-  return 'refusal' in checkedInput ? checkedInput : undefined;
+  const draftRefusal = checkDraft(config, operation, input, age_s);
+  if (draftRefusal !== undefined) return draftRefusal;
+  const checkedInput = checkInput(operation, input, age_s);
+  return checkedInput.ok ? undefined : checkedInput.failure;
 }
 
 /** Returns why this requester cannot request this draft now, or undefined if they can. */
@@ -146,22 +149,22 @@ function checkInput(
   operation: Operation,
   input: RequestInput,
   age_s: number,
-): EventData['operation-requested'] | RefusedRequest {
+): Result<EventData['operation-requested'], RefusedRequest> {
   const { plan, facts, request } = operation;
   const wrongRegion = KIND_TRAITS[plan.kind].needsApproval
     ? checkConfirmation(input.region, targetRegionConfirmation(plan))
     : undefined;
-  if (wrongRegion !== undefined) return reject(wrongRegion, 'region');
+  if (wrongRegion !== undefined) return err(reject(wrongRegion, 'region'));
   const reason = input.reason.trim();
-  if (reason === '') return reject(refuse('reason-missing'), 'reason');
+  if (reason === '') return err(reject(refuse('reason-missing'), 'reason'));
   const method = input.choice || (facts.stay === undefined ? 'proposed' : STAY);
-  if (method === STAY) return reject(refuse('stays'), 'choice');
+  if (method === STAY) return err(reject(refuse('stays'), 'choice'));
   const chosen = request.choices.find(({ choice }) => choice === method);
-  if (chosen === undefined) return rejectStaleDraft(operation, 'it offers another method now');
+  if (chosen === undefined) return err(rejectStaleDraft(operation, 'it offers another method now'));
   // A method that gives up data needs a second check of home, which runs while the requester reads. So a fast requester
   // has to submit again. If that check never comes because its function died, the request passes later.
   const hasSingleSample =
     (chosen.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && age_s <= SECOND_SAMPLE_WITHIN_S;
   const isEarly = hasSingleSample && request.requestedAt === undefined && losesData(chosen.plan);
-  return isEarly ? reject(refuse('seen-once')) : { reason, choice: chosen.choice };
+  return isEarly ? err(reject(refuse('seen-once'))) : ok({ reason, choice: chosen.choice });
 }

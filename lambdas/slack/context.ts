@@ -1,6 +1,7 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { checkSlackAccount, findIdentity, type Identity, type Role, requireRole } from '../../core/base/people.ts';
-import { isRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
+import { type Refusal, refuse } from '../../core/base/refusals.ts';
+import { err, type Result } from '../../core/base/result.ts';
 import type { SignedRequest } from '../../core/slack/inbound.ts';
 import { parseSelfTestRequest, type SelfTestRequest } from '../../core/slack/self-test-request.ts';
 import { matchesConfiguredApp } from '../../core/slack/slack-origin.ts';
@@ -112,11 +113,12 @@ export async function identifyPerson(
   context: RequestContext,
   user: string,
   role: Exclude<Role, 'anyone'>,
-): Promise<Identity | Refusal> {
+): Promise<Result<Identity, Refusal>> {
   const { config } = context;
   // Check the list first, so that unlisted people cost no lookup at Slack.
   const person = requireRole(config, role, findIdentity(config, user));
-  return isRefusal(person) ? person : ((await checkAccountWithSlack(context, user)) ?? person);
+  const refusal = person.ok ? await checkAccountWithSlack(context, user) : undefined;
+  return refusal === undefined ? person : err(refusal);
 }
 
 /**

@@ -60,13 +60,13 @@ export function planRepeatedRound(
     return { ...unchanged, seen: `observed again: home is ${verdict}, and the plan still holds` };
   const replanned = planAgain({ ...operation, planHash: round.planHash }, app, topology);
   if (!replanned.ok)
-    return { ...unchanged, seen: `observed again: ${changeText}. ${formatRefusal(replanned.refusal)}` };
-  const hash = hashPlan(replanned.plan, digest);
+    return { ...unchanged, seen: `observed again: ${changeText}. ${formatRefusal(replanned.failure)}` };
+  const hash = hashPlan(replanned.value.plan, digest);
   const planNote = hash === round.planHash ? 'the plan is the same' : 'this is another plan, read it again';
   return {
-    plan: replanned.plan,
+    plan: replanned.value.plan,
     planHash: hash,
-    facts: replanned.facts,
+    facts: replanned.value.facts,
     seen: `observed again: ${changeText}; ${planNote}`,
   };
 }

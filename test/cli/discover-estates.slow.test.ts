@@ -13,8 +13,8 @@ test('muster.yaml from any Terraform state is valid once FILL IN is filled, and 
   const isTrue = fc.asyncProperty(estates, async (estate) => {
     const text = await discovered(estate);
     const result = parseConfig(filledIn(text, estate));
-    expect(result.ok ? [] : result.problems, text).toEqual([]);
-    expect(result.ok && result.config.applications, text).toMatchObject(applicationsOf(estate));
+    expect(result.ok ? [] : result.failure, text).toEqual([]);
+    expect(result.ok && result.value.config.applications, text).toMatchObject(applicationsOf(estate));
   });
   await fc.assert(isTrue, { numRuns: 100 });
 });
@@ -52,7 +52,7 @@ describe('one state file a region', () => {
     const text = await discovered(ESTATE);
     expect(openKeys(text)).toEqual([]);
     const result = parseConfig(filledIn(text, ESTATE));
-    expect(result.ok && result.config.applications).toMatchObject(applicationsOf(ESTATE));
+    expect(result.ok && result.value.config.applications).toMatchObject(applicationsOf(ESTATE));
   });
 
   test('a file that is given twice, or read by another provider, adds nothing', async () => {
@@ -81,7 +81,7 @@ describe('without a DNS record', () => {
     expect(openKeys(text)).toEqual([]);
     expect(text).toMatch(/record: till\.example\.com # CHECK: it is on the load balancer's certificate/);
     const result = parseConfig(filledIn(text, estate));
-    expect(result.ok && result.config.applications).toMatchObject(applicationsOf(estate));
+    expect(result.ok && result.value.config.applications).toMatchObject(applicationsOf(estate));
   });
 
   test('a wildcard certificate tells the zone and leaves the name open', async () => {
@@ -103,7 +103,7 @@ test('of two target groups that blue/green deployments swap, the one that serves
   const text = await discovered(estate);
   expect(text).toContain('# blue/green: this one served when it was read');
   const result = parseConfig(filledIn(text, estate));
-  expect(result.ok && result.config.applications).toMatchObject(applicationsOf(estate));
+  expect(result.ok && result.value.config.applications).toMatchObject(applicationsOf(estate));
 });
 
 describe('an application that runs in the standby region', () => {

@@ -26,7 +26,7 @@ const fresh = (): string => {
 const textOf = (file: string): Promise<string> => readFile(join(cli.folder, file), 'utf8');
 const problemsOf = (text: string): string[] => {
   const result = parseConfig(text);
-  return result.ok ? [] : result.problems.map((problem) => problem.key);
+  return result.ok ? [] : result.failure.map((problem) => problem.key);
 };
 
 /** Fills in the draft as a person would. */
@@ -66,7 +66,7 @@ describe('an account that is all there', () => {
     const result = parseConfig(filled(text));
     expect(result).toMatchObject({ ok: true });
     const { shop } = cli.config.applications;
-    const written = result.ok ? result.config.applications : {};
+    const written = result.ok ? result.value.config.applications : {};
     expect(Object.keys(written)).toEqual(['shop']);
     // Which endpoint an application writes through no API tells: the file has the default.
     expect(written['shop']?.database).toEqual({ ...shop?.database, writesThrough: 'cluster' });
@@ -93,8 +93,8 @@ describe('record sets whose health checks', () => {
       const traffic = other.config.applications['shop']?.traffic;
       const endpoints = traffic?.strategy === 'arc' ? traffic.endpoints : [];
       const result = parseConfig(filled(complete(out, endpoints)));
-      expect(result.ok ? [] : result.problems).toEqual([]);
-      expect(result.ok && result.config.applications['shop']?.traffic).toEqual(traffic);
+      expect(result.ok ? [] : result.failure).toEqual([]);
+      expect(result.ok && result.value.config.applications['shop']?.traffic).toEqual(traffic);
     } finally {
       await other.close();
     }
@@ -115,7 +115,7 @@ test('tables, buckets and caches that AWS copies belong to the application whose
   try {
     const { out } = await other.muster(['discover', ...PAIR, '--out', '-']);
     const result = parseConfig(filled(out));
-    expect(result.ok && result.config.applications['shop']).toMatchObject({
+    expect(result.ok && result.value.config.applications['shop']).toMatchObject({
       data,
       // The simulated world has another one for each ECS cluster.
       caches: expect.arrayContaining(caches),
@@ -151,7 +151,7 @@ describe('a schedule that is on at home and off in the standby', () => {
     const result = parseConfig(filled(out));
     expect(result).toMatchObject({ ok: true });
     const side = (name: string) => ({ name, group: 'default', roleName: `jobs/${name}` });
-    expect(result.ok && result.config.applications['shop']?.workers).toEqual([
+    expect(result.ok && result.value.config.applications['shop']?.workers).toEqual([
       { kind: 'schedule', name: 'shop-hourly', home: side('shop-hourly-use1'), standby: side('shop-hourly-usw2') },
     ]);
   });
@@ -168,9 +168,9 @@ test('another pair of regions finds the application of that pair', async () => {
   const said = await cli.muster(['discover', '--home', 'us-east-2', '--standby', 'us-west-2', '--out', '-']);
   const result = parseConfig(filled(said.out));
   const { blog } = cli.config.applications;
-  expect(result.ok && Object.keys(result.config.applications)).toEqual(['blog']);
-  expect(result.ok && result.config.applications['blog']?.traffic).toEqual(blog?.traffic);
-  expect(result.ok && result.config.applications['blog']?.database).toMatchObject({ globalCluster: 'blog' });
+  expect(result.ok && Object.keys(result.value.config.applications)).toEqual(['blog']);
+  expect(result.ok && result.value.config.applications['blog']?.traffic).toEqual(blog?.traffic);
+  expect(result.ok && result.value.config.applications['blog']?.database).toMatchObject({ globalCluster: 'blog' });
 });
 
 test('two regions where nothing runs give a file that names what is missing, and nothing made up', async () => {

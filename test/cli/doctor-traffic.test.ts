@@ -219,7 +219,7 @@ describe('the record of the strategy record', () => {
   });
   test('is the same where muster.yaml names the load balancers with dualstack.', async () => {
     const read = parseConfig(YAML.replaceAll('target: blog', 'target: dualstack.blog'));
-    const app = read.ok ? read.config.applications['blog'] : undefined;
+    const app = read.ok ? read.value.config.applications['blog'] : undefined;
     for (const name of ['', 'dualstack.']) {
       const AliasTarget = alias(`${name}blog-use2.elb.us-east-2.amazonaws.com.`);
       expect((await judged(app, set({ AliasTarget }))).found).toEqual([]);

@@ -21,8 +21,8 @@ afterAll(() => cli.close());
 
 const written = async (file: string) => {
   const result = parseConfig(await readFile(join(cli.folder, file), 'utf8'));
-  if (!result.ok) throw new Error(JSON.stringify(result.problems));
-  return result.config;
+  if (!result.ok) throw new Error(JSON.stringify(result.failure));
+  return result.value.config;
 };
 
 describe('with flags, for scripts', () => {

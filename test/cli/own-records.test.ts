@@ -11,7 +11,7 @@ const { text } = await draft(...web(), ...aurora(), alias('app', host(HOME)));
 const parseWith = (lines: string) => parseConfig(text.replace('record: app.desk.example', lines));
 function getApp(lines: string) {
   const result = parseWith(lines);
-  const app = result.ok ? result.config.applications['app'] : undefined;
+  const app = result.ok ? result.value.config.applications['app'] : undefined;
   if (app === undefined) throw new Error(JSON.stringify(result));
   return app;
 }
@@ -30,7 +30,7 @@ test.each([
   ['record: "a.*.desk.example"', 'traffic.record'],
   ['record: app.desk.example\n      routing: multivalue', 'traffic.routing'],
 ])('%s is refused', (lines, key) => {
-  expect(parseWith(lines)).toMatchObject({ ok: false, problems: [{ key: `applications.app.${key}` }] });
+  expect(parseWith(lines)).toMatchObject({ ok: false, failure: [{ key: `applications.app.${key}` }] });
 });
 
 test("a plan refuses the regions' own names, and not names of which a person has moved one", () => {

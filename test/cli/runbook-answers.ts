@@ -10,7 +10,7 @@ import { ROOT } from '../contract/sources.ts';
 
 const parsed = parseConfig(readFileSync(join(ROOT, 'muster.yaml'), 'utf8'));
 if (!parsed.ok) throw new Error('the example is not valid');
-export const { config } = parsed;
+export const { config } = parsed.value;
 export const shop = config.applications['shop'] as ApplicationConfig;
 
 const root = mkdtempSync(join(tmpdir(), 'muster-decisions-'));

@@ -32,7 +32,7 @@ describe.runIf(hasCli)(
     beforeAll(async () => {
       const parsed = parseConfig(readFileSync(join(ROOT, 'muster.yaml'), 'utf8'));
       if (!parsed.ok) throw new Error('the example is not valid');
-      for (const { name, text } of renderRunbook(parsed.config, 'shop')) writeFileSync(join(folder, name), text);
+      for (const { name, text } of renderRunbook(parsed.value.config, 'shop')) writeFileSync(join(folder, name), text);
       sandbox = await startSandbox(SPEED);
       terminal = await openTerminal(folder, sandbox, SPEED, 'shop');
     });
@@ -114,7 +114,7 @@ test.runIf(hasCli).each([
     const folder = mkdtempSync(join(tmpdir(), 'muster-scripts-'));
     const parsed = parseConfig(yaml);
     if (!parsed.ok) throw new Error('the configuration is not valid');
-    for (const { name, text } of [{ name: 'muster.yaml', text: yaml }, ...renderRunbook(parsed.config, 'shop')])
+    for (const { name, text } of [{ name: 'muster.yaml', text: yaml }, ...renderRunbook(parsed.value.config, 'shop')])
       writeFileSync(join(folder, name), text);
     const sandbox = await startSandbox(SPEED, '--config', join(folder, 'muster.yaml'));
     onTestFinished(async () => {

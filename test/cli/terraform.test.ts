@@ -42,7 +42,7 @@ test('a whole application is known from its state file, paired although each reg
   });
   expect(written.problems).toEqual([]);
   const result = parseConfig(written.text);
-  expect(result.ok && result.config.applications).toMatchObject({
+  expect(result.ok && result.value.config.applications).toMatchObject({
     till: {
       home: 'eu-west-1',
       standby: 'eu-central-1',
@@ -91,7 +91,7 @@ test('an AAAA alias beside the A record is written down as IPv6', async () => {
     const found = await read({ ...STATE, resources });
     const about = { pair: PAIR, account: undefined, found, unread: [], files: ['a.tfstate'] };
     const result = parseConfig(renderConfig(draftApplications(found), ANSWERS, about).text);
-    return result.ok && result.config.applications['till']?.traffic.ipv6;
+    return result.ok && result.value.config.applications['till']?.traffic.ipv6;
   };
   expect(await ipv6Of(STATE.resources)).toBe(false);
   expect(await ipv6Of([...STATE.resources, aaaa])).toBe(true);
@@ -140,7 +140,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     const { text, problems } = await writtenOf(resources);
     expect(problems).toEqual([]);
     const result = parseConfig(text);
-    const apps = Object.values(result.ok ? result.config.applications : {});
+    const apps = Object.values(result.ok ? result.value.config.applications : {});
     expect(apps).toHaveLength(1);
     return apps[0];
   };

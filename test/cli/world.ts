@@ -48,8 +48,8 @@ export async function openCliWorld(change = (config: Config): Config => config):
   const example = await readFile(join(ROOT, 'muster.yaml'), 'utf8');
   const base = parseConfig(example);
   if (!base.ok) throw new Error('the example is not valid');
-  const changed = change(base.config);
-  const yaml = changed === base.config ? example : stringify(changed, { aliasDuplicateObjects: false });
+  const changed = change(base.value.config);
+  const yaml = changed === base.value.config ? example : stringify(changed, { aliasDuplicateObjects: false });
   const parsed = parseConfig(yaml);
   if (!parsed.ok) throw new Error('the example, changed, is not valid');
   const idle = 'exports.handler = async () => ({ status: "done", wait_s: 1 });';
@@ -65,7 +65,7 @@ export async function openCliWorld(change = (config: Config): Config => config):
   };
   const opened = { ahead_ms: 0, deny: (_: FaultPoint): boolean => false };
   const world = createWorld({
-    config: parsed.config,
+    config: parsed.value.config,
     seed: 'cli',
     clock,
     artifacts: { bundles, machines },
@@ -90,7 +90,7 @@ export async function openCliWorld(change = (config: Config): Config => config):
   return Object.assign(opened, {
     world,
     yaml,
-    config: parsed.config,
+    config: parsed.value.config,
     folder,
     environment,
     muster: (args: readonly string[], more: NodeJS.ProcessEnv = {}) =>

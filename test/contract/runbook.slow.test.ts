@@ -12,7 +12,7 @@ import { ROOT } from './sources.ts';
 
 const parsed = parseConfig(readFileSync(join(ROOT, 'muster.yaml'), 'utf8'));
 if (!parsed.ok) throw new Error('the example is not valid');
-const example = parsed.config;
+const example = parsed.value.config;
 const { shop, blog } = example.applications;
 if (shop === undefined || blog === undefined) throw new Error('the example has other applications');
 

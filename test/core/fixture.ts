@@ -39,8 +39,8 @@ export function config(change: (raw: { applications: { shop: Raw } } & Raw) => v
   const raw = parse(YAML);
   change(raw);
   const result = parseConfig(stringify(raw));
-  if (!result.ok) throw new Error(result.problems.map((p) => formatConfigProblem(p)).join('\n'));
-  return result.config;
+  if (!result.ok) throw new Error(result.failure.map((p) => formatConfigProblem(p)).join('\n'));
+  return result.value.config;
 }
 
 export function shop(of: Config = config()): ApplicationConfig {
@@ -102,8 +102,8 @@ export function planned(
 ) {
   const { app = change.terms?.app ?? shop(), terms = termsWith(app) } = change;
   const result = planPromote('shop', app, topology(verdict, change.topology), change.choice, hashTerms(terms, digest));
-  if (!result.ok) throw new Error(`${result.refusal.sentence} ${result.refusal.next}`);
-  return result;
+  if (!result.ok) throw new Error(`${result.failure.sentence} ${result.failure.next}`);
+  return result.value;
 }
 
 /** Events of one stream, linked as the ledger links them; the key is the test's own. */

@@ -65,8 +65,8 @@ applications:
 
 function configOf(yaml = YAML): Config {
   const parsed = parseConfig(yaml);
-  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
-  return parsed.config;
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.failure));
+  return parsed.value.config;
 }
 
 export const config = configOf();
@@ -142,7 +142,7 @@ export function choicesOf(scene: Scene = {}, cfg: Config = config): readonly Pla
   const made = wanted.flatMap((choice): PlanChoice[] => {
     const result = planPromote('shop', app, topologyOf(scene, cfg), choice);
     return result.ok
-      ? [{ choice, plan: result.plan, planHash: hashPlan(result.plan, digest), facts: result.facts }]
+      ? [{ choice, plan: result.value.plan, planHash: hashPlan(result.value.plan, digest), facts: result.value.facts }]
       : [];
   });
   const [proposed] = made;

@@ -53,8 +53,8 @@ export const seenForHome = (change: Partial<Topology> = {}): Topology =>
 /** The plan of the way home, as people are asked about it. */
 export function plannedHome(change: Partial<Topology> = {}, app = shop(), terms = termsWith(app)) {
   const result = planFailback('shop', app, seenForHome(change), hashTerms(terms, digest));
-  if (!result.ok) throw new Error(`${result.refusal.sentence} ${result.refusal.next}`);
-  return result;
+  if (!result.ok) throw new Error(`${result.failure.sentence} ${result.failure.next}`);
+  return result.value;
 }
 
 /** The application as a step sees it on the way home. */

@@ -7,8 +7,8 @@ import type { LedgerRecord } from '../../core/engine/ledger.ts';
 import { describeChainFault, parseEvent } from '../../core/engine/stored.ts';
 import { toExportLine } from '../../core/features/report/export.ts';
 import { loadConfigFile } from '../../infra/config-file.ts';
-import { queryHistory } from '../../lambdas/features/readings/history.ts';
-import { queryReport } from '../../lambdas/features/readings/report.ts';
+import { queryHistory } from '../../lambdas/features/report/history.ts';
+import { queryReport } from '../../lambdas/features/report/report.ts';
 import { ENVIRONMENT, memoryLedger } from '../lambdas/memory-ledger.ts';
 
 /** Files that the first released version read and wrote: a promote after a lost region, the failback, and three configurations. */

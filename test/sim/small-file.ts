@@ -45,8 +45,8 @@ const FILE = {
 /** Reads `muster.yaml` as the commands do. Throws with every problem in words. */
 export function readText(text: string): Config {
   const result = parseConfig(text);
-  if (result.ok) return result.config;
-  throw new Error(`${result.problems.map((problem) => formatConfigProblem(problem)).join('\n')}\n\n${text}`);
+  if (result.ok) return result.value.config;
+  throw new Error(`${result.failure.map((problem) => formatConfigProblem(problem)).join('\n')}\n\n${text}`);
 }
 
 /** A file with this one application, and with other keys beside it. */

@@ -1,5 +1,6 @@
 import { known, unknown } from '../../base/observed.ts';
 import { type Refusal, refuse } from '../../base/refusals.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-plan.ts';
 import { isStandalone } from '../database-state.ts';
 import { clusterArn, type Rebuild } from '../rebuild.ts';
@@ -7,12 +8,12 @@ import type { AuroraApp } from './config.ts';
 import { evaluateHomeDatabase, type HomeDatabaseState } from './home-state.ts';
 import { checkMoveTarget } from './plan.ts';
 
-export function planAuroraFailback(app: AuroraApp, topology: FailbackFacts): FailbackDecision | Refusal {
+export function planAuroraFailback(app: AuroraApp, topology: FailbackFacts): Result<FailbackDecision, Refusal> {
   const homeState = evaluateHomeDatabase(app, topology);
   const plan = planFromState(app, topology, homeState);
-  if ('code' in plan) return plan;
-  return {
-    plan,
+  if (!plan.ok) return plan;
+  return ok({
+    plan: plan.value,
     why: REASON_BY_STATE[homeState.state as keyof typeof REASON_BY_STATE],
     notices: STATES_WITH_NOTICE.has(homeState.state) ? [`${homeState.why}.`] : [],
     warnings: [
@@ -28,34 +29,38 @@ export function planAuroraFailback(app: AuroraApp, topology: FailbackFacts): Fai
     isHome: homeState.state === 'home-writes',
     // A failover by hand loses writes, and leaves no trace of how many.
     loss_s: homeState.state === 'home-writes' ? unknown('the writer was moved home before this failback') : known(0),
-  };
+  });
 }
 
-function planFromState(app: AuroraApp, topology: FailbackFacts, homeState: HomeDatabaseState): DatabasePlan | Refusal {
+function planFromState(
+  app: AuroraApp,
+  topology: FailbackFacts,
+  homeState: HomeDatabaseState,
+): Result<DatabasePlan, Refusal> {
   const { application: name } = topology;
   const region = app.home;
   switch (homeState.state) {
     case 'unreachable':
-      return refuse('home-unreachable', { application: name, region, why: homeState.why });
+      return err(refuse('home-unreachable', { application: name, region, why: homeState.why }));
     case 'two-writers':
-      return refuse('two-writers', { application: name, region, why: homeState.why });
+      return err(refuse('two-writers', { application: name, region, why: homeState.why }));
     case 'stale':
       return planRebuild(app, topology, { stale: { arn: homeState.home.arn, id: homeState.home.id ?? '' } });
     case 'gone':
     case 'unfinished':
       return planRebuild(app, topology, { stale: null });
     case 'elsewhere':
-      return refuse('writer-elsewhere', { application: name, why: homeState.why });
+      return err(refuse('writer-elsewhere', { application: name, why: homeState.why }));
     case 'rejoined':
     case 'resynchronising':
     case 'home-writes': {
       const observed = topology.database?.known === true ? topology.database.value : undefined;
       if (observed === undefined)
-        return refuse('database-unobservable', { region: app.standby, why: 'it was not seen' });
+        return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
       const targetRefusal = checkMoveTarget(name, observed, homeState.home.arn);
-      if (targetRefusal !== undefined) return targetRefusal;
+      if (targetRefusal !== undefined) return err(targetRefusal);
       const isHome = homeState.state === 'home-writes';
-      return {
+      return ok({
         method: isHome ? 'adopt' : 'switchover',
         fallback: null,
         globalCluster: observed.globalCluster,
@@ -66,7 +71,7 @@ function planFromState(app: AuroraApp, topology: FailbackFacts, homeState: HomeD
             ? observed.standbyCluster.value.arn
             : null,
         callRegion: isHome ? app.home : app.standby,
-      };
+      });
     }
   }
 }
@@ -76,12 +81,12 @@ function planRebuild(
   { database, home, standby }: AuroraApp,
   topology: FailbackFacts,
   rebuild: Rebuild,
-): DatabasePlan | Refusal {
+): Result<DatabasePlan, Refusal> {
   const observed = topology.database?.known === true ? topology.database.value.standbyCluster : undefined;
   const activeCluster = observed ?? unknown('it was not seen');
-  if (!activeCluster.known) return refuse('database-unobservable', { region: standby, why: activeCluster.why });
+  if (!activeCluster.known) return err(refuse('database-unobservable', { region: standby, why: activeCluster.why }));
   const writerArn = activeCluster.value.arn;
-  return {
+  return ok({
     method: 'switchover',
     fallback: null,
     globalCluster: database.globalCluster,
@@ -89,7 +94,7 @@ function planRebuild(
     writerArn,
     callRegion: standby,
     rebuild,
-  };
+  });
 }
 
 const REASON_BY_STATE = {

@@ -1,5 +1,6 @@
 import { type ClusterObserved, type DatabaseObserved, findWriter } from '../../aws/topology.ts';
 import { type Refusal, refuse } from '../../base/refusals.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import type { PromoteFacts, Proposal } from '../database-plan.ts';
 import { findMember } from '../database-state.ts';
 import { compareEngineVersions } from './versions.ts';
@@ -20,22 +21,25 @@ export interface ChosenMethod {
 }
 
 /** Chooses how the writer moves. It does not propose what AWS documents as refused, and rules out nothing else. */
-export function chooseMethod(input: MethodInput, choice: 'proposed' | ChosenMethod['method']): ChosenMethod | Refusal {
+export function chooseMethod(
+  input: MethodInput,
+  choice: 'proposed' | ChosenMethod['method'],
+): Result<ChosenMethod, Refusal> {
   const versions = findVersionMismatch(input);
   if (versions.documented) return chooseForVersionMismatch(input, choice, versions.says);
   // Home did not report its version. A guess may change the proposal, but never forbid a method. It never leads to a
   // detach if no data need be lost.
   if (versions.guessed && choice === 'proposed' && input.proposal === 'failover') {
-    return {
+    return ok({
       method: 'detach',
       why: `The engine versions seem to differ (${versions.says}): Aurora refuses a failover then, and only detaching the standby is left. The database endpoint changes.`,
       notices: [],
-    };
+    });
   }
   const chosen = choice === 'proposed' ? chooseProposedMethod(input) : chooseRequestedMethod(input, choice);
-  if ('code' in chosen || chosen.method === 'detach' || !versions.guessed) return chosen;
-  const notice = `AWS may refuse the ${chosen.method}. The engine versions seem to differ (${versions.says}).`;
-  return { ...chosen, notices: [...chosen.notices, notice] };
+  if (!chosen.ok || chosen.value.method === 'detach' || !versions.guessed) return chosen;
+  const notice = `AWS may refuse the ${chosen.value.method}. The engine versions seem to differ (${versions.says}).`;
+  return ok({ ...chosen.value, notices: [...chosen.value.notices, notice] });
 }
 
 interface VersionMismatch {
@@ -63,20 +67,20 @@ function chooseForVersionMismatch(
   { application, verdict, proposal }: MethodInput,
   choice: 'proposed' | ChosenMethod['method'],
   versions: string,
-): ChosenMethod | Refusal {
+): Result<ChosenMethod, Refusal> {
   const isForced = choice === 'proposed' ? proposal === 'failover' : verdict !== 'healthy';
-  if (!isForced) return refuse('patch-first', { versions, application });
+  if (!isForced) return err(refuse('patch-first', { versions, application }));
   if (choice === 'switchover' || choice === 'failover') {
-    return refuse('method-not-possible', { method: choice, why: `the engine versions differ (${versions})` });
+    return err(refuse('method-not-possible', { method: choice, why: `the engine versions differ (${versions})` }));
   }
-  return {
+  return ok({
     method: 'detach',
     why: `The engine versions differ (${versions}), so Aurora can only detach the standby: the database endpoint changes.`,
     notices: [],
-  };
+  });
 }
 
-function chooseProposedMethod(input: MethodInput): ChosenMethod | Refusal {
+function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal> {
   const { verdict, proposal, seen, home } = input;
   const writer = findWriter(seen);
   if (writer !== undefined && writer.region !== home) {
@@ -91,13 +95,15 @@ function chooseProposedMethod(input: MethodInput): ChosenMethod | Refusal {
     const reason = findSwitchoverBlocker(input);
     return reason === undefined
       ? chooseSwitchover(input, 'Home is not well, but its database answers: it moves by switchover and loses nothing.')
-      : chooseFailover(`Home is not well, and a switchover is not possible: ${reason}.`);
+      : ok(chooseFailover(`Home is not well, and a switchover is not possible: ${reason}.`));
   }
-  if (verdict === 'lost') return chooseFailover('Home does not answer, so the standby is promoted by force.');
-  return chooseFailover(
-    proposal === 'stay'
-      ? 'A switchover needs RDS in home and a database that copies: only a promotion by force is possible.'
-      : 'Home’s database gives no sign of life, so the standby is promoted by force.',
+  if (verdict === 'lost') return ok(chooseFailover('Home does not answer, so the standby is promoted by force.'));
+  return ok(
+    chooseFailover(
+      proposal === 'stay'
+        ? 'A switchover needs RDS in home and a database that copies: only a promotion by force is possible.'
+        : 'Home’s database gives no sign of life, so the standby is promoted by force.',
+    ),
   );
 }
 
@@ -107,31 +113,35 @@ const chooseFailover = (why: string): ChosenMethod => ({
   notices: [],
 });
 
-function chooseRequestedMethod(input: MethodInput, choice: ChosenMethod['method']): ChosenMethod | Refusal {
+function chooseRequestedMethod(input: MethodInput, choice: ChosenMethod['method']): Result<ChosenMethod, Refusal> {
   const { verdict, seen, home } = input;
   const why = `A person chose ${choice}; home is ${verdict}.`;
-  if (choice !== 'switchover') return { method: choice, why, notices: [] };
+  if (choice !== 'switchover') return ok({ method: choice, why, notices: [] });
   // Only the primary's region can take the call. If that is not home, home's silence does not matter.
   if (verdict === 'lost' && findWriter(seen)?.region === home) {
-    return refuse('method-not-possible', {
-      method: choice,
-      why: 'home does not answer, and a switchover needs it',
-    });
+    return err(
+      refuse('method-not-possible', {
+        method: choice,
+        why: 'home does not answer, and a switchover needs it',
+      }),
+    );
   }
   return chooseSwitchover(input, why);
 }
 
 /** A switchover waits until all data has arrived. It needs a primary that answers and a standby that follows. */
-function chooseSwitchover(input: MethodInput, why: string): ChosenMethod | Refusal {
+function chooseSwitchover(input: MethodInput, why: string): Result<ChosenMethod, Refusal> {
   const writer = findWriter(input.seen);
   const reason = findSwitchoverBlocker(input);
   if (writer === undefined || reason !== undefined) {
-    return refuse('database-not-ready', {
-      why: `a switchover is not possible: ${reason}`,
-      next: `Wait until that has changed (/dr status ${input.application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
-    });
+    return err(
+      refuse('database-not-ready', {
+        why: `a switchover is not possible: ${reason}`,
+        next: `Wait until that has changed (/dr status ${input.application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
+      }),
+    );
   }
-  return { method: 'switchover', why, notices: [] };
+  return ok({ method: 'switchover', why, notices: [] });
 }
 
 function findSwitchoverBlocker({ seen, target }: MethodInput): string | undefined {

@@ -1,5 +1,6 @@
 import { type ClusterObserved, type DatabaseObserved, findWriter } from '../../aws/topology.ts';
 import { type Refusal, refuse } from '../../base/refusals.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import { formatDuration } from '../../base/units.ts';
 import type { DatabaseDecision, DatabasePlan, MethodChoice, PromoteFacts } from '../database-plan.ts';
 import {
@@ -33,31 +34,33 @@ export function planAuroraPromote(
   app: AuroraApp,
   topology: PromoteFacts,
   choice: MethodChoice,
-): DatabaseDecision | Refusal {
+): Result<DatabaseDecision, Refusal> {
   const refuseUnobservable = (why: string): Refusal => refuse('database-unobservable', { region: app.standby, why });
-  if (topology.database?.known !== true) return refuseUnobservable(topology.database?.why ?? 'it was not seen');
+  if (topology.database?.known !== true) return err(refuseUnobservable(topology.database?.why ?? 'it was not seen'));
   const observed = topology.database.value;
   if (!observed.standbyCluster.known) {
-    return (
+    return err(
       checkClusterNames(topology.application, app, ['standby'], observed) ??
-      refuseUnobservable(observed.standbyCluster.why)
+        refuseUnobservable(observed.standbyCluster.why),
     );
   }
   const target = observed.standbyCluster.value;
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const basePlan = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
   const context: PlanningContext = { app, database: app.database, topology, seen: observed, target, base: basePlan };
-  const decision = planAdoption(context) ?? checkStandbyPromotable(context) ?? planWriterMove(context, choice);
-  if ('code' in decision || decision.plan.method === 'none') return decision;
+  const decided = planAdoption(context) ?? planWriterMove(context, choice);
+  if (!decided.ok) return decided;
+  const decision = decided.value;
+  if (decision.plan.method === 'none') return decided;
   const { plan, notices } = planInstance(app.database, target, topology.homeInstance, decision.plan.method === 'adopt');
-  return { ...decision, plan: { ...decision.plan, ...plan }, notices: [...decision.notices, ...notices] };
+  return ok({ ...decision, plan: { ...decision.plan, ...plan }, notices: [...decision.notices, ...notices] });
 }
 
 /**
  * Returns the decision if the writer is in the standby, or on its way there. Returns a refusal if it is on its way
  * elsewhere, or if the standby is an unrelated database.
  */
-function planAdoption(context: PlanningContext): DatabaseDecision | Refusal | undefined {
+function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusal> | undefined {
   const { app, seen, target, base } = context;
   const { standby } = app;
   const adopt = (forced: boolean, why: string, loss: string, notices: readonly string[] = []): DatabaseDecision => ({
@@ -71,14 +74,16 @@ function planAdoption(context: PlanningContext): DatabaseDecision | Refusal | un
   const alreadyMovedReason = 'the database was moved before this operation';
   switch (getWriterKind(seen, target.arn)) {
     case 'global-writer':
-      return adopt(
-        wasForced(context),
-        `The database’s writer is already in ${standby}: only what remains is done.`,
-        alreadyMovedReason,
+      return ok(
+        adopt(
+          wasForced(context),
+          `The database’s writer is already in ${standby}: only what remains is done.`,
+          alreadyMovedReason,
+        ),
       );
     case 'standalone': {
       const refusal = checkDetachedStandby(context);
-      if (refusal !== undefined) return refusal;
+      if (refusal !== undefined) return err(refusal);
       const decision = adopt(
         true,
         `The standby cluster was detached and is a writer of its own in ${standby}: only what remains is done.`,
@@ -88,10 +93,10 @@ function planAdoption(context: PlanningContext): DatabaseDecision | Refusal | un
         ],
       );
       // The plan uses this writer, whatever the old global cluster names.
-      return {
+      return ok({
         ...decision,
         plan: { ...base, writerArn: target.arn, method: 'adopt', fallback: null, callRegion: standby },
-      };
+      });
     }
     default:
       break;
@@ -104,11 +109,13 @@ function planAdoption(context: PlanningContext): DatabaseDecision | Refusal | un
   // A switchover from or to a lost home cannot end, so a failover replaces it.
   const isTowardHome = failover?.toArn !== undefined && parseClusterName(failover.toArn) === context.database.home;
   if (!forced && home.verdict === 'lost' && (isBegun || isTowardHome)) return undefined;
-  if (targetRefusal !== undefined) return targetRefusal;
-  return adopt(
-    forced,
-    `The writer is already being moved (${failover?.status ?? seen.status}): Muster waits for it and does what remains.`,
-    alreadyMovedReason,
+  if (targetRefusal !== undefined) return err(targetRefusal);
+  return ok(
+    adopt(
+      forced,
+      `The writer is already being moved (${failover?.status ?? seen.status}): Muster waits for it and does what remains.`,
+      alreadyMovedReason,
+    ),
   );
 }
 
@@ -196,16 +203,18 @@ function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
   });
 }
 
-function planWriterMove(context: PlanningContext, choice: MethodChoice): DatabaseDecision | Refusal {
+function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<DatabaseDecision, Refusal> {
+  const refusal = checkStandbyPromotable(context);
+  if (refusal !== undefined) return err(refusal);
   const { app, seen, target, base } = context;
   const { application, home, proposal } = context.topology;
   const { verdict } = home;
   const chosen = chooseMethod({ application, home: app.home, verdict, proposal, seen, target }, choice);
-  if ('code' in chosen) return chosen;
-  const { method, why } = chosen;
+  if (!chosen.ok) return chosen;
+  const { method, why } = chosen.value;
   const writer = findWriter(seen);
   const isResyncing = findMember(seen, target.arn)?.synchronization === 'pending-resync';
-  return {
+  return ok({
     plan: {
       ...base,
       method,
@@ -217,11 +226,11 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Databas
     forced: method !== 'switchover',
     loss: method === 'switchover' ? 'none' : isResyncing ? { unknown: RESYNCING_REASON } : 'lag',
     notices: [
-      ...chosen.notices,
+      ...chosen.value.notices,
       ...listDatabaseNotices(context),
       ...(method === 'detach' ? [ENDPOINT_CHANGE_NOTICE] : []),
     ],
-  };
+  });
 }
 
 const RESYNCING_REASON = 'the standby is still resynchronising (pending-resync), so its state is unknown';

@@ -1,3 +1,4 @@
+import { ok } from '../../base/result.ts';
 import { ONLY_WORKERS_NOTE } from '../database-plan.ts';
 import type { DatabaseRules, MoveRules } from '../database-rules.ts';
 
@@ -19,13 +20,13 @@ export const NO_DATABASE_RULES: DatabaseRules = {
   recreate: null,
   creationLimit_s: 0,
   sync: null,
-  planPromote: ({ home }) => ({ ...EMPTY_DECISION, forced: home.verdict !== 'healthy', loss: 'no-database' }),
+  planPromote: ({ home }) => ok({ ...EMPTY_DECISION, forced: home.verdict !== 'healthy', loss: 'no-database' }),
   // Muster does not ask again about the loss of a store.
   findLagBefore: ({ lag }) => lag,
   acceptLoss_s: ({ forced }, expected_s) => (!forced || (expected_s.known && expected_s.value === 0) ? 0 : null),
   findWritesAcross: () => null,
   findMisnamed: () => undefined,
-  planFailback: () => ({ ...EMPTY_DECISION, warnings: [], isHome: true, loss_s: undefined }),
+  planFailback: () => ok({ ...EMPTY_DECISION, warnings: [], isHome: true, loss_s: undefined }),
   describe: () => NO_DATABASE_REASON,
   findEarlyObstacle: () => undefined,
   findEarlyRemedy: () => undefined,

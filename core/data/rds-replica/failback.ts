@@ -2,6 +2,7 @@ import type { RdsInstance } from '../../aws/rds-instance.ts';
 import { findWriter } from '../../aws/topology.ts';
 import { known } from '../../base/observed.ts';
 import { type Refusal, refuse } from '../../base/refusals.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-plan.ts';
 import { describeHomeUse, isFailedStatus, type Rebuild } from '../rebuild.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
@@ -10,14 +11,14 @@ import { listStandbyCommands } from './moves.ts';
 
 const THEN_PROMOTE = 'waits until it follows, asks once more, stops the tasks, and promotes it.';
 
-export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): FailbackDecision | Refusal {
+export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Result<FailbackDecision, Refusal> {
   const { application, database: observed, wayHome } = facts;
   const { database, home: region } = app;
   const active = observed?.known === true ? observed.value : undefined;
   if (active?.replica === undefined)
-    return refuse('database-unobservable', { region: app.standby, why: 'it was not seen' });
+    return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
   if (wayHome?.known !== true)
-    return refuse('home-unreachable', { application, region, why: wayHome?.why ?? 'RDS was not asked' });
+    return err(refuse('home-unreachable', { application, region, why: wayHome?.why ?? 'RDS was not asked' }));
   const { instance: standby } = active.replica;
   const home = wayHome.value.replica?.instance;
   const writerArn = standby.DBInstanceArn ?? '';
@@ -26,12 +27,12 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Fail
   const isHome = findWriter(active)?.clusterArn === targetArn;
   if (isHome ? home === undefined || source !== undefined : source !== undefined && source !== writerArn) {
     const why = `${database.home} ${source === undefined ? 'should be the writer, and is gone' : `follows ${source}`}`;
-    return refuse('writer-elsewhere', { application, why });
+    return err(refuse('writer-elsewhere', { application, why }));
   }
   const use = describeHomeUse(facts);
   if (!isHome && home !== undefined && source === undefined && use !== undefined) {
     const why = `${database.home} does not follow ${database.standby}; ${use}, so that both may be taking writes`;
-    return refuse('two-writers', { application, region, why });
+    return err(refuse('two-writers', { application, region, why }));
   }
   const rebuild = isHome ? undefined : findRebuild(home);
   const plan: DatabasePlan = {
@@ -54,7 +55,7 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Fail
       : [`Afterwards there is no standby until you replace ${database.standby}. Muster prints the commands.`]),
   ];
   const why = isHome ? 'The writer is home already: only what remains is done.' : explainRebuild(rebuild);
-  return { plan, why, notices: [], warnings, isHome, loss_s: known(0) };
+  return ok({ plan, why, notices: [], warnings, isHome, loss_s: known(0) });
 }
 
 /** Returns undefined if home has a replica that works. */

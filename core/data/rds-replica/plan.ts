@@ -1,6 +1,7 @@
 import type { ReplicaObserved } from '../../aws/rds-instance.ts';
 import { type DatabaseObserved, findWriter } from '../../aws/topology.ts';
 import { type Refusal, refuse } from '../../base/refusals.ts';
+import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabaseDecision, DatabasePlan, MethodChoice, PromoteFacts } from '../database-plan.ts';
 import { getWriterKind, isUnpromotable } from '../database-state.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
@@ -26,31 +27,32 @@ export function planReplicaPromote(
   app: ReplicaApp,
   facts: PromoteFacts,
   choice: MethodChoice,
-): DatabaseDecision | Refusal {
+): Result<DatabaseDecision, Refusal> {
   const { database, home } = app;
   const refuseUnobservable = (why: string): Refusal => refuse('database-unobservable', { region: app.standby, why });
-  if (facts.database?.known !== true) return refuseUnobservable(facts.database?.why ?? 'it was not seen');
+  if (facts.database?.known !== true) return err(refuseUnobservable(facts.database?.why ?? 'it was not seen'));
   const observed = facts.database.value;
   const { replica, status } = observed;
   const refusal = checkInstances(app, observed);
-  if (refusal !== undefined || replica === undefined) return refusal ?? refuseUnobservable('it was not seen');
+  if (refusal !== undefined || replica === undefined) return err(refusal ?? refuseUnobservable('it was not seen'));
   const targetArn = replica.instance.DBInstanceArn ?? '';
   const base = { kind: database.kind, globalCluster: observed.globalCluster, targetArn, callRegion: app.standby };
   if (findSourceArn(replica.instance) === undefined) {
     const plan: DatabasePlan = { ...base, method: 'adopt', fallback: null, writerArn: targetArn };
     return getWriterKind(observed, targetArn) !== undefined && isPromotedByPeople(facts, observed, replica)
-      ? adopt(app, plan)
-      : refuseStale(app, replica);
+      ? ok(adopt(app, plan))
+      : err(refuseStale(app, replica));
   }
   if (isUnpromotable(status) || status === 'creating') {
     const next = `Wait until it is available (/dr status ${facts.application} shows it), or see ${STALE_STANDBY_DOC}.`;
-    return refuse('database-not-ready', { why: `the replica ${database.standby} is ${status}`, next });
+    return err(refuse('database-not-ready', { why: `the replica ${database.standby} is ${status}`, next }));
   }
-  const isPlanned = decideIfPlanned(app, facts, choice, replica);
-  if (typeof isPlanned !== 'boolean') return isPlanned;
+  const decided = decideIfPlanned(app, facts, choice, replica);
+  if (!decided.ok) return decided;
+  const isPlanned = decided.value;
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const replication = getReplicationStatus(replica.instance);
-  return {
+  return ok({
     plan: { ...base, writerArn, method: isPlanned ? 'switchover' : 'detach', fallback: isPlanned ? 'detach' : null },
     why: isPlanned
       ? `Muster stops the tasks in ${home}, waits until the replica has every write, and promotes it.`
@@ -64,7 +66,7 @@ export function planReplicaPromote(
       ...(replication === 'replicating' ? [] : [`RDS reports the replication as "${replication}".`]),
       ...(status === 'available' ? [] : [`AWS refuses the promotion while the replica is ${status}. Muster retries.`]),
     ],
-  };
+  });
 }
 
 /** A planned move needs home's APIs for its fence, and a replica that follows. */
@@ -73,15 +75,17 @@ function decideIfPlanned(
   { application, home: { verdict }, proposal }: PromoteFacts,
   choice: MethodChoice,
   { instance, lagPoints }: ReplicaObserved,
-): boolean | Refusal {
-  if ((choice === 'proposed' ? proposal : choice) !== 'switchover') return false;
+): Result<boolean, Refusal> {
+  if ((choice === 'proposed' ? proposal : choice) !== 'switchover') return ok(false);
   const problem = findReplicationProblem(instance, lagPoints, database.maxLoss_s)?.says;
-  if (verdict !== 'lost' && problem === undefined) return true;
-  if (choice === 'proposed' && verdict !== 'healthy') return false;
-  return refuse('database-not-ready', {
-    why: `a planned move needs home and a replica that follows, but ${problem ?? 'home does not answer'}`,
-    next: `Wait until ${database.standby} follows (/dr status ${application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
-  });
+  if (verdict !== 'lost' && problem === undefined) return ok(true);
+  if (choice === 'proposed' && verdict !== 'healthy') return ok(false);
+  return err(
+    refuse('database-not-ready', {
+      why: `a planned move needs home and a replica that follows, but ${problem ?? 'home does not answer'}`,
+      next: `Wait until ${database.standby} follows (/dr status ${application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
+    }),
+  );
 }
 
 /** A failback takes longer than this, so a stale standby stopped following earlier. */

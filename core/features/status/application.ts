@@ -198,8 +198,8 @@ function buildOperationStatus(operation: Operation, config: Config, { now, url }
 function buildPromoteStatus(topology: Topology, app: ApplicationConfig): PromoteStatus {
   const planResult = planPromote(topology.application, app, topology);
   return planResult.ok
-    ? { ready: true, ...toMoveCost(planResult.plan, planResult.facts) }
-    : { ready: false, ...toRefusalData(planResult.refusal) };
+    ? { ready: true, ...toMoveCost(planResult.value.plan, planResult.value.facts) }
+    : { ready: false, ...toRefusalData(planResult.failure) };
 }
 
 function listServiceStatuses(

@@ -1,6 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { OperationKind } from '../../base/kinds.ts';
-import { isRefusal, type Refusal } from '../../base/refusals.ts';
+import type { Refusal } from '../../base/refusals.ts';
+import type { Result } from '../../base/result.ts';
 import type { PlanChoice } from '../../engine/ledger.ts';
 import { describeSteps } from '../../operations/describe.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -43,10 +44,10 @@ interface PlannedStep {
 export function buildPlanData(
   application: string,
   app: ApplicationConfig,
-  { at, kind, choices }: Pick<PlanData, 'at' | 'kind'> & { readonly choices: readonly PlanChoice[] | Refusal },
+  { at, kind, choices }: Pick<PlanData, 'at' | 'kind'> & { readonly choices: Result<readonly PlanChoice[], Refusal> },
 ): PlanData {
-  if (isRefusal(choices)) return { application, at, kind, choices: [], refusal: toRefusalData(choices) };
-  const planned = choices.map(({ plan, planHash, facts }) => ({
+  if (!choices.ok) return { application, at, kind, choices: [], refusal: toRefusalData(choices.failure) };
+  const planned = choices.value.map(({ plan, planHash, facts }) => ({
     planHash,
     plan,
     cost: toMoveCost(plan, facts),

@@ -7,6 +7,7 @@ import {
   pickBestResponse,
 } from '../../aws/control-endpoints.ts';
 import { parseArcEndpointRegion } from '../../base/config/regions.ts';
+import { err, ok } from '../../base/result.ts';
 import { SIDES, type Side } from '../../base/side.ts';
 import {
   checkEach,
@@ -54,8 +55,8 @@ const routingControls: ReadinessCheck = {
     return [
       ...(await checkEach([...SIDES.entries()], async ([index, side]) => {
         const bestResponse = pickBestResponse(answers[index] ?? []);
-        if (bestResponse?.ok === false) throw bestResponse.error;
-        return pass(`the routing control of ${app[side]} is ${bestResponse?.state}`);
+        if (bestResponse?.ok === false) throw bestResponse.failure.error;
+        return pass(`the routing control of ${app[side]} is ${bestResponse?.value}`);
       })),
       ...problems.flatMap(({ endpoint, why, isRefusal }) =>
         isRefusal
@@ -93,10 +94,10 @@ async function readControlState(
         fix: `fix traffic.controls.${side} or traffic.endpoints in muster.yaml`,
       },
     });
-    return { ok: true, state };
+    return ok(state);
   } catch (error) {
     const { why, message } = error as ReadError;
-    return { ok: false, error, why: message, isRefusal: why !== 'silent' };
+    return err({ error, why: message, isRefusal: why !== 'silent' });
   }
 }
 

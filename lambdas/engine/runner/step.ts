@@ -9,7 +9,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import type { StepDefinition } from '../../../core/engine/step-definition.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
-import type { Plan, PlanFacts } from '../../../core/plan/plan.ts';
+import type { Plan, PlanFacts, PlanWithFacts } from '../../../core/plan/plan.ts';
 import type { Environment } from '../../base/environment.ts';
 import type { Failure } from '../../base/errors.ts';
 import type { Ledger } from '../ledger.ts';
@@ -120,7 +120,7 @@ export type Decision<Action, Data = unknown> =
   | { readonly do: 'stop' };
 
 /** The plan that people are asked about now, or why there is none. */
-export type RenewalResult = Result<{ readonly plan: Plan; readonly facts: PlanFacts }, string>;
+export type RenewalResult = Result<PlanWithFacts, string>;
 
 /**
  * How a step goes on after a refusal by AWS. `certain` means that no try of this act had its effect. `abortable` means

@@ -1,4 +1,4 @@
-import { isRefusal, type Refusal } from '../../../core/base/refusals.ts';
+import type { Refusal } from '../../../core/base/refusals.ts';
 import { MUSTER } from '../../../core/engine/armed.ts';
 import { type ArmedDecision, decideArmed, findHoldBeforePlan, hold } from '../../../core/features/armed/decide.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
@@ -25,9 +25,9 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
     requester: MUSTER,
     isLiveDrill: false,
   });
-  if (isRefusal(planned)) return holdFor(planned);
-  await recordDraft(deps, id, { ...planned.draft, requester: MUSTER, requesterSlack: MUSTER, viewId: null });
-  const refusal = await planned.recheck(() => Promise.resolve());
+  if (!planned.ok) return holdFor(planned.failure);
+  await recordDraft(deps, id, { ...planned.value.draft, requester: MUSTER, requesterSlack: MUSTER, viewId: null });
+  const refusal = await planned.value.recheck(() => Promise.resolve());
   if (refusal !== undefined) return holdFor(refusal);
   const [operation, facts] = await Promise.all([loadOperation(ledger, id), readArmedFacts(ledger, application, app)]);
   if (operation === undefined) return hold('needs-people', 'it could make no plan');

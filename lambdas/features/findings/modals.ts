@@ -1,7 +1,8 @@
 import { addDays, type Day, toLocalTime } from '../../../core/base/calendar.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
 import type { Identity } from '../../../core/base/people.ts';
-import { isRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { err, ok, type Result } from '../../../core/base/result.ts';
 import type { ModalView } from '../../../core/engine/format/block-kit.ts';
 import { type LedgerRecord, type NewEvent, toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -33,11 +34,11 @@ interface FindingRequest {
 async function authorize(
   context: RequestContext,
   { user, ids }: FindingRequest,
-): Promise<{ readonly person: Identity; readonly operation: Operation } | Refusal> {
+): Promise<Result<{ readonly person: Identity; readonly operation: Operation }, Refusal>> {
   const person = await identifyPerson(context, user, 'listed');
-  if (isRefusal(person)) return person;
+  if (!person.ok) return person;
   const operation = ids === undefined ? undefined : await loadOperation(context.ledger, ids.operation);
-  return operation === undefined ? refuse('button-unknown') : { person, operation };
+  return operation === undefined ? err(refuse('button-unknown')) : ok({ person: person.value, operation });
 }
 
 /** Returns the finding as the ledger has it now, whatever the message showed. Returns undefined for a new finding. */
@@ -45,11 +46,11 @@ function requireOpenFinding(
   records: readonly LedgerRecord[],
   action: FindingAction,
   ids: PayloadIds | undefined,
-): Finding | Refusal | undefined {
-  if (action === 'add') return undefined;
+): Result<Finding | undefined, Refusal> {
+  if (action === 'add') return ok(undefined);
   const finding = foldFindings(toEvents(records)).find(({ id }) => id === ids?.finding);
-  if (finding === undefined || finding.operation !== ids?.operation) return refuse('button-unknown');
-  return finding.closed === null ? finding : refuse('finding-closed', { how: finding.closed.how });
+  if (finding === undefined || finding.operation !== ids?.operation) return err(refuse('button-unknown'));
+  return finding.closed === null ? ok(finding) : err(refuse('finding-closed', { how: finding.closed.how }));
 }
 
 const getToday = ({ drills }: Config, now_ms: number): Day => toLocalTime(now_ms, drills.timeZone).day;
@@ -63,15 +64,15 @@ export async function openFindingModal(
 ): Promise<ModalView> {
   const { ledger, config } = context;
   const authorized = await authorize(context, request);
-  if (isRefusal(authorized)) return renderRefusalModal(authorized);
+  if (!authorized.ok) return renderRefusalModal(authorized.failure);
   const finding = requireOpenFinding(
-    await ledger.read(ledger.drill(authorized.operation.application)),
+    await ledger.read(ledger.drill(authorized.value.operation.application)),
     action,
     request.ids,
   );
-  return finding !== undefined && isRefusal(finding)
-    ? renderRefusalModal(finding)
-    : renderFindingModal(action, authorized.operation, finding, config, getToday(config, now_ms));
+  return !finding.ok
+    ? renderRefusalModal(finding.failure)
+    : renderFindingModal(action, authorized.value.operation, finding.value, config, getToday(config, now_ms));
 }
 
 /**
@@ -87,17 +88,17 @@ export async function submitFinding(
   const { ledger, config } = context;
   const { ids, values, viewId } = payload;
   const authorized = await authorize(context, payload);
-  if (isRefusal(authorized)) return replaceWithRefusal(authorized);
-  const { person, operation } = authorized;
+  if (!authorized.ok) return replaceWithRefusal(authorized.failure);
+  const { person, operation } = authorized.value;
   const finding = action === 'add' ? `${operation.id}-${viewId.toLowerCase()}` : (ids?.finding ?? '');
   const findingRef = { finding, operation: operation.id, click: viewId };
   const event = toFindingEvent(action, values, findingRef, person.id, config, getToday(config, now_ms));
-  if ('refusal' in event) return fieldError(event.block, event.refusal);
+  if (!event.ok) return fieldError(event.failure.block, event.failure.refusal);
   let refusal: Refusal | undefined;
   await ledger.append(ledger.drill(operation.application), (records) => {
     const openFinding = isSubmissionRecorded(records, viewId) ? undefined : requireOpenFinding(records, action, ids);
-    refusal = openFinding !== undefined && isRefusal(openFinding) ? openFinding : undefined;
-    return refusal !== undefined || isSubmissionRecorded(records, viewId) ? undefined : event;
+    refusal = openFinding?.ok === false ? openFinding.failure : undefined;
+    return refusal !== undefined || isSubmissionRecorded(records, viewId) ? undefined : event.value;
   });
   return refusal === undefined ? null : replaceWithRefusal(refusal);
 }
@@ -112,20 +113,20 @@ function toFindingEvent(
   by: string,
   { people }: Config,
   today: Day,
-): NewEvent | { readonly block: string; readonly refusal: Refusal } {
+): Result<NewEvent, { readonly block: string; readonly refusal: Refusal }> {
   if (action === 'assign') {
     const { owner = '', due = '' } = values;
-    if (!Object.hasOwn(people, owner)) return { block: 'owner', refusal: refuse('owner-missing') };
+    if (!Object.hasOwn(people, owner)) return err({ block: 'owner', refusal: refuse('owner-missing') });
     const refusal = checkDay(due, [today, addDays(today, MAX_DUE_DAYS)], today);
     return refusal === undefined
-      ? { type: 'finding-assigned', by, data: { ...findingRef, owner, due } }
-      : { block: 'due', refusal };
+      ? ok({ type: 'finding-assigned', by, data: { ...findingRef, owner, due } })
+      : err({ block: 'due', refusal });
   }
   const text = (values['reason'] ?? '').trim();
-  if (text === '') return { block: 'reason', refusal: refuse('words-missing') };
+  if (text === '') return err({ block: 'reason', refusal: refuse('words-missing') });
   return action === 'add'
-    ? { type: 'finding-opened', by, data: { ...findingRef, what: text } }
-    : { type: 'finding-closed', by, data: { ...findingRef, how: text } };
+    ? ok({ type: 'finding-opened', by, data: { ...findingRef, what: text } })
+    : ok({ type: 'finding-closed', by, data: { ...findingRef, how: text } });
 }
 
 export const findingModals: FeatureModalLookup = (name) => {

@@ -7,7 +7,7 @@ import { formatPersonName } from '../../../core/slack/messages/state.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
 import { postToChannel, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
-import { STATUS_OPERATIONS } from '../readings/status.ts';
+import { STATUS_OPERATIONS } from '../status/status.ts';
 
 /** `/dr dismiss`: takes an entry off the list of what is left to do. It changes nothing in AWS, and the channel reads it. */
 export const handleDismiss: CommandHandler<'dismiss'> = async (context, { application, entry }, request) => {

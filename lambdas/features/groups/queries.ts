@@ -1,4 +1,5 @@
-import { formatRefusal, isRefusal, refuse } from '../../../core/base/refusals.ts';
+import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
+import { err } from '../../../core/base/result.ts';
 import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import type { LeftOut } from '../../../core/engine/group-request.ts';
@@ -11,8 +12,8 @@ import type { WatchData } from '../../../core/features/watch/watch.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { loadMembers, loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
-import { previewPromote } from '../readings/plan.ts';
-import type { Query, QueryContext } from '../readings/query.ts';
+import type { Query, QueryContext } from '../../slack/commands/query.ts';
+import { previewPromote } from '../status/plan.ts';
 import { observeInTurn } from './in-turn.ts';
 
 /** Returns a request of a group by its id. By the group's name it is the newest, unless an older one still runs. */
@@ -37,16 +38,16 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
   const previews = await observeInTurn(entries, ({ application }) => previewPromote(context, application));
   const results = entries.map((entry, index) => {
     const late = { why: 'it could not be planned in time', application: entry.application };
-    const choices = previews[index] ?? refuse('not-started', late);
-    const why = isRefusal(choices) ? choices.sentence : lines.findLeftOutReason(choices[0]);
-    return { ...entry, choices, why, isAwaited: isRefusal(choices) && choices.code.endsWith('-running') };
+    const choices = previews[index] ?? err(refuse('not-started', late));
+    const why = choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence;
+    return { ...entry, choices, why, isAwaited: !choices.ok && choices.failure.code.endsWith('-running') };
   });
   const leftOut = results.flatMap(({ application, wave, why, isAwaited }): LeftOut[] =>
     why === undefined ? [] : [{ application, wave, why, ...(isAwaited && { isAwaited }) }],
   );
   const group = { id: '', name, members: results.filter(({ why }) => why === undefined), leftOut };
   const plans = group.members.flatMap(({ choices }) =>
-    isRefusal(choices) ? [] : [{ ...choices[0], warnings: (choices[0].facts.warnings ?? []).map(escapeEntities) }],
+    choices.ok ? [{ ...choices.value[0], warnings: (choices.value[0].facts.warnings ?? []).map(escapeEntities) }] : [],
   );
   const at = new Date().toISOString();
   const applications = results.flatMap(({ application, wave, choices, why = null }) => {

@@ -1,5 +1,6 @@
 import { findIdentity, requireRole } from '../../../core/base/people.ts';
-import { formatRefusal, isRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { err, ok, type Result } from '../../../core/base/result.ts';
 import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
 import type { GroupRequest, LeftOut } from '../../../core/engine/group-request.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
@@ -43,13 +44,13 @@ export const showGroupPlan: CommandHandler<'promote'> = async (context, { applic
   await observeInTurn(entries, async ({ application, operation }) => {
     const input = { id: operation, kind: 'promote', application, requester, isLiveDrill: false } as const;
     const planned = await planOperation(context, input);
-    if (isRefusal(planned)) return;
-    await recordDraft(context, operation, { ...planned.draft, requester, requesterSlack: payload.user, viewId });
-    await planned.recheck(() => Promise.resolve());
+    if (!planned.ok) return;
+    await recordDraft(context, operation, { ...planned.value.draft, requester, requesterSlack: payload.user, viewId });
+    await planned.value.recheck(() => Promise.resolve());
   });
   const draft = await loadGroupDraft(context, id, name);
-  if (isRefusal(draft)) return showRefusal(context, request, draft);
-  const shown = await slack.viewsUpdate(viewId, renderGroupModal(draft, config, reason));
+  if (!draft.ok) return showRefusal(context, request, draft.failure);
+  const shown = await slack.viewsUpdate(viewId, renderGroupModal(draft.value, config, reason));
   if (!shown.ok) await showRefusal(context, request, notOpened);
 };
 
@@ -58,7 +59,7 @@ async function loadGroupDraft(
   { config, ledger }: RequestContext,
   id: string,
   name: string,
-): Promise<GroupDraft | Refusal> {
+): Promise<Result<GroupDraft, Refusal>> {
   const entries = listGroupEntries(config, id);
   const ids = entries.map(({ operation }) => operation);
   const drafts = await loadOperations(ledger, ids);
@@ -78,11 +79,11 @@ async function loadGroupDraft(
   const members = group.members.flatMap(({ operation }) => drafts.find((draft) => draft?.id === operation) ?? []);
   if (members.length === 0) {
     const why = leftOut.slice(0, 5).map((entry) => `${entry.application}: ${entry.why}`);
-    return refuse('group-cannot-move', { group: name, why: why.join(' ') });
+    return err(refuse('group-cannot-move', { group: name, why: why.join(' ') }));
   }
   const locks = await Promise.all(members.map(({ application }) => loadActiveLocks(ledger, application)));
   const shown = members.map((member) => [member.id, member.request.replaced, member.request.choices[0]?.planHash]);
-  return { group, members, locks, fingerprint: digest(JSON.stringify([shown, locks])).slice(0, 36) };
+  return ok({ group, members, locks, fingerprint: digest(JSON.stringify([shown, locks])).slice(0, 36) });
 }
 
 /** Requests each operation of the group. All input is checked first, so that a typing error starts none. */
@@ -92,7 +93,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   const reject = (refusal: Refusal, block = 'region') => fieldError(block, refusal);
   const name = findGroupName(config, ids?.operation);
   const listed = requireRole(config, 'listed', findIdentity(config, user));
-  if (isRefusal(listed)) return reject(listed);
+  if (!listed.ok) return reject(listed.failure);
   if (ids === undefined || name === undefined) return reject(refuse('button-unknown'));
   if (ids.isChecking) return reject(refuse('seen-once'));
   const [draft, person, notCounted] = await Promise.all([
@@ -100,20 +101,26 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     identifyPerson(context, user, 'listed'),
     checkApproverGroup(context, user),
   ]);
-  if (isRefusal(person)) return reject(person);
-  if (isRefusal(draft)) return reject(draft);
-  if (draft.fingerprint !== ids.nonce)
-    return { response_action: 'update', view: renderGroupModal(draft, config, reason) };
-  const shared = { requester: person.id, region, reason, notCounted: notCounted?.sentence, group: draft.group };
-  const requests = draft.members.flatMap((member, index) => {
-    const override = { seq: draft.locks[index]?.at(-1)?.seq ?? 0, reason: overrideReason.trim() };
+  if (!person.ok) return reject(person.failure);
+  if (!draft.ok) return reject(draft.failure);
+  if (draft.value.fingerprint !== ids.nonce)
+    return { response_action: 'update', view: renderGroupModal(draft.value, config, reason) };
+  const shared = {
+    requester: person.value.id,
+    region,
+    reason,
+    notCounted: notCounted?.sentence,
+    group: draft.value.group,
+  };
+  const requests = draft.value.members.flatMap((member, index) => {
+    const override = { seq: draft.value.locks[index]?.at(-1)?.seq ?? 0, reason: overrideReason.trim() };
     return member.ended ? [] : [{ member, input: { ...shared, shown: member.request.replaced, override } }];
   });
   const wrong = requests.map(({ member, input }) => checkRequest(config, member, input, now_ms)).find(Boolean);
   const gone = refuse('draft-gone', { why: 'its plans are too old, or over', command: 'promote', application: name });
   if (requests.length === 0 || wrong?.refusal.code === 'draft-gone') return reject(gone);
   if (wrong !== undefined) return reject(wrong.refusal, wrong.field === 'reason' ? 'reason' : 'region');
-  if (draft.locks.flat().length > 0 && overrideReason.trim() === '')
+  if (draft.value.locks.flat().length > 0 && overrideReason.trim() === '')
     return reject(refuse('reason-missing'), OVERRIDE_FIELD);
   const refusals = await finishAll(requests, async ({ member, input }) => {
     const result = await requestOperation(context, member, input, now_ms);

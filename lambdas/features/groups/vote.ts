@@ -1,5 +1,6 @@
 import { canonicalJson } from '../../../core/base/canonical.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { err, ok, type Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
 import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
@@ -114,12 +115,12 @@ export async function recordGroupVote(
   context: RequestContext,
   incoming: IncomingVote,
   verifyVoter: VerifyVoter,
-): Promise<{ readonly receipt: string; readonly isPartial: boolean } | Refusal> {
+): Promise<Result<{ readonly receipt: string; readonly isPartial: boolean }, Refusal>> {
   const { choice, operation: target } = incoming;
   const name = findGroupName(context.config, target) ?? target;
   const selected = await selectQuestions(context, incoming, name);
-  if ('code' in selected) return selected;
-  const { questions, closed = [], hash, members } = selected;
+  if (!selected.ok) return selected;
+  const { questions, closed = [], hash, members } = selected.value;
   let verification: ReturnType<VerifyVoter> | undefined;
   const verifyOnce: VerifyVoter = (...voter) => (verification ??= verifyVoter(...voter));
   const recorded = await finishAll(questions, async ({ member, round, nonce }) => {
@@ -132,7 +133,7 @@ export async function recordGroupVote(
   const [counted, late] = [listNames(undefined), listNames('past-no-return')];
   const refusals = results.flatMap(({ refusal }) => (refusal && refusal.code !== 'past-no-return' ? [refusal] : []));
   if (counted.length === 0) {
-    return refusals[0] ?? refuse('group-past-no-return', { group: name, applications: late.join(', ') });
+    return err(refusals[0] ?? refuse('group-past-no-return', { group: name, applications: late.join(', ') }));
   }
   if (choice === 'decline') {
     const others = members.filter(
@@ -140,20 +141,23 @@ export async function recordGroupVote(
     );
     const names = others.map(({ application }) => application);
     const rest = ` It does not stop ${formatList(names, 30)}. \`/dr abort ${name}\` stops what is before its point of no return.`;
-    return { receipt: `${formatVoteReceipt(incoming)}${names.length === 0 ? '' : rest}`, isPartial: names.length > 0 };
+    return ok({
+      receipt: `${formatVoteReceipt(incoming)}${names.length === 0 ? '' : rest}`,
+      isPartial: names.length > 0,
+    });
   }
   if (choice !== 'abort') {
     const refused = formatRefused(VOTE_LABELS[choice], results);
-    if (refused.length === 0) return { receipt: formatVoteReceipt(incoming), isPartial: false };
+    if (refused.length === 0) return ok({ receipt: formatVoteReceipt(incoming), isPartial: false });
     const rest = `It counts for ${formatList(counted, 30)}. \`/dr watch ${target}\` shows what follows.`;
-    return { receipt: [...refused, rest].join('\n'), isPartial: true };
+    return ok({ receipt: [...refused, rest].join('\n'), isPartial: true });
   }
   const receipt = [
     `Muster is aborting ${formatCount(counted.length, 'operation')} of the group ${name}: ${formatList(counted, 30)}.`,
     ...(late.length === 0 ? [] : [`Past the point of no return, so they go on: ${late.join(', ')}.`]),
     ...refusals.map(({ sentence }) => sentence),
   ];
-  return { receipt: receipt.join('\n'), isPartial: counted.length < results.length };
+  return ok({ receipt: receipt.join('\n'), isPartial: counted.length < results.length });
 }
 
 interface Selection {
@@ -168,23 +172,24 @@ async function selectQuestions(
   context: RequestContext,
   incoming: IncomingVote,
   name: string,
-): Promise<Selection | Refusal> {
+): Promise<Result<Selection, Refusal>> {
   const { choice, operation: target, rounds = [] } = incoming;
   const toQuestion = (member: Operation): Question => ({ member, round: member.rounds.length, nonce: undefined });
   const members =
     choice === 'abort' && target === name
       ? await loadPromotes(context, name)
       : (await loadGroupView(context, target))?.members;
-  if (!members?.some(({ request }) => request.requestedAt)) return refuse('nothing-running', { application: name });
+  if (!members?.some(({ request }) => request.requestedAt))
+    return err(refuse('nothing-running', { application: name }));
   if (!isConfirmedChoice(choice)) {
     const running = members.filter(({ request, ended }) => request.requestedAt !== undefined && ended === undefined);
     const open = choice === 'abort' ? running : running.filter(isAskingWithGroup);
-    if (running.length === 0) return refuse('nothing-running', { application: name });
-    return open.length === 0 ? refuseNoQuestion(name) : { members, questions: open.map(toQuestion) };
+    if (running.length === 0) return err(refuse('nothing-running', { application: name }));
+    return open.length === 0 ? err(refuseNoQuestion(name)) : ok({ members, questions: open.map(toQuestion) });
   }
   const { shown, hash, nonce } = proveRounds(members, rounds, choice);
-  if (shown.length === 0 || nonce !== incoming.nonce) return refuse('request-outdated');
-  if (isStepChoice(choice)) return { members, questions: shown, hash };
+  if (shown.length === 0 || nonce !== incoming.nonce) return err(refuse('request-outdated'));
+  if (isStepChoice(choice)) return ok({ members, questions: shown, hash });
   const asked = shown.filter(({ member, round }) => isGroupRound(member, member.rounds[round - 1]));
   const open = asked.filter(
     ({ member, round }) => getCurrentRound(member)?.round === round && isAskingWithGroup(member),
@@ -192,11 +197,11 @@ async function selectQuestions(
   // A wrong region must not approve the plans that ask for none.
   const plans = open.flatMap(({ member }) => getCurrentRound(member)?.plan ?? []);
   const missing = plans.map((plan) => checkRequiredInputs(plan, incoming)).find(Boolean);
-  if (missing !== undefined) return missing;
-  if (asked.length === 0) return refuseNoQuestion(name);
+  if (missing !== undefined) return err(missing);
+  if (asked.length === 0) return err(refuseNoQuestion(name));
   // If nothing is open any more, one member says why.
   const questions = open.length > 0 ? open : asked.slice(0, 1);
-  return { members, questions, closed: shown.filter((question) => !questions.includes(question)), hash };
+  return ok({ members, questions, closed: shown.filter((question) => !questions.includes(question)), hash });
 }
 
 /** An abort by the group's name also stops a promote that was requested for one of its applications alone. */

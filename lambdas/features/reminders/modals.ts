@@ -1,6 +1,7 @@
 import { addDays, formatDay, toLocalTime } from '../../../core/base/calendar.ts';
 import type { Identity } from '../../../core/base/people.ts';
-import { assertNever, isRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { assertNever, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { err, ok, type Result } from '../../../core/base/result.ts';
 import { escapeEntities, type ModalView, quoteText } from '../../../core/engine/format/block-kit.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { getNextRehearsal } from '../../../core/features/reminders/due.ts';
@@ -39,20 +40,21 @@ async function requireReminder(
   context: RequestContext,
   ids: ReminderIds,
   now_ms: number,
-): Promise<ReminderState | Refusal> {
+): Promise<Result<ReminderState, Refusal>> {
   const { config } = context;
   const { reminder: application, after } = ids;
   if (config.applications[application] === undefined) {
-    return refuse('reminder-unknown', { word: application, known: Object.keys(config.applications).join(', ') });
+    return err(refuse('reminder-unknown', { word: application, known: Object.keys(config.applications).join(', ') }));
   }
   const { day: today } = toLocalTime(now_ms, config.drills.timeZone);
   const history = await loadRehearsalHistory(context, application, today);
   const { reminders, passed } = history;
   const rehearsal = getNextRehearsal(getRehearsalInterval(config, application), passed, reminders, today);
-  if (rehearsal.after !== after) return refuse('reminder-over', { application, due: formatDay(rehearsal.due, today) });
+  if (rehearsal.after !== after)
+    return err(refuse('reminder-over', { application, due: formatDay(rehearsal.due, today) }));
   const turn = findTurn(reminders, after);
   const next = pickSuccessor(getRota(config), turn, listTurns(reminders, after));
-  return { ids, rehearsal, wish: reminders.postponement, person: turn?.person ?? null, next, today, history };
+  return ok({ ids, rehearsal, wish: reminders.postponement, person: turn?.person ?? null, next, today, history });
 }
 
 /** The dialog of a reminder's button, or why there is none. `start` has that of `/dr drill`, and gets undefined here. */
@@ -66,19 +68,19 @@ async function openReminderModal(
     identifyPerson(context, user, 'listed'),
     requireReminder(context, reminder, now_ms),
   ]);
-  const refusal = isRefusal(person) ? person : isRefusal(reminderState) ? reminderState : undefined;
-  if (refusal !== undefined || isRefusal(reminderState)) return renderRefusalModal(refusal ?? refuse('button-unknown'));
+  if (!person.ok) return renderRefusalModal(person.failure);
+  if (!reminderState.ok) return renderRefusalModal(reminderState.failure);
   switch (action) {
     case 'start':
       return undefined;
     case 'schedule':
-      return renderScheduleModal(context.config, reminderState);
+      return renderScheduleModal(context.config, reminderState.value);
     case 'snooze':
-      return renderSnoozeModal(context.config, reminderState);
+      return renderSnoozeModal(context.config, reminderState.value);
     case 'pass':
-      return reminderState.next === undefined
+      return reminderState.value.next === undefined
         ? renderRefusalModal(refuse('nobody-else'))
-        : renderPassModal(context.config, { ...reminderState, next: reminderState.next });
+        : renderPassModal(context.config, { ...reminderState.value, next: reminderState.value.next });
     default:
       return assertNever(action);
   }
@@ -100,53 +102,51 @@ async function submitReminder(
     identifyPerson(context, user, 'listed'),
     requireReminder(context, reminder, now_ms),
   ]);
-  if (isRefusal(person)) return replaceWithRefusal(person);
-  if (isRefusal(reminderState)) return replaceWithRefusal(reminderState);
+  if (!person.ok) return replaceWithRefusal(person.failure);
+  if (!reminderState.ok) return replaceWithRefusal(reminderState.failure);
   const origin = { after: reminder.after, slackUser: user, click: viewId };
-  const choiceResult = toChoiceEvent(action, reminderState, values, origin);
-  if ('refusal' in choiceResult) {
-    const { block, refusal } = choiceResult;
+  const choiceResult = toChoiceEvent(action, reminderState.value, values, origin);
+  if (!choiceResult.ok) {
+    const { block, refusal } = choiceResult.failure;
     return block === undefined ? replaceWithRefusal(refusal) : fieldError(block, refusal);
   }
-  const event = { ...choiceResult.event, by: person.id } as NewEvent;
+  const event = { ...choiceResult.value, by: person.value.id } as NewEvent;
   const { appended } = await context.ledger.append(context.ledger.drill(reminder.reminder), (records) =>
     isSubmissionRecorded(records, viewId) ? undefined : event,
   );
   if (appended !== undefined)
-    await postToThread(context, reminderState, formatChoice(context, reminderState, person, event));
+    await postToThread(context, reminderState.value, formatChoice(context, reminderState.value, person.value, event));
   return null;
 }
-
-type ChoiceResult = { readonly event: Omit<NewEvent, 'by'> } | { readonly refusal: Refusal; readonly block?: string };
 
 function toChoiceEvent(
   action: ReminderAction,
   { rehearsal, today, person, next }: ReminderState,
   values: SubmissionPayload['values'],
   origin: { readonly after: string | null; readonly slackUser: string; readonly click: string },
-): ChoiceResult {
+): Result<Omit<NewEvent, 'by'>, { readonly refusal: Refusal; readonly block?: string }> {
   switch (action) {
     case 'schedule': {
       const day = values['day'] ?? '';
       const refusal = checkDay(day, getPlannableRange(rehearsal, today), today);
       return refusal === undefined
-        ? { event: { type: 'rehearsal-planned', data: { ...origin, on: day } } }
-        : { refusal, block: 'day' };
+        ? ok({ type: 'rehearsal-planned', data: { ...origin, on: day } })
+        : err({ refusal, block: 'day' });
     }
     case 'snooze': {
       const reason = (values['reason'] ?? '').trim();
-      if (reason === '') return { refusal: refuse('reason-missing'), block: 'reason' };
+      if (reason === '') return err({ refusal: refuse('reason-missing'), block: 'reason' });
       const days = values['days'] ?? '';
-      if (!isSnoozeOption(days)) return { refusal: refuse('button-unknown') };
+      if (!isSnoozeOption(days)) return err({ refusal: refuse('button-unknown') });
       const until = addDays(today, Number(days));
-      return { event: { type: 'reminder-snoozed', data: { ...origin, until, reason } } };
+      return ok({ type: 'reminder-snoozed', data: { ...origin, until, reason } });
     }
     case 'pass':
       return next === undefined
-        ? { refusal: refuse('nobody-else') }
-        : { event: { type: 'turn-passed', data: { ...origin, from: person, to: next } } };
+        ? err({ refusal: refuse('nobody-else') })
+        : ok({ type: 'turn-passed', data: { ...origin, from: person, to: next } });
     case 'start':
-      return { refusal: refuse('button-unknown') };
+      return err({ refusal: refuse('button-unknown') });
     default:
       return assertNever(action);
   }

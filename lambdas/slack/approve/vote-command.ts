@@ -1,5 +1,6 @@
 import { findKindTraits } from '../../../core/base/kinds.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { err, ok, type Result } from '../../../core/base/result.ts';
 import { findGroupName } from '../../../core/config/groups.ts';
 import type { VoteChoice } from '../../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
@@ -20,38 +21,40 @@ import type { IncomingVote } from './incoming.ts';
 export async function parseVoteCommand(
   context: RequestContext,
   payload: CommandPayload,
-): Promise<IncomingVote | ButtonPress | Refusal> {
+): Promise<Result<IncomingVote | ButtonPress, Refusal>> {
   const parsed = parseCommand(payload.text, Object.keys(context.config.applications), context.config.groups);
-  if (!parsed.ok) return parsed.failure;
+  if (!parsed.ok) return parsed;
   const { command, spec } = parsed.value;
   const { vote: choice } = spec;
-  if (choice === undefined || !('reason' in command)) return refuse('button-unknown');
+  if (choice === undefined || !('reason' in command)) return err(refuse('button-unknown'));
   const namedOperation = 'operation' in command ? command.operation : undefined;
   const running = 'running' in command ? command.running : undefined;
   const { user, channel, responseUrl } = payload;
   const target = namedOperation ?? running ?? '';
   if (findGroupName(context.config, target) !== undefined) {
     return isConfirmedChoice(choice)
-      ? { actionId: choice, ids: { operation: target }, user, channel, responseUrl }
-      : toIncomingVote(payload, { operation: target, round: 0, choice, reason: command.reason });
+      ? ok({ actionId: choice, ids: { operation: target }, user, channel, responseUrl })
+      : ok(toIncomingVote(payload, { operation: target, round: 0, choice, reason: command.reason }));
   }
-  const id = namedOperation ?? (await requireRunningOperation(context, choice, running));
-  if (typeof id !== 'string') return id;
+  const found =
+    namedOperation === undefined ? await requireRunningOperation(context, choice, running) : ok(namedOperation);
+  if (!found.ok) return found;
+  const id = found.value;
   // People cannot vote on a self-test, so Muster tells them that it does not exist.
   const operation = findKindTraits(id)?.isInternal ? undefined : await loadOperation(context.ledger, id);
-  if (operation === undefined) return refuse('unknown-operation', { word: id.slice(0, 60) });
+  if (operation === undefined) return err(refuse('unknown-operation', { word: id.slice(0, 60) }));
   const round = getCurrentRound(operation)?.round ?? 0;
   if (!isConfirmedChoice(choice))
-    return toIncomingVote(payload, { operation: id, round, choice, reason: command.reason });
-  const step = isStepChoice(choice) ? findPausedStep(operation, command.reason) : undefined;
-  if (typeof step === 'object') return step;
-  return {
+    return ok(toIncomingVote(payload, { operation: id, round, choice, reason: command.reason }));
+  const step = isStepChoice(choice) ? findPausedStep(operation, command.reason) : ok(undefined);
+  if (!step.ok) return step;
+  return ok({
     actionId: choice,
-    ids: { operation: id, round, ...(step === undefined ? {} : { step }) },
+    ids: { operation: id, round, ...(step.value === undefined ? {} : { step: step.value }) },
     user,
     channel,
     responseUrl,
-  };
+  });
 }
 
 const toIncomingVote = (
@@ -72,11 +75,11 @@ const toIncomingVote = (
  * Returns the named step, or else the only paused one. Returns undefined if no step is paused, which `judgeVote`
  * reports.
  */
-function findPausedStep({ steps }: Operation, text: string): StepId | undefined | Refusal {
+function findPausedStep({ steps }: Operation, text: string): Result<StepId | undefined, Refusal> {
   const [firstWord = ''] = text.split(' ');
-  if (isStepId(firstWord)) return firstWord;
+  if (isStepId(firstWord)) return ok(firstWord);
   const paused = [...steps.values()].filter(({ status }) => status === 'paused').map(({ step }) => step);
-  return paused.length > 1 ? refuse('step-missing', { steps: paused.join(' and ') }) : paused[0];
+  return paused.length > 1 ? err(refuse('step-missing', { steps: paused.join(' and ') })) : ok(paused[0]);
 }
 
 /** Returns the id of the operation that holds the application, or else of the only one that runs. */
@@ -84,14 +87,16 @@ async function requireRunningOperation(
   context: RequestContext,
   choice: VoteChoice,
   running: string | undefined,
-): Promise<string | Refusal> {
+): Promise<Result<string, Refusal>> {
   const names = running === undefined ? Object.keys(context.config.applications) : [running];
   const holders = await Promise.all(names.map((name) => findLockHolder(context, name)));
   const [operation, ...others] = holders.filter((holder) => holder !== undefined);
-  if (operation === undefined) return refuse('nothing-running', { application: names.join(' or ') });
-  if (others.length === 0) return operation.id;
-  return refuse('operation-missing', {
-    command: choice,
-    running: [operation, ...others].map(({ application }) => application).join(' and '),
-  });
+  if (operation === undefined) return err(refuse('nothing-running', { application: names.join(' or ') }));
+  if (others.length === 0) return ok(operation.id);
+  return err(
+    refuse('operation-missing', {
+      command: choice,
+      running: [operation, ...others].map(({ application }) => application).join(' and '),
+    }),
+  );
 }

@@ -1,5 +1,5 @@
 import type { OperationKind } from '../../../core/base/kinds.ts';
-import { formatRefusal, isRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerRecord } from '../../../core/engine/ledger.ts';
 import type { CommandName, CommandOf } from '../../../core/slack/commands.ts';
@@ -33,10 +33,10 @@ export async function showPlan(
     return reject(refuse('not-started', { why: 'another command of this minute has the same id', application }));
   }
   const planned = await planOperation(context, { id, kind, application, requester, isLiveDrill: kind !== name });
-  if (isRefusal(planned)) return reject(planned);
+  if (!planned.ok) return reject(planned.failure);
   const notOpenedRefusal = refuse('dialog-not-opened', { command: kind, application });
   if (viewId === undefined) return reject(notOpenedRefusal);
-  await recordDraft(context, id, { ...planned.draft, requester, requesterSlack: payload.user, viewId });
+  await recordDraft(context, id, { ...planned.value.draft, requester, requesterSlack: payload.user, viewId });
   const show = async (): Promise<boolean> => {
     const [operation, locks] = await Promise.all([loadOperation(ledger, id), loadActiveLocks(ledger, application)]);
     const view = operation && renderDraftModal(operation, config, new Date().toISOString(), reason, locks);
@@ -44,7 +44,7 @@ export async function showPlan(
   };
   if (!(await show())) return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
   // Redraw the dialog only for news, because the requester may be reading it or typing.
-  const refusal = await planned.recheck(show);
+  const refusal = await planned.value.recheck(show);
   if (refusal !== undefined) await reject(refusal);
 }
 

@@ -1,5 +1,5 @@
 import { findIdentity, requireRole } from '../../../core/base/people.ts';
-import { isRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
+import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import type { CommandSpec } from '../../../core/slack/commands.ts';
 import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';
@@ -21,14 +21,14 @@ export async function submitPlan(
   // A rehearsal asks for no region.
   const reject = (refusal: Refusal, block = 'region' in values ? 'region' : 'reason') => fieldError(block, refusal);
   const listedPerson = requireRole(context.config, 'listed', findIdentity(context.config, user));
-  if (isRefusal(listedPerson)) return reject(listedPerson);
+  if (!listedPerson.ok) return reject(listedPerson.failure);
   const [operation, person, groupRefusal] = await Promise.all([
     ids && loadOperation(context.ledger, ids.operation),
     // The requester needs the command's role. Commands for `anyone` have no plan.
     identifyPerson(context, user, spec.role === 'approver' ? 'approver' : 'listed'),
     checkApproverGroup(context, user),
   ]);
-  if (isRefusal(person)) return reject(person);
+  if (!person.ok) return reject(person.failure);
   if (operation === undefined) {
     const why = 'its plan is not in the ledger';
     return reject(refuse('draft-gone', { why, command: spec.name, application: '<application>' }));
@@ -36,7 +36,14 @@ export async function submitPlan(
   const { region = '', reason = '' } = values;
   const [methodBlock, override] = [methodBlockId(operation.request.replaced), readOverride(values)];
   const shownRevision = ids?.isChecking ? null : (ids?.shown ?? 0);
-  const input = { requester: person.id, shown: shownRevision, region, reason, choice: values[methodBlock], override };
+  const input = {
+    requester: person.value.id,
+    shown: shownRevision,
+    region,
+    reason,
+    choice: values[methodBlock],
+    override,
+  };
   // People outside the Slack group may request a move, but others must approve it.
   const result = await requestOperation(context, operation, { ...input, notCounted: groupRefusal?.sentence }, now_ms);
   if (result.how === 'started') return null;

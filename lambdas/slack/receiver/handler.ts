@@ -33,8 +33,8 @@ export function createHandler(deps: ReceiverDependencies): UrlHandler {
   return async (event) => {
     const budget = startTimeBudget(deps.now_ms, ANSWER_LIMIT_MS);
     const result = parseUrlEvent(event);
-    if (result.kind === 'refused') return result.answer;
-    const { request } = result;
+    if (!result.ok) return result.failure;
+    const request = result.value;
     if (request.signature === '')
       return isCertificateCheck(request) ? textResponse(200, '') : textResponse(401, 'Not signed.');
     let signer: Signer;

@@ -1,4 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
+import { err, ok, type Result } from '../../../core/base/result.ts';
 import type { SignedRequest } from '../../../core/slack/inbound.ts';
 
 /** The parts of a function URL's event that matter here. The data is foreign, so every field may be missing. */
@@ -27,10 +28,6 @@ export interface ReceivedRequest {
   readonly isSelfTest: boolean;
 }
 
-export type ReceiveResult =
-  | { readonly kind: 'received'; readonly request: ReceivedRequest }
-  | { readonly kind: 'refused'; readonly answer: UrlResponse };
-
 /**
  * Slack's largest requests contain a whole message, which is some tens of kilobytes. Lambda accepts 256 KB
  * asynchronously.
@@ -40,7 +37,7 @@ const MAX_AGE_S = 5 * 60;
 const MAX_CLOCK_SKEW_S = 60;
 
 /** Checks only the form, before parsing and before reading a secret. */
-export function parseUrlEvent(event: UrlEvent): ReceiveResult {
+export function parseUrlEvent(event: UrlEvent): Result<ReceivedRequest, UrlResponse> {
   if (event.requestContext?.http?.method !== 'POST') return rejectRequest(405, 'Only POST.', { allow: 'POST' });
   const text = event.body ?? '';
   if (text === '') return rejectRequest(400, 'The request has no body.');
@@ -52,7 +49,7 @@ export function parseUrlEvent(event: UrlEvent): ReceiveResult {
   const timestamp = getHeader(event, 'x-slack-request-timestamp');
   const signature = getHeader(event, 'x-slack-signature');
   const isSelfTest = getHeader(event, 'x-muster-self-test') !== '';
-  return { kind: 'received', request: { contentType, body, timestamp, signature, isSelfTest } };
+  return ok({ contentType, body, timestamp, signature, isSelfTest });
 }
 
 /**
@@ -94,8 +91,8 @@ function rejectRequest(
   statusCode: number,
   text: string,
   headers: Readonly<Record<string, string>> = {},
-): ReceiveResult {
-  return { kind: 'refused', answer: textResponse(statusCode, text, headers) };
+): Result<never, UrlResponse> {
+  return err(textResponse(statusCode, text, headers));
 }
 
 export function textResponse(

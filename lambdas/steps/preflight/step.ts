@@ -154,11 +154,11 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
       ? {
           do: 'ask',
           why: observation.why,
-          plan: replanned.plan,
-          facts: replanned.facts,
+          plan: replanned.value.plan,
+          facts: replanned.value.facts,
           ...(observation.isNext ? { isRenewal: true } : {}),
         }
-      : { do: 'pause', why: `${observation.why}. ${formatRefusal(replanned.refusal)}` };
+      : { do: 'pause', why: `${observation.why}. ${formatRefusal(replanned.failure)}` };
   },
   // Whatever the steps need, a lost home must be fenced, and its stores may lack writes.
   needsOldRegion: () => true,

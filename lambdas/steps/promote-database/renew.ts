@@ -37,13 +37,13 @@ export function replan(
     return { ok: true, value: { plan: operation.plan, facts: refreshFacts(operation, configured, topology) } };
   }
   const replanned = planAgain(operation, configured, { ...topology, isBegun: true });
-  if (!replanned.ok) return { ok: false, failure: formatRefusal(replanned.refusal) };
+  if (!replanned.ok) return { ok: false, failure: formatRefusal(replanned.failure) };
   // Unlike a writer that others moved, this one is known to have everything.
   const isComplete = getStepData(operation, promoteDatabase)?.by === 'switchover';
-  const facts = isComplete ? { ...replanned.facts, expectedLoss_s: known(0) } : replanned.facts;
+  const facts = isComplete ? { ...replanned.value.facts, expectedLoss_s: known(0) } : replanned.value.facts;
   // `scale-out` has left the workers to a later step because of these tables.
   const { oneRegion } = operation.steps.has('scale-out') ? operation.plan : {};
-  return { ok: true, value: { plan: { ...replanned.plan, ...(oneRegion && { oneRegion }) }, facts } };
+  return { ok: true, value: { plan: { ...replanned.value.plan, ...(oneRegion && { oneRegion }) }, facts } };
 }
 
 /** AWS took a call of this operation, and has not given it up. */

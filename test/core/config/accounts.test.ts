@@ -22,7 +22,7 @@ function elsewhere(change: (raw: ReturnType<typeof parse>) => void = () => undef
 }
 const problemsOf = (yaml: string): readonly ConfigProblem[] => {
   const result = parseConfig(yaml);
-  return result.ok ? [] : result.problems;
+  return result.ok ? [] : result.failure;
 };
 
 test('every application can live in another account', () => expect(problemsOf(elsewhere())).toEqual([]));

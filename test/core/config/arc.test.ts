@@ -13,7 +13,7 @@ const problemsOf = (endpoints: readonly string[], home = control('a'), standby =
       controls: { home: "${home}", standby: "${standby}" }
       endpoints: ${JSON.stringify(endpoints)}`;
   const read = parseConfig(YAML.replace('strategy: record', arc));
-  return read.ok ? [] : read.problems.map((problem) => formatConfigProblem(problem));
+  return read.ok ? [] : read.failure.map((problem) => formatConfigProblem(problem));
 };
 
 test('routing controls need five endpoints and a control of its own for each region', () => {

@@ -156,7 +156,7 @@ describe('an ARN where a name belongs', () => {
         for (const [path, arn] of wrong) put(shop, path, arn);
       }),
     );
-    const problems = result.ok ? [] : result.problems;
+    const problems = result.ok ? [] : result.failure;
     const fixes = Object.fromEntries(problems.map(({ key, fix }) => [key.replace('applications.shop.', ''), fix]));
     expect(fixes).toEqual(Object.fromEntries(wrong.map(([path, , fix]) => [path, expect.stringMatching(fix)])));
   });

@@ -4,7 +4,7 @@ import { type ConfigResult, parseConfig } from '../../../core/config/parse.ts';
 import { YAML } from '../fixture.ts';
 
 const problemsOf = (result: ConfigResult): readonly string[] =>
-  result.ok ? [] : result.problems.map((problem) => formatConfigProblem(problem));
+  result.ok ? [] : result.failure.map((problem) => formatConfigProblem(problem));
 const lineOf = (yaml: string, text: string): number => yaml.slice(0, yaml.indexOf(text)).split('\n').length;
 
 /** Replaces the first `from`, which must be there. */

@@ -356,7 +356,7 @@ test('RDS identifiers are folded to lower case, as RDS stores them; also where t
     return parseConfig(stringify(raw));
   };
   const read = written('Shop-USE1');
-  expect(read.ok && read.config.applications['shop']?.database).toMatchObject({
+  expect(read.ok && read.value.config.applications['shop']?.database).toMatchObject({
     globalCluster: 'shop',
     home: 'shop-use1',
     standby: 'shop-usw2',

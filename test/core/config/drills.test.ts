@@ -7,7 +7,7 @@ import { config, YAML } from '../fixture.ts';
 /** Keys and fixes of what is wrong with this part of the example. */
 function wrong(drills: object): readonly (readonly [string, string])[] {
   const result = parseConfig(stringify({ ...parse(YAML), drills }));
-  return result.ok ? [] : result.problems.map(({ key, fix }) => [key, fix] as const);
+  return result.ok ? [] : result.failure.map(({ key, fix }) => [key, fix] as const);
 }
 
 test('by default people are reminded every 90 days, by day, and the approvers take turns', () => {

@@ -6,7 +6,7 @@ import { YAML } from '../fixture.ts';
 
 const problemsOf = (text: string): string => {
   const result = parseConfig(text);
-  return result.ok ? '' : result.problems.map((one) => formatConfigProblem(one)).join('\n');
+  return result.ok ? '' : result.failure.map((one) => formatConfigProblem(one)).join('\n');
 };
 const changed = (change: (raw: ReturnType<typeof parse>) => void): string => {
   const raw = parse(YAML);
@@ -16,7 +16,7 @@ const changed = (change: (raw: ReturnType<typeof parse>) => void): string => {
 
 test('`database: none` is short for `kind: none`', () => {
   const result = parseConfig(changed((raw) => Object.assign(raw.applications.shop, { database: 'none' })));
-  expect(result).toMatchObject({ config: { applications: { shop: { database: { kind: 'none' } } } } });
+  expect(result).toMatchObject({ value: { config: { applications: { shop: { database: { kind: 'none' } } } } } });
 });
 
 test('another kind in the place of a mapping is asked for its keys', () => {
@@ -28,8 +28,10 @@ test.each([[undefined], [{ promote: { expires_minutes: 15 } }]])(
   'approvals: %j has the documented defaults',
   (approvals) => {
     expect(parseConfig(changed((raw) => Object.assign(raw, { approvals })))).toMatchObject({
-      config: {
-        approvals: { promote: { people: 2, requesterCounts: true }, delete: { people: 2, requesterCounts: false } },
+      value: {
+        config: {
+          approvals: { promote: { people: 2, requesterCounts: true }, delete: { people: 2, requesterCounts: false } },
+        },
       },
     });
   },

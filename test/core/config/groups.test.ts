@@ -31,7 +31,7 @@ describe('groups in muster.yaml', () => {
     ['self-test: [[blog]]', /groups\.self-test .*another name/],
   ])('refuses %s with file, line, key and fix', (groups, expected) => {
     const result = parse(groups);
-    const problems = (result.ok ? [] : result.problems).map((problem) => formatConfigProblem(problem));
+    const problems = (result.ok ? [] : result.failure).map((problem) => formatConfigProblem(problem));
     expect(problems).toEqual([expect.stringMatching(expected)]);
     expect(problems[0]).toContain(`muster.yaml:${LINE}:`);
   });

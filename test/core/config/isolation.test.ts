@@ -25,7 +25,7 @@ test.each([
 ])('%s is refused with line, key and fix', (_, text, key, fix) => {
   const parsed = parseConfig(text);
   const line = text.split('\n').findIndex((row) => row.includes(key === 'verify.alarms' ? 'alarms: [a' : 'isolate:'));
-  expect(parsed.ok ? [] : parsed.problems).toContainEqual(
+  expect(parsed.ok ? [] : parsed.failure).toContainEqual(
     expect.objectContaining({
       line: line + 1,
       key: expect.stringContaining(`applications.shop.${key}`),

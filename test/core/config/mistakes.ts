@@ -30,7 +30,7 @@ export function nodesOf(document: Document): readonly Node[] {
 
 export const problemsOf = (yaml: string): readonly ConfigProblem[] => {
   const result = parseConfig(yaml);
-  return result.ok ? [] : result.problems;
+  return result.ok ? [] : result.failure;
 };
 
 export const named = (path: Path): string => path.join('.');

@@ -11,7 +11,7 @@ function problemsOf(aws: string[], breakGlass?: object): readonly { readonly key
   raw.people.chen.aws = aws;
   if (breakGlass !== undefined) raw.breakGlass = breakGlass;
   const parsed = parseConfig(stringify(raw));
-  return parsed.ok ? [] : parsed.problems;
+  return parsed.ok ? [] : parsed.failure;
 }
 
 const ROLE = 'arn:aws:sts::111122223333:assumed-role/admin/chen';

@@ -9,7 +9,7 @@ const moved = (home: string, standby: string): string =>
   YAML.replaceAll('us-east-2', home).replaceAll(HOME, home).replaceAll(STANDBY, standby);
 const problemsOf = (yaml: string): Readonly<Record<string, string>> => {
   const result = parseConfig(yaml);
-  return result.ok ? {} : Object.fromEntries(result.problems.map(({ key, fix }) => [key, fix]));
+  return result.ok ? {} : Object.fromEntries(result.failure.map(({ key, fix }) => [key, fix]));
 };
 
 test('the regions are those that the CDK knows, but for isolated ones', () => {

@@ -16,8 +16,8 @@ function warningsOf(change: Change): readonly string[] {
   raw.applications = { shop, other };
   change(shop, other);
   const result = parseConfig(stringify(raw));
-  if (!result.ok) throw new Error(result.problems.map((problem) => formatConfigProblem(problem)).join('\n'));
-  return result.warnings.map((warning) => formatConfigProblem(warning));
+  if (!result.ok) throw new Error(result.failure.map((problem) => formatConfigProblem(problem)).join('\n'));
+  return result.value.warnings.map((warning) => formatConfigProblem(warning));
 }
 
 const LISTENER =

@@ -10,8 +10,8 @@ function warningsOf(change: (shop: Raw, file: Raw) => void): readonly string[] {
   const raw = parse(YAML);
   change(raw.applications.shop, raw);
   const result = parseConfig(stringify(raw));
-  if (!result.ok) throw new Error(result.problems.map((problem) => formatConfigProblem(problem)).join('\n'));
-  return result.warnings.map((warning) => formatConfigProblem(warning));
+  if (!result.ok) throw new Error(result.failure.map((problem) => formatConfigProblem(problem)).join('\n'));
+  return result.value.warnings.map((warning) => formatConfigProblem(warning));
 }
 
 test('the example has no warning', () => expect(warningsOf(() => undefined)).toEqual([]));

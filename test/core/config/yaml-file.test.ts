@@ -4,7 +4,7 @@ import { type ConfigResult, parseConfig } from '../../../core/config/parse.ts';
 import { YAML } from '../fixture.ts';
 
 const problemsOf = (result: ConfigResult): readonly string[] =>
-  result.ok ? [] : result.problems.map((problem) => formatConfigProblem(problem));
+  result.ok ? [] : result.failure.map((problem) => formatConfigProblem(problem));
 
 /** The example with `from` replaced, which must be there. */
 function changed(from: string, to: string, yaml = YAML): string {
@@ -30,7 +30,7 @@ describe('the file as it was saved', () => {
     ['Windows line ends', bytes(named.replaceAll('\n', '\r\n'))],
     ['line ends of an old Mac', bytes(named.replaceAll('\n', '\r'))],
   ])('%s is read', (_, file) => {
-    expect(expected).toMatchObject({ ok: true, config: { people: { ana: { name: 'José Souza' } } } });
+    expect(expected).toMatchObject({ ok: true, value: { config: { people: { ana: { name: 'José Souza' } } } } });
     expect(parseConfig(file)).toEqual(expected);
   });
 
@@ -69,7 +69,7 @@ describe('a file that is no configuration', () => {
   ];
   test.each(broken)('%s is one problem with its line and the fix', (_, yaml, line, fix) => {
     const result = parseConfig(yaml);
-    expect(result).toMatchObject({ ok: false, problems: [{ line, fix: expect.stringMatching(fix) }] });
+    expect(result).toMatchObject({ ok: false, failure: [{ line, fix: expect.stringMatching(fix) }] });
   });
 });
 
@@ -92,12 +92,15 @@ describe('anchors, aliases and merge keys', () => {
   test('one anchor can be used hundreds of times', () => {
     const people = Array.from({ length: 300 }, (_, index) => `\n  p${index}: { name: *name, slack: [U0P${index}] }`);
     const yaml = changed('name: Ana Souza', 'name: &name Ana Souza').replace('\n  bo:', `${people.join('')}\n  bo:`);
-    expect(parseConfig(yaml)).toMatchObject({ ok: true, config: { people: { p299: { name: 'Ana Souza' } } } });
+    expect(parseConfig(yaml)).toMatchObject({
+      ok: true,
+      value: { config: { people: { p299: { name: 'Ana Souza' } } } },
+    });
   });
 
   test('merge keys are merged, and the own keys go before', () => {
     const read = parseConfig(changed(IDLE, 'idle: { <<: *small, desired: 2 }', anchored));
-    const idle = read.ok ? read.config.applications['shop']?.services[1]?.idle : undefined;
+    const idle = read.ok ? read.value.config.applications['shop']?.services[1]?.idle : undefined;
     expect(idle).toEqual({ min: 1, desired: 2, max: 2 });
   });
 

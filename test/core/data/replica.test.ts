@@ -63,7 +63,7 @@ describe('the loss', () => {
     const lagPoints = points(...Array(50).fill(0), 200, 200);
     const result = plan('lost', observed(REPLICA, lagPoints), { since: { homeLost: later(-50.5 * 60) } });
     // From the point before the silence until the end of the check that found it.
-    expect(result.ok && result.facts.expectedLoss_s).toEqual(known(30 + 200 + 3));
+    expect(result.ok && result.value.facts.expectedLoss_s).toEqual(known(30 + 200 + 3));
   });
 });
 
@@ -75,7 +75,7 @@ test('only a lag above 0 proves that a silent home still writes', () => {
 describe('a planned move', () => {
   const result = plan('healthy', observed(REPLICA));
   const findObstacle = (database: DatabaseObserved, fencedAt: string | undefined) =>
-    result.ok ? getMoveRules(result.plan).findCallObstacle?.(database, fencedAt) : 'no plan';
+    result.ok ? getMoveRules(result.value.plan).findCallObstacle?.(database, fencedAt) : 'no plan';
 
   test.each([
     ['MySQL shows 0 after the stop', REPLICA, points(0), true],
@@ -95,11 +95,11 @@ describe('a planned move', () => {
 
   test('asks about a forced one if the fence is not confirmed', () => {
     expect(findObstacle(observed(REPLICA, points(0)), undefined)).toMatchObject({ isLasting: true });
-    expect(result.ok && getMoveRules(result.plan).fallback?.method).toBe('detach');
+    expect(result.ok && getMoveRules(result.value.plan).fallback?.method).toBe('detach');
   });
 
   test('says that the way home takes hours', () => {
-    expect(result.ok && result.facts.warnings?.join()).toContain('hours');
+    expect(result.ok && result.value.facts.warnings?.join()).toContain('hours');
   });
 });
 
@@ -145,12 +145,14 @@ test.each<[string, HomeVerdict, DatabaseObserved, string]>([
   ],
 ])('a promote refuses %s', (_, verdict, database, named) => {
   expect(plan(verdict, database)).toMatchObject({
-    refusal: { sentence: expect.stringContaining(named), next: expect.stringMatching(/\w/) },
+    failure: { sentence: expect.stringContaining(named), next: expect.stringMatching(/\w/) },
   });
 });
 
 test('a replica that a person has promoted is adopted', () => {
-  expect(plan('lost', observed(PROMOTED))).toMatchObject({ plan: { forced: true, database: { method: 'adopt' } } });
+  expect(plan('lost', observed(PROMOTED))).toMatchObject({
+    value: { plan: { forced: true, database: { method: 'adopt' } } },
+  });
 });
 
 test.each<[RdsInstance, number, readonly string[]]>([

@@ -126,11 +126,11 @@ describe('the plan of a failback', () => {
     ],
   ])('is missing if %s', (_, change, code) => {
     const result = planFailback('shop', shop(), seenForHome(change));
-    expect(result.ok ? 'a plan' : result.refusal.code).toBe(code);
+    expect(result.ok ? 'a plan' : result.failure.code).toBe(code);
   });
   test('adopts an application that people have moved home by hand', () => {
     const seen = seenForHome({ ...WRITES_AT_HOME, ...led, homeServices: full, intended: 'us-west-2' });
-    expect(planFailback('shop', shop(), seen)).toMatchObject({ plan: { database: { method: 'adopt' } } });
+    expect(planFailback('shop', shop(), seen)).toMatchObject({ value: { plan: { database: { method: 'adopt' } } } });
   });
   test('allows a switchover to home that has already begun', () => {
     const failover = { status: 'switching-over', toArn: HOME_CLUSTER };

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
 import { checkSlackAccount, findIdentity, requireRole } from '../../../core/base/people.ts';
-import { isRefusal } from '../../../core/base/refusals.ts';
 import {
   createBallot,
   evaluateQuorum,
@@ -340,8 +339,8 @@ test.each([
 ] as const)('the role %s: %s is refused as %s', (role, who, code) => {
   const person = findIdentity(CONFIG, `U0${who.toUpperCase()}`);
   const answer = requireRole(CONFIG, role, person);
-  expect(isRefusal(answer) ? answer.code : undefined).toBe(code);
-  if (code === undefined) expect(answer).toBe(person);
+  expect(answer.ok ? undefined : answer.failure.code).toBe(code);
+  if (code === undefined) expect(answer.ok && answer.value).toBe(person);
 });
 
 test('an operation uses the rule of its kind, or else the rule for promote', () => {

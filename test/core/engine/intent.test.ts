@@ -197,7 +197,7 @@ describe('an unfence', () => {
   const none = planUnfence('shop', shop(), topology('healthy', { database: undefined }));
   const parts = (result: PlanResult) => {
     if (!result.ok) throw new Error('it is never refused');
-    return result;
+    return result.value;
   };
   const rule = { ...config().approvals.promote, people: 2, requesterCounts: false };
   const people = (result: PlanResult) =>

@@ -116,7 +116,7 @@ describe('the history events of an operation', () => {
       timed({ type: 'approval-asked', by: 'step:preflight', data: ask }, ready + 1),
     ];
     const said = { round: 2, decision: 'approved', by: ['bo'], votes: { seq: 0, mac: '' } } as const;
-    const from = { ok: true, plan, facts } as const;
+    const from = { plan, facts };
     const again = approvedOperation(
       [...asked, timed({ type: 'approval-decided', by: 'muster', data: said }, ready + 600)],
       from,

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { refuse } from '../../../core/base/refusals.ts';
+import { err, ok } from '../../../core/base/result.ts';
 import type { PlanChoice } from '../../../core/engine/ledger.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
 import { buildPlanData } from '../../../core/features/status/plan.ts';
@@ -23,7 +24,8 @@ test('a plan shows every call, the other methods, its hash, and how to request i
   expect(text).toMatch(
     /^\*REAL promote of shop from us-east-1 to us-west-2, if you requested it now\.\* Nothing has started/,
   );
-  for (const step of buildPlanData('shop', shop, { at: AT, kind: 'promote', choices: offered }).choices[0]?.steps ?? [])
+  for (const step of buildPlanData('shop', shop, { at: AT, kind: 'promote', choices: ok(offered) }).choices[0]?.steps ??
+    [])
     for (const call of step.calls) expect(text).toContain(`\`${call}\``);
   expect(text).toMatch(/\*Other methods\*\n• \*Failover by force:\*/);
   expect(text).toContain(`Plan \`${offered[0].planHash.slice(0, 12)}\`. To ask for approval: \`/dr promote shop\`.`);
@@ -43,7 +45,7 @@ test('a step that changes what another application uses names that application',
 });
 
 test('programs get the plan that is hashed, its steps with their calls, and what it costs', () => {
-  const data = buildPlanData('shop', shop, { at: AT, kind: 'promote', choices: choices({}) });
+  const data = buildPlanData('shop', shop, { at: AT, kind: 'promote', choices: ok(choices({})) });
   expect(data.refusal).toBeNull();
   const [first] = data.choices;
   expect(first).toMatchObject({ plan: { kind: 'promote' }, cost: { method: 'failover', loss_s: 98 } });
@@ -57,7 +59,7 @@ test('a refusal says why and the next action, to people and to programs', () => 
   expect(formatPlanRefusal('shop', refusal)).toBe(
     `*shop: nothing can be planned now.* ${refusal.sentence} ${refusal.next}`,
   );
-  expect(buildPlanData('shop', shop, { at: AT, kind: 'promote', choices: refusal })).toMatchObject({
+  expect(buildPlanData('shop', shop, { at: AT, kind: 'promote', choices: err(refusal) })).toMatchObject({
     choices: [],
     refusal: { code: 'nothing-to-run', why: refusal.sentence, next: refusal.next },
   });

@@ -61,8 +61,8 @@ describe('the plan of a rehearsal', () => {
 
   test('it moves nothing, and its steps see the application as muster.yaml has it', () => {
     const result = planDrill('shop', app, topology('healthy'));
-    if (!result.ok) throw new Error(result.refusal.sentence);
-    const { from, to, database, traffic, capacity } = result.plan;
+    if (!result.ok) throw new Error(result.failure.sentence);
+    const { from, to, database, traffic, capacity } = result.value.plan;
     expect([from, to, database.method, traffic.strategy, capacity]).toEqual([
       app.standby,
       app.standby,
@@ -70,18 +70,18 @@ describe('the plan of a rehearsal', () => {
       'none',
       [],
     ]);
-    expect(forDirection(app, result.plan)).toBe(app);
+    expect(forDirection(app, result.value.plan)).toBe(app);
   });
 
   test('there is none where the application runs in the standby', () => {
     const atStandby = topology('healthy', { traffic: known({ answer: 'standby', addresses: [] }) });
-    expect(planDrill('shop', app, atStandby)).toMatchObject({ ok: false, refusal: { code: 'no-standby-to-rehearse' } });
+    expect(planDrill('shop', app, atStandby)).toMatchObject({ ok: false, failure: { code: 'no-standby-to-rehearse' } });
   });
 });
 
 describe('resources that a rehearsal left behind', () => {
   const planned = planDrill('shop', shop(), topology('healthy'));
-  if (!planned.ok) throw new Error(planned.refusal.sentence);
+  if (!planned.ok) throw new Error(planned.failure.sentence);
   const made = timed(
     {
       type: 'step-acting',
@@ -94,7 +94,7 @@ describe('resources that a rehearsal left behind', () => {
   const undone = (...left: readonly ReturnType<typeof notAdjusted>[]) =>
     timed({ type: 'operation-undone', by: 'muster:reconciler', data: { done: [], left } }, 40);
   const left = (...events: readonly ReturnType<typeof timed>[]) =>
-    listAllDrillLeftovers([fold([...opening(planned.plan, planned.facts), ...events])]);
+    listAllDrillLeftovers([fold([...opening(planned.value.plan, planned.value.facts), ...events])]);
 
   test('are named from its end until they are seen to be gone', () => {
     expect(left(made)).toEqual([]);
@@ -107,7 +107,9 @@ describe('resources that a rehearsal left behind', () => {
   });
 
   test('are named in the status of the application', () => {
-    const recent = [fold([...opening(planned.plan, planned.facts), made, over, undone(notAdjusted('test-record x'))])];
+    const recent = [
+      fold([...opening(planned.value.plan, planned.value.facts), made, over, undone(notAdjusted('test-record x'))]),
+    ];
     const seen = { topology: topology('healthy'), recent, now: later(60) };
     expect(formatStatusDetails(buildApplicationStatus(shop(), config(), seen))).toContain(
       '*Left by a rehearsal:* test record x',

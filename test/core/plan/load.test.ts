@@ -50,7 +50,9 @@ describe('the count of a plan', () => {
 
   test.each([{}, sampled(20)])('stays in a later round', (change) => {
     const operation = approvedOperation([], plan(change));
-    expect(planAgain(operation, shop(), topology('lost', running(23)))).toMatchObject({ plan: operation.plan });
+    expect(planAgain(operation, shop(), topology('lost', running(23)))).toMatchObject({
+      value: { plan: operation.plan },
+    });
   });
 });
 

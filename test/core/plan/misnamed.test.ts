@@ -25,24 +25,24 @@ const atBoth = (change: Partial<DatabaseObserved>): Partial<Topology> => ({
 describe('cluster names that are not those of the region', () => {
   test('exchanged ones are refused by name on the way home, with what to correct', () => {
     const result = planFailback('shop', EXCHANGED, seenForHome(atBoth(absent)));
-    expect(result).toMatchObject({ ok: false, refusal: { code: 'cluster-misnamed' } });
+    expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
     if (result.ok) return;
-    expect(result.refusal.sentence).toMatch(/shop-usw2.*shop-use1/);
-    expect(result.refusal.next).toContain('database.home');
+    expect(result.failure.sentence).toMatch(/shop-usw2.*shop-use1/);
+    expect(result.failure.next).toContain('database.home');
   });
 
   test('home’s alone is refused there too: a cluster of that name would be made', () => {
     const seen = seenForHome({ wayHome: known(movedAtHome(absent)) });
     const result = planFailback('shop', naming('shop-use2', 'shop-usw2'), seen);
-    expect(result).toMatchObject({ ok: false, refusal: { code: 'cluster-misnamed' } });
+    expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
   });
 
   test.each(['healthy', 'lost'] as const)(
     'exchanged ones are refused by name on the way out of a %s home',
     (verdict) => {
       const result = planPromote('shop', EXCHANGED, topology(verdict, { database: known(database(absent)) }));
-      expect(result).toMatchObject({ ok: false, refusal: { code: 'cluster-misnamed' } });
-      expect(result.ok ? '' : result.refusal.sentence).toContain('shop-use1');
+      expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
+      expect(result.ok ? '' : result.failure.sentence).toContain('shop-use1');
     },
   );
 
@@ -54,6 +54,6 @@ describe('cluster names that are not those of the region', () => {
     expect(planFailback('shop', naming('Shop-USE1', 'Shop-USW2'), seenForHome()).ok).toBe(true);
     const homeOnly = known(database({ ...absent, members: members('home').slice(0, 1) }));
     const result = planPromote('shop', shop(), topology('lost', { database: homeOnly }));
-    expect(result).toMatchObject({ ok: false, refusal: { code: 'database-unobservable' } });
+    expect(result).toMatchObject({ ok: false, failure: { code: 'database-unobservable' } });
   });
 });

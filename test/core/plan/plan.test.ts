@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
+import { ok } from '../../../core/base/result.ts';
 import { ENDPOINT_CHANGE_NOTICE } from '../../../core/data/aurora-global/moves.ts';
 import { hashPlan, type Plan, planPromote } from '../../../core/plan/plan.ts';
 import {
@@ -36,7 +37,7 @@ const detached = cluster({ memberOf: undefined });
 const seeing = (change: Parameters<typeof database>[0]) => ({ database: known(database(change)) });
 const refusal = (verdict: 'lost' | 'healthy', change: Parameters<typeof topology>[1], choice?: 'switchover') => {
   const result = planPromote('shop', shop(), topology(verdict, change), choice);
-  return result.ok ? undefined : result.refusal;
+  return result.ok ? undefined : result.failure;
 };
 
 describe('the method', () => {
@@ -182,14 +183,15 @@ describe('a standby that is in no global cluster', () => {
     expect(plan).toMatchObject({ forced: true, database: { method: 'adopt', writerArn: STANDBY_CLUSTER } });
     expect(facts.notices.join()).toContain('10 s');
     expect(
-      planned('lost', { topology: seeing({ members: [], status: 'not there', standbyCluster: detached }) }).ok,
-    ).toBe(true);
+      planned('lost', { topology: seeing({ members: [], status: 'not there', standbyCluster: detached }) }).plan
+        .database.method,
+    ).toBe('adopt');
   });
   test('is refused where home is well, and where nothing says that it is new', () => {
     expect(refusal('healthy', alone)?.code).toBe('standby-not-a-member');
     const old = seeing({ members: homeAlone, standbyCluster: detached, lag: unknown('no data point') });
     const impaired = planPromote('shop', shop(), topology('impaired', old));
-    expect(impaired).toMatchObject({ ok: false, refusal: { code: 'standby-not-a-member' } });
+    expect(impaired).toMatchObject({ ok: false, failure: { code: 'standby-not-a-member' } });
     expect(planned('impaired', { topology: alone }).plan.database.method).toBe('adopt');
   });
   test('is what users write to where the traffic is there', () => {
@@ -243,7 +245,7 @@ describe('engine versions', () => {
   ])('that AWS refuses (%s, %s): a healthy home is patched first, a lost one is left by detach', (home, standby) => {
     for (const choice of ['proposed', 'switchover', 'failover', 'detach'] as const) {
       const result = planPromote('shop', shop(), topology('healthy', of(home, standby)), choice);
-      expect(result.ok ? undefined : result.refusal.code).toBe('patch-first');
+      expect(result.ok ? undefined : result.failure.code).toBe('patch-first');
     }
     expect(planned('lost', { topology: of(home, standby) }).plan.database.method).toBe('detach');
   });
@@ -251,8 +253,8 @@ describe('engine versions', () => {
     const home = homeOf({ frontDoor: 'impaired' }, START);
     const ask = (choice: 'proposed' | 'detach') =>
       planPromote('shop', shop(), topology('impaired', { ...of('16.4', '16.3'), home }), choice);
-    expect(ask('proposed')).toMatchObject({ ok: false, refusal: { code: 'patch-first' } });
-    expect(ask('detach')).toMatchObject({ ok: true, plan: { database: { method: 'detach' } } });
+    expect(ask('proposed')).toMatchObject({ ok: false, failure: { code: 'patch-first' } });
+    expect(ask('detach')).toMatchObject(ok({ plan: { database: { method: 'detach' } } }));
   });
   test.each([
     ['16.4', '16.4'],
@@ -286,7 +288,7 @@ describe('a service that was not seen in the standby', () => {
   });
   test('refuses the move only where AWS knows none of them: nothing could serve', () => {
     const ask = (code: string) => planPromote('shop', shop(), topology('lost', seeingAll(...services.map(() => code))));
-    expect(ask('ServiceNotFoundException')).toMatchObject({ ok: false, refusal: { code: 'nothing-to-run' } });
+    expect(ask('ServiceNotFoundException')).toMatchObject({ ok: false, failure: { code: 'nothing-to-run' } });
     expect(ask('silent')).toMatchObject({ ok: true });
   });
 });

@@ -19,7 +19,7 @@ describe('several record sets of one name', () => {
   test('that cannot be aliases are refused by name with the strategy record, before anything moves', () => {
     expect(ask({ recordSets: known(several) })).toMatchObject({
       ok: false,
-      refusal: { code: 'record-not-movable', sentence: expect.stringContaining('multivalue') },
+      failure: { code: 'record-not-movable', sentence: expect.stringContaining('multivalue') },
     });
   });
   test.each(['failover PRIMARY', 'weight 100', 'latency us-east-2', 'geolocation', 'geoproximity', 'IP-based'])(
@@ -33,12 +33,12 @@ describe('several record sets of one name', () => {
     const sets = several.map((set) => ({ ...set, routing: 'weight 1', target: 'd111111abcdef8.cloudfront.net' }));
     expect(ask({ recordSets: known(sets) })).toMatchObject({
       ok: false,
-      refusal: { code: 'record-not-movable', sentence: naming('d111111abcdef8.cloudfront.net') },
+      failure: { code: 'record-not-movable', sentence: naming('d111111abcdef8.cloudfront.net') },
     });
   });
   test('that cannot be read are named beside the plan, and stop nothing', () => {
     const planned = ask({ recordSets: unknown('TimeoutError') });
-    expect(planned?.ok === true && planned.facts.notices.join()).toContain('TimeoutError');
+    expect(planned?.ok === true && planned.value.facts.notices.join()).toContain('TimeoutError');
   });
   test.each([
     ['standby', /^Route 53 already routes users to us-west-2\. Muster cannot hold them there .* up to 3 minutes\.$/],
@@ -47,31 +47,31 @@ describe('several record sets of one name', () => {
   ] as const)('are not seen, and resolvers answer %s: people read what that means', (answer, says) => {
     const seen = known({ answer, addresses: [] });
     const planned = ask({ recordSets: unknown('TimeoutError'), traffic: seen });
-    expect(planned?.ok === true && planned.facts.warnings).toContainEqual(expect.stringMatching(says));
+    expect(planned?.ok === true && planned.value.facts.warnings).toContainEqual(expect.stringMatching(says));
   });
   test('of its second name are refused too', () => {
     const app = blog && { ...blog, traffic: { ...blog.traffic, names: ['www.example.com'] } };
     const sets = [...several, ...several.map((set) => ({ ...set, name: 'www.example.com' }))];
     expect(ask({ recordSets: known(sets) }, app)).toMatchObject({
       ok: false,
-      refusal: { code: 'record-not-movable', sentence: naming('www.example.com') },
+      failure: { code: 'record-not-movable', sentence: naming('www.example.com') },
     });
   });
   test('a simple record that leads elsewhere is named beside the plan', () => {
     const cdn = { name: 'blog.example.com', type: 'A', target: 'd111111abcdef8.cloudfront.net' };
     const simple = { ...cdn, setIdentifier: undefined, routing: undefined };
     const planned = ask({ recordSets: known([simple]) });
-    expect(planned?.ok === true && planned.facts.notices.join()).toContain(cdn.target);
+    expect(planned?.ok === true && planned.value.facts.notices.join()).toContain(cdn.target);
     const own = { ...simple, target: 'blog-use2.elb.us-east-2.amazonaws.com' };
     const usual = ask({ recordSets: known([own]) });
-    expect(usual?.ok === true && usual.facts.notices.join()).not.toContain(own.target);
+    expect(usual?.ok === true && usual.value.facts.notices.join()).not.toContain(own.target);
   });
   test('a name without a record in the zone is refused, because AWS would refuse the whole batch', () => {
     const app = blog && { ...blog, traffic: { ...blog.traffic, names: ['blog.example.org'] } };
     const own = { name: 'blog.example.com', type: 'A', target: 'x', setIdentifier: undefined, routing: undefined };
     expect(ask({ recordSets: known([own]) }, app)).toMatchObject({
       ok: false,
-      refusal: { code: 'record-not-movable', sentence: naming('blog.example.org') },
+      failure: { code: 'record-not-movable', sentence: naming('blog.example.org') },
     });
   });
 });
@@ -107,7 +107,7 @@ describe('the strategy stop', () => {
   ])('refuses %s before anything moves, because the flag would move no user', (_, sets, why) => {
     expect(ask(...sets)).toMatchObject({
       ok: false,
-      refusal: { code: 'record-not-movable', sentence: naming(why) },
+      failure: { code: 'record-not-movable', sentence: naming(why) },
     });
   });
   test('takes a PRIMARY with a calculated check where the team has a check of its own', () => {
@@ -119,10 +119,10 @@ describe('the strategy stop', () => {
         topology('lost', { recordSets: known([set('PRIMARY', { healthCheckId }), set('SECONDARY')]) }),
       );
     expect(plan('both').ok).toBe(true);
-    expect(plan('own')).toMatchObject({ ok: false, refusal: { sentence: naming('CALCULATED') } });
+    expect(plan('own')).toMatchObject({ ok: false, failure: { sentence: naming('CALCULATED') } });
   });
   test('does not need Route 53 to answer', () => {
     const plan = planPromote('shop', shop(), topology('lost', { recordSets: unknown('TimeoutError') }));
-    expect(plan.ok && plan.facts.notices.join()).not.toContain('TimeoutError');
+    expect(plan.ok && plan.value.facts.notices.join()).not.toContain('TimeoutError');
   });
 });

@@ -143,5 +143,5 @@ test.each([
 ])('muster.yaml must make sense: %s', (_, minutes, without, fix) => {
   const text = YAML.replace('promote: { people: 2,', `promote: { people: 2, alone_after_minutes: ${minutes},`);
   const result = parseConfig(without === undefined ? text : text.replace(without, ''));
-  expect(result.ok ? '' : result.problems.map((one) => formatConfigProblem(one)).join('\n')).toMatch(fix);
+  expect(result.ok ? '' : result.failure.map((one) => formatConfigProblem(one)).join('\n')).toMatch(fix);
 });

@@ -11,7 +11,7 @@ function asked(writer: 'home' | 'standby', more: readonly ReturnType<typeof time
   const seen = known(database({ members: members(writer) }));
   const planned = planUnfence('shop', shop(), topology('healthy', { database: seen }));
   if (!planned.ok) throw new Error('it is never refused');
-  return fold([...opening(planned.plan, planned.facts), ...more]);
+  return fold([...opening(planned.value.plan, planned.value.facts), ...more]);
 }
 const two = {
   ...config(),

@@ -32,7 +32,7 @@ test.each([
   const yaml = `account: "111122223333"\n${YAML.replace('  shop:\n', `  shop:\n    steps:\n      ${step}\n`)}`;
   const line = yaml.split('\n').indexOf(`      ${step}`) + 1;
   expect(parseConfig(yaml)).toMatchObject({
-    problems: [{ line, key: expect.stringContaining(`applications.shop.${key}`), fix: expect.stringMatching(fix) }],
+    failure: [{ line, key: expect.stringContaining(`applications.shop.${key}`), fix: expect.stringMatching(fix) }],
   });
 });
 

@@ -125,8 +125,8 @@ const FIXTURES: Record<DatabaseConfig['kind'], Fixture> = {
 };
 
 function planOf(result: PlanResult): Plan {
-  if (!result.ok) throw new Error(result.refusal.sentence);
-  return result.plan;
+  if (!result.ok) throw new Error(result.failure.sentence);
+  return result.value.plan;
 }
 
 describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture) => {
@@ -221,9 +221,9 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
   test('is refused with a next action if AWS lacks a part that muster.yaml names', async () => {
     await start(() => undefined);
     const result = await planAway('lost');
-    expect(result.ok ? undefined : result.refusal.code).toBe(fixture.refusal);
+    expect(result.ok ? undefined : result.failure.code).toBe(fixture.refusal);
     expect(result.ok).toBe(getDatabaseRules(app).parts.length === 0);
-    if (!result.ok) expect(result.refusal.next).not.toBe('');
+    if (!result.ok) expect(result.failure.next).not.toBe('');
   });
 
   test.each([true, false])('has the plan’s call in the runbook (forced: %s)', async (isForced) => {

@@ -2,7 +2,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
 import { findContradictions } from '../../../core/config/rules.ts';
 import type { Availability } from '../../../core/features/watch/availability.ts';
-import { queryCost } from '../../../lambdas/features/readings/cost.ts';
+import { queryCost } from '../../../lambdas/features/cost/cost.ts';
 import { config } from '../../core/fixture.ts';
 import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../memory-ledger.ts';
 

@@ -58,7 +58,7 @@ describe('an approval is bound to the members that its dialog shows', () => {
     const { text, proof } = await openDialog();
     expect(text).not.toContain('blog');
     ask('blog', 1);
-    expect(await submit('approve', proof)).toMatchObject({ isPartial: false });
+    expect(await submit('approve', proof)).toMatchObject({ value: { isPartial: false } });
     expect(listVoted()).toEqual(['identity', 'shop']);
   });
 
@@ -75,7 +75,9 @@ describe('an approval is bound to the members that its dialog shows', () => {
   test('a dialog whose members were changed counts for none', async () => {
     const { openDialog, submit, listVoted } = requestGroup();
     const { proof } = await openDialog();
-    expect(await submit('approve', { ...proof, rounds: [1, 1, 0] })).toMatchObject({ code: 'request-outdated' });
+    expect(await submit('approve', { ...proof, rounds: [1, 1, 0] })).toMatchObject({
+      failure: { code: 'request-outdated' },
+    });
     expect(listVoted()).toEqual([]);
   });
 });
@@ -88,7 +90,10 @@ describe('an approval that counts for some members only', () => {
     vi.setSystemTime('2026-11-20T23:21:00.000Z');
     const receipt =
       /^Your approval did not count for shop\. This request expired.*for blog\. This request expired.*\nIt counts for identity\./s;
-    expect(await submit('approve', proof)).toEqual({ isPartial: true, receipt: expect.stringMatching(receipt) });
+    expect(await submit('approve', proof)).toEqual({
+      ok: true,
+      value: { isPartial: true, receipt: expect.stringMatching(receipt) },
+    });
   });
 
   test('names those that have stopped asking, once for each reason, and writes them no vote', async () => {
@@ -96,7 +101,10 @@ describe('an approval that counts for some members only', () => {
     const { proof } = await openDialog();
     for (const name of ['shop', 'blog']) ask(name, 2);
     const receipt = /^Your approval did not count for shop, blog\. .*the plan has changed.*\nIt counts for identity\./;
-    expect(await submit('approve', proof)).toEqual({ isPartial: true, receipt: expect.stringMatching(receipt) });
+    expect(await submit('approve', proof)).toEqual({
+      ok: true,
+      value: { isPartial: true, receipt: expect.stringMatching(receipt) },
+    });
     expect(listVoted()).toEqual(['identity']);
   });
 
@@ -105,7 +113,7 @@ describe('an approval that counts for some members only', () => {
     const { proof } = await openDialog();
     await submit('approve', proof);
     decide('shop');
-    expect(await submit('approve', proof)).toMatchObject({ isPartial: false });
+    expect(await submit('approve', proof)).toMatchObject({ value: { isPartial: false } });
   });
 });
 
@@ -114,14 +122,17 @@ describe('a decline', () => {
     const { decide, submit, listVoted } = requestGroup();
     decide('identity');
     const receipt = expect.stringContaining('It does not stop identity. `/dr abort all`');
-    expect(await submit('decline')).toEqual({ isPartial: true, receipt });
+    expect(await submit('decline')).toEqual({ ok: true, value: { isPartial: true, receipt } });
     expect(listVoted()).toEqual(['shop', 'blog']);
   });
 
   test('names none that has ended or never started', async () => {
     const { put, submit } = requestGroup({ blog: 1 });
     put('identity', 'operation-ended', { outcome: 'failed', why: 'no' });
-    expect(await submit('decline')).toEqual({ isPartial: false, receipt: expect.not.stringContaining('not stop') });
+    expect(await submit('decline')).toEqual({
+      ok: true,
+      value: { isPartial: false, receipt: expect.not.stringContaining('not stop') },
+    });
   });
 });
 

@@ -3,7 +3,7 @@ import { toTerminalText } from '../../../client/markup.ts';
 import type { Stream } from '../../../core/base/streams.ts';
 import type { HistoryData } from '../../../core/features/report/history.ts';
 import type { Ledger } from '../../../lambdas/engine/ledger.ts';
-import { queryHistory } from '../../../lambdas/features/readings/history.ts';
+import { queryHistory } from '../../../lambdas/features/report/history.ts';
 import { refusalOf } from '../../../sandbox/rehearsal/refused.ts';
 import { config, later, opening, timed, vote } from '../../core/fixture.ts';
 import { ENVIRONMENT, type MemoryLedger, memoryLedger } from '../memory-ledger.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { queryMayDeploy } from '../../../lambdas/features/readings/may-deploy.ts';
+import { queryMayDeploy } from '../../../lambdas/features/deploy-check/may-deploy.ts';
 import { config, ID } from '../../core/fixture.ts';
 import { found } from '../reconciler/found.ts';
 import { approvedBy, end, lifted, noReturn } from '../reconciler/operations.ts';

@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { isRefusal } from '../../../core/base/refusals.ts';
+import type { Refusal } from '../../../core/base/refusals.ts';
+import type { Result } from '../../../core/base/result.ts';
 import type { SlackAccount } from '../../../core/base/slack-account.ts';
 import { createStreamNames } from '../../../core/base/streams.ts';
 import type { SignedRequest } from '../../../core/slack/inbound.ts';
@@ -128,7 +129,7 @@ describe('who asks', () => {
     };
   };
   const ok = <T>(value: T): SlackResult<T> => ({ ok: true, value });
-  const codeOf = (said: unknown): string => (isRefusal(said as never) ? (said as { code: string }).code : 'may');
+  const codeOf = (said: Result<unknown, Refusal>): string => (said.ok ? 'may' : said.failure.code);
 
   test.each<[string, string, 'listed' | 'approver', SlackResult<SlackAccount>, string, number]>([
     ['an approver', 'U0BO', 'approver', ok(well), 'may', 1],
@@ -184,7 +185,7 @@ describe('who asks', () => {
       () => ok(well),
       () => members,
     );
-    expect(codeOf((await checkApproverGroup(of, 'U0BO')) ?? {})).toBe(expected);
+    expect((await checkApproverGroup(of, 'U0BO'))?.code ?? 'may').toBe(expected);
   });
   test('a new member of the group can vote at once, and a known member is not looked up again', async () => {
     let members: readonly string[] = ['U0ANA'];
@@ -192,7 +193,7 @@ describe('who asks', () => {
       () => ok(well),
       () => ok(members),
     );
-    expect(codeOf(await checkApproverGroup(of, 'U0BO'))).toBe('not-in-group');
+    expect((await checkApproverGroup(of, 'U0BO'))?.code).toBe('not-in-group');
     members = ['U0ANA', 'U0BO'];
     expect([await checkApproverGroup(of, 'U0BO'), await checkApproverGroup(of, 'U0BO')]).toEqual([
       undefined,

@@ -10,8 +10,8 @@ import { lost } from '../reconciler/operations.ts';
 
 const DRILL = 'drill-shop-20261120-2313-0d11';
 const planned = planDrill('shop', shop(), topology('healthy'));
-if (!planned.ok) throw new Error(planned.refusal.sentence);
-const { plan, facts } = planned;
+if (!planned.ok) throw new Error(planned.failure.sentence);
+const { plan, facts } = planned.value;
 
 let ledger: MemoryLedger;
 beforeEach(() => {

@@ -18,8 +18,8 @@ const NAME = 'standby-test.example.com';
 const drill: DrillConfig = { record: NAME, smokeTests: [], tables: [], buckets: [], scaleOut_percent: 50 };
 const app = { ...shop(), drill };
 const planned = planDrill('shop', app, topology('healthy'));
-if (!planned.ok) throw new Error(planned.refusal.sentence);
-const context = (seconds: number) => contextOf('test-record', seconds, { from: planned, app });
+if (!planned.ok) throw new Error(planned.failure.sentence);
+const context = (seconds: number) => contextOf('test-record', seconds, { from: planned.value, app });
 const results = (checks: readonly StepCheck[]): readonly StepCheck['result'][] => checks.map(({ result }) => result);
 const checksIn = (decision: Decision<unknown, { readonly checks: readonly StepCheck[] }>) =>
   decision.do === 'done' ? results(decision.data?.checks ?? []) : decision.do;
@@ -136,5 +136,5 @@ describe('the share of the capacity', () => {
 });
 
 test('a rehearsal works in the standby alone', () => {
-  expect([planned.plan.from, planned.plan.to]).toEqual([STANDBY, STANDBY]);
+  expect([planned.value.plan.from, planned.value.plan.to]).toEqual([STANDBY, STANDBY]);
 });

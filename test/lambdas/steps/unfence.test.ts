@@ -15,7 +15,7 @@ const planned = planUnfence(
   hashTerms(TERMS, digest),
 );
 if (!planned.ok) throw new Error('it is never refused');
-const { plan, facts } = planned;
+const { plan, facts } = planned.value;
 
 /** Home is fenced since a forced promote, and people were asked to end that. */
 async function asked(votes: readonly Timed[], isDecided = true) {

@@ -24,8 +24,8 @@ const ARTIFACTS = {
 
 function exampleConfig(): Config {
   const parsed = parseConfig(readFileSync(new URL('../../../muster.yaml', import.meta.url), 'utf8'));
-  if (!parsed.ok) throw new Error(`muster.yaml is not valid: ${JSON.stringify(parsed.problems)}`);
-  return parsed.config;
+  if (!parsed.ok) throw new Error(`muster.yaml is not valid: ${JSON.stringify(parsed.failure)}`);
+  return parsed.value.config;
 }
 
 /** The sandbox of the example configuration, without Muster. */

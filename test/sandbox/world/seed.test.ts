@@ -20,7 +20,7 @@ const OWN = '111122223333';
 function seededWith(changes: SeedChanges) {
   const parsed = parseConfig(readFileSync(new URL('../../../muster.yaml', import.meta.url), 'utf8'));
   if (!parsed.ok) throw new Error('muster.yaml is wrong');
-  const { config } = parsed;
+  const { config } = parsed.value;
   const clock = new VirtualClock(Date.UTC(2026, 10, 20, 3));
   const random = seeded('seed');
   const environment = createEnvironment(random.split('nature'));

@@ -1,5 +1,6 @@
 import type { Config } from '../../../../core/base/config/schema.ts';
 import type { OperationKind } from '../../../../core/base/kinds.ts';
+import { ok } from '../../../../core/base/result.ts';
 import { createTerms, hashTerms, type Terms } from '../../../../core/engine/terms.ts';
 import { planFailback } from '../../../../core/plan/failback.ts';
 import type { Plan, PlanFacts } from '../../../../core/plan/plan.ts';
@@ -30,9 +31,9 @@ function beginning(way: Way, kind: OperationKind, change: Parameters<typeof exam
   const result =
     kind === 'failback'
       ? planFailback('shop', app, seenForHome(), hashTerms(terms, digest))
-      : planned('lost', { terms });
-  if (!result.ok) throw new Error(result.refusal.sentence);
-  return { way, config, terms, plan: result.plan, facts: result.facts };
+      : ok(planned('lost', { terms }));
+  if (!result.ok) throw new Error(result.failure.sentence);
+  return { way, config, terms, ...result.value };
 }
 
 export const BEGINNINGS: Readonly<Record<Way, Beginning>> = {

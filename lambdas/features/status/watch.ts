@@ -8,7 +8,7 @@ import { getPhase } from '../../../core/slack/messages/state.ts';
 import { buildThreadUpdate, packThreadLines, type ThreadCursor } from '../../../core/slack/messages/thread.ts';
 import { type Ledger, loadHistory } from '../../engine/ledger.ts';
 import { loadRecentOperations } from '../../engine/recent-operations.ts';
-import type { Query } from './query.ts';
+import type { Query } from '../../slack/commands/query.ts';
 
 /** Slack accepts 40,000 characters in one answer. The thread has the rest. */
 const MAX_TEXTS = 8;

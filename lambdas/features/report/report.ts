@@ -3,9 +3,9 @@ import { messageUrl } from '../../../core/engine/format/link.ts';
 import { formatReportSummary } from '../../../core/features/report/summary-message.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
+import type { Query } from '../../slack/commands/query.ts';
 import { findRootMessage } from '../../slack/notify/view.ts';
-import { loadReport } from '../report/load-report.ts';
-import type { Query } from './query.ts';
+import { loadReport } from './load-report.ts';
 
 /** The report of one operation, made from the ledger as it is now. People get its summary, and programs all of it. */
 export const queryReport: Query<'report'> = async function* ({ config, ledger }, { operation, newestOf }) {

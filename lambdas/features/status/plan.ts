@@ -1,7 +1,8 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { OperationKind } from '../../../core/base/kinds.ts';
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
-import { isRefusal, type Refusal } from '../../../core/base/refusals.ts';
+import type { Refusal } from '../../../core/base/refusals.ts';
+import { err, type Result } from '../../../core/base/result.ts';
 import { fingerprintChoices } from '../../../core/engine/drafts.ts';
 import { createTerms, type Terms } from '../../../core/engine/terms.ts';
 import { buildPlanData, type PlanData } from '../../../core/features/status/plan.ts';
@@ -16,7 +17,7 @@ import { STATUS_LIMITS } from '../../plan/limits.ts';
 import { resampleHome } from '../../plan/observe.ts';
 import { observeFailback } from '../../plan/observe-failback.ts';
 import { getPlanner } from '../../plan/planners.ts';
-import type { Query, QueryContext } from './query.ts';
+import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
 /**
  * Returns what a promote would ask people to approve now, or a failback if the application runs in the standby. The
@@ -34,7 +35,7 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   if (holder !== undefined && !yieldsLock(holder, 'promote')) {
     const refusal = refuseAlreadyRunning(context, holder);
     yield {
-      data: buildPlanData(application, app, { at: observedTopology.at, kind: null, choices: refusal }),
+      data: buildPlanData(application, app, { at: observedTopology.at, kind: null, choices: err(refusal) }),
       text: formatPlanRefusal(application, refusal),
     };
     return;
@@ -45,17 +46,17 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   const isWaiting = isUnconfirmed(observedTopology.home) && KIND_TRAITS[firstPreview.kind].moves.from === 'home';
   const waitingText = `*${formatNoAnswerYet(app.home)}.* The plan follows in a few seconds.`;
   yield { ...toQueryResult(application, app, firstPreview), ...(isWaiting ? { text: waitingText } : {}) };
-  if (observedTopology.home.verdict === 'healthy' && !isRefusal(firstPreview.choices)) return;
+  if (observedTopology.home.verdict === 'healthy' && firstPreview.choices.ok) return;
   const later = previewFrom(await observeFully(application, app, firstPreview));
   if (isWaiting || fingerprint(later) !== fingerprint(firstPreview)) yield toQueryResult(application, app, later);
 };
 
 /** Returns the plans that `/dr promote` would draft now, and records nothing. */
-export async function previewPromote(context: QueryContext, name: string): Promise<PlanChoices | Refusal> {
+export async function previewPromote(context: QueryContext, name: string): Promise<Result<PlanChoices, Refusal>> {
   const app = context.config.applications[name];
   if (app === undefined) throw new Error(`there is no application ${name}`);
   const holder = await findLockHolder(context, name);
-  if (holder !== undefined && !yieldsLock(holder, 'promote')) return refuseAlreadyRunning(context, holder);
+  if (holder !== undefined && !yieldsLock(holder, 'promote')) return err(refuseAlreadyRunning(context, holder));
   const { observe } = getPlanner('promote');
   let [topology, history] = await Promise.all([observe(name, app), readHistory(context.ledger, name, app, 'promote')]);
   for await (const later of resampleHome(name, app, topology, observe)) topology = later;
@@ -66,7 +67,7 @@ interface PlanPreview {
   readonly topology: Topology;
   readonly kind: OperationKind;
   readonly terms: Terms;
-  readonly choices: PlanChoices | Refusal;
+  readonly choices: Result<PlanChoices, Refusal>;
 }
 
 function createPreview(
@@ -80,7 +81,7 @@ function createPreview(
     return { topology, kind, terms, choices: planChoices(kind, name, app, topology, terms) };
   };
   const promote = previewFor('promote');
-  const isAway = isRefusal(promote.choices) && promote.choices.code === 'already-promoted';
+  const isAway = !promote.choices.ok && promote.choices.failure.code === 'already-promoted';
   return isAway ? previewFor('failback') : promote;
 }
 
@@ -95,7 +96,7 @@ async function observeFully(name: string, app: ApplicationConfig, { kind, topolo
 
 /** Returns what people read of the plan, for comparison. */
 const fingerprint = ({ choices, kind }: PlanPreview): string =>
-  `${kind} ${isRefusal(choices) ? `${choices.code} ${choices.sentence}` : fingerprintChoices(choices)}`;
+  `${kind} ${!choices.ok ? `${choices.failure.code} ${choices.failure.sentence}` : fingerprintChoices(choices.value)}`;
 
 function toQueryResult(
   name: string,
@@ -103,6 +104,6 @@ function toQueryResult(
   { choices, kind, terms, topology: { at } }: PlanPreview,
 ): QueryResult<PlanData> {
   const data = buildPlanData(name, app, { at, kind, choices });
-  if (isRefusal(choices)) return { data, text: formatPlanRefusal(name, choices) };
-  return { data, text: formatPlan(choices, at, terms) };
+  if (!choices.ok) return { data, text: formatPlanRefusal(name, choices.failure) };
+  return { data, text: formatPlan(choices.value, at, terms) };
 }

@@ -1,10 +1,10 @@
 import type { CommandName, CommandOf } from '../../../core/slack/commands.ts';
 import type { QueryResult } from '../../../core/slack/query-result.ts';
-import type { CommandHandler } from '../../slack/commands/handler.ts';
-import { respondPrivately } from '../../slack/commands/respond.ts';
-import type { RequestContext } from '../../slack/context.ts';
+import type { RequestContext } from '../context.ts';
+import type { CommandHandler } from './handler.ts';
+import { respondPrivately } from './respond.ts';
 
-/** Contains no Slack client, because readings are also used where Slack may be down. */
+/** Contains no Slack client, because queries are also used where Slack may be down. */
 export type QueryContext = Pick<RequestContext, 'config' | 'environment' | 'ledger'>;
 
 /** A command that only reads. Answers within 3 s, even if a call hangs. Later results contain what was seen since. */

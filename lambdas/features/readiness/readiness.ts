@@ -10,7 +10,7 @@ import {
   readLastCheckTime,
   readReadinessHistory,
 } from '../../engine/readiness-history.ts';
-import type { Query } from './query.ts';
+import type { Query } from '../../slack/commands/query.ts';
 
 /**
  * Returns what the last hourly check found. It needs only the ledger, so it answers even while regions and their APIs

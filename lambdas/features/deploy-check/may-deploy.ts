@@ -9,7 +9,7 @@ import {
 import type { YesOrNo } from '../../../core/slack/query-result.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
-import type { Query, QueryContext } from './query.ts';
+import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
 interface MayDeployData extends YesOrNo {
   readonly hindrances: readonly DeployBlocker[];

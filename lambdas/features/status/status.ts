@@ -24,10 +24,10 @@ import { loadOperationsBackTo, loadRecentOperations } from '../../engine/recent-
 import { createFleetLimits, type ObservationLimits, RECHECK_LIMITS, STATUS_LIMITS } from '../../plan/limits.ts';
 import { observeTopology, resampleHome } from '../../plan/observe.ts';
 import { observeFlag } from '../../plan/observe-flag.ts';
+import type { Query, QueryContext } from '../../slack/commands/query.ts';
 import { readLastCommandTime } from '../../slack/last-command.ts';
-import { observeStatusDetails } from '../status/observe-details.ts';
-import { loadStatusRecords } from '../status/status-records.ts';
-import type { Query, QueryContext } from './query.ts';
+import { observeStatusDetails } from './observe-details.ts';
+import { loadStatusRecords } from './status-records.ts';
 
 /**
  * Returns the status of one application, or a line for each, and of the self-test. The answer comes within 3 s. After a

@@ -7,7 +7,7 @@ import { foldOperation } from '../../../core/engine/operation.ts';
 import { HISTORY_PAGE_SIZE, type HistoryData, toPastOperation } from '../../../core/features/report/history.ts';
 import { formatHistory } from '../../../core/features/report/history-message.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import type { Query, QueryContext } from './query.ts';
+import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
 /**
  * Lists past operations, from the ledger alone. A page costs the same however long the history is. The lock's stream

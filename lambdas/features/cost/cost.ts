@@ -8,7 +8,7 @@ import { findDetectedOutage, WATCH_HISTORY_LENGTH } from '../../../core/steps/re
 import { findOutageStart } from '../../../core/steps/report/outage.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
 import { loadRecentOperations } from '../../engine/recent-operations.ts';
-import type { Query, QueryContext } from './query.ts';
+import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
 /** So many of the last operations tell how long a move takes. */
 const MAX_MOVES = 10;
