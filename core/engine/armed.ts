@@ -1,7 +1,7 @@
 import type { Config } from '../base/config/schema.ts';
 import { getMoveRules } from '../data/kinds.ts';
 import { addSeconds } from '../plan/loss.ts';
-import type { Plan } from '../plan/plan.ts';
+import { leavesHome, type Plan } from '../plan/plan.ts';
 import type { ApprovalRound, Vote } from './folds/rounds.ts';
 import type { Operation } from './operation.ts';
 
@@ -15,9 +15,9 @@ export const isArmedRequest = ({ request }: Pick<Operation, 'request'>): boolean
 
 /** Returns whether the plan is a managed failover, or has no database. A detach leaves two writers, so people decide it. */
 export function canRunUnattended(plan: Plan): boolean {
-  if (plan.kind !== 'promote' || !plan.forced || plan.without !== undefined) return false;
+  if (!leavesHome(plan) || !plan.forced || plan.without !== undefined) return false;
   const { call, oldSide } = getMoveRules(plan);
-  return plan.database.method === 'none' || (call !== null && oldSide === 'follows');
+  return oldSide === 'unchanged' || (call !== null && oldSide === 'follows');
 }
 
 /** The announcement names a time before anyone has accepted it. This margin usually keeps that time true. */

@@ -1,5 +1,6 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatDuration } from '../../base/units.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import { canRunUnattended, isArmedRequest } from '../../engine/armed.ts';
 import { formatStoreName } from '../../engine/format/stores.ts';
 import { secondsBetween } from '../../engine/format/text.ts';
@@ -8,6 +9,7 @@ import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Readiness } from '../../engine/readiness.ts';
 import { getRegion, isRegionLost, type Placement } from '../../plan/placement.ts';
+import { leavesHome } from '../../plan/plan.ts';
 import { WATCH_INTERVAL_S, WATCH_SAMPLES } from '../watch/availability.ts';
 
 /** In the order in which Muster checks them. */
@@ -113,9 +115,7 @@ function findLedgerHold(facts: ArmedFacts): Hold | undefined {
     return hold('used', 'it has already requested a promote in the last 24 hours');
   const isRejected = operations.some(
     ({ plan, ended }) =>
-      plan.kind === 'promote' &&
-      (ended?.outcome === 'declined' || ended?.outcome === 'aborted') &&
-      ended.at > lostSince,
+      leavesHome(plan) && (ended?.outcome === 'declined' || ended?.outcome === 'aborted') && ended.at > lostSince,
   );
   return isRejected ? hold('needs-people', 'people have stopped a promote during this outage') : undefined;
 }
@@ -129,11 +129,11 @@ function findPlanHold(
   if (facts.stay !== undefined || !canRunUnattended(plan))
     return hold('needs-people', 'the plan is no managed failover of the whole application');
   const { expectedLoss_s: loss, data = [] } = facts;
-  const hasDatabase = plan.database.method !== 'none';
-  if (hasDatabase && facts.lostSince === undefined)
+  const { isLossless } = getMoveRules(plan);
+  if (!isLossless && facts.lostSince === undefined)
     return hold('loss-unknown', `the database in ${home} may still take writes`);
   const losses = [
-    ...(hasDatabase ? [{ name: 'the database', loss_s: loss.known ? loss.value : null }] : []),
+    ...(isLossless ? [] : [{ name: 'the database', loss_s: loss.known ? loss.value : null }]),
     ...data.map((store) => ({ name: formatStoreName(store), loss_s: store.rpo_s })),
   ];
   const unmeasured = losses.find(({ loss_s }) => loss_s === null);

@@ -1,6 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import { known } from '../../base/observed.ts';
 import { formatCount } from '../../base/units.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import { largestLoss_s } from '../../data/stores.ts';
 import { isAwaitingRecheck } from '../../engine/drafts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
@@ -30,10 +31,10 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
 }
 
 /** An unknown loss of a database is the worst. Where nothing is measured, that ranks just above no loss. */
-function rankLoss_s({ plan: { database }, facts }: MemberPlan): number {
-  const isLossless = database.method === 'switchover' || database.method === 'none';
+function rankLoss_s({ plan, facts }: MemberPlan): number {
+  const { isLossless, whyComplete } = getMoveRules(plan);
   const loss = largestLoss_s(isLossless ? known(0) : facts.expectedLoss_s, facts.data);
-  if (loss.known) return database.method === 'none' && facts.data === undefined ? 0.5 : loss.value;
+  if (loss.known) return whyComplete === null && facts.data === undefined ? 0.5 : loss.value;
   return isLossless ? 0.5 : Number.MAX_VALUE;
 }
 

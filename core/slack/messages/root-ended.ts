@@ -2,6 +2,7 @@ import type { StepCheckResult } from '../../base/check-results.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { assertNever } from '../../base/refusals.ts';
+import { getMoveRules } from '../../data/kinds.ts';
 import { isFenceConfirmed } from '../../engine/fence/observation.ts';
 import { formatList, quoteForReport, quoteText } from '../../engine/format/block-kit.ts';
 import { formatFailedAdjustment } from '../../engine/format/resources.ts';
@@ -83,10 +84,11 @@ function formatPlacement(operation: Operation): string {
   const restartNote = formatRestartNote(operation);
   const outage = describeRemainingOutage(operation)?.sentence;
   const outageNote = outage === undefined ? '' : `*${outage}* `;
+  const movesWriter = getMoveRules(plan).decidingStep === 'promote-database';
   if (isUnchanged)
-    return `${outageNote}Muster moved ${method === 'none' ? 'no users' : 'neither the database nor users'}.${restartNote}`;
+    return `${outageNote}Muster moved ${movesWriter ? 'neither the database nor users' : 'no users'}.${restartNote}`;
   const { writer, traffic } = formatLocations(operation);
-  return `${outageNote}${method === 'none' ? '' : `*Database writer:* ${writer}. `}*Users:* ${traffic}.${restartNote}`;
+  return `${outageNote}${movesWriter ? `*Database writer:* ${writer}. ` : ''}*Users:* ${traffic}.${restartNote}`;
 }
 
 /** Returns that users wait for tasks that Muster had stopped, or nothing if it had stopped none. */

@@ -9,6 +9,7 @@ import { isAskingWithGroup, isGroupRound } from '../../../core/engine/groups.ts'
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
 import { listHeld } from '../../../core/features/groups/state.ts';
+import { leavesHome } from '../../../core/plan/plan.ts';
 import { isConfirmedChoice, isStepChoice } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { formatVoteReceipt, VOTE_LABELS } from '../../../core/slack/messages/vote-receipt.ts';
@@ -207,5 +208,5 @@ async function selectQuestions(
 /** An abort by the group's name also stops a promote that was requested for one of its applications alone. */
 async function loadPromotes({ config, ledger }: RequestContext, name: string): Promise<readonly Operation[]> {
   const names = listGroupEntries(config, name).map(({ application }) => application);
-  return (await loadNewestOperations(ledger, names)).filter(({ plan }) => plan.kind === 'promote');
+  return (await loadNewestOperations(ledger, names)).filter(({ plan }) => leavesHome(plan));
 }
