@@ -1,9 +1,11 @@
+import assert from 'node:assert/strict';
 import { SecretsManager } from '@aws-sdk/client-secrets-manager';
 import { createAccount } from './aws/account.ts';
 import { type Front, startFront } from './aws/front.ts';
 import { LambdaService } from './aws/lambda.ts';
 import { followLedger, type LedgerStream } from './aws/ledger-stream.ts';
 import { getDirectOptions, startMoto } from './aws/moto.ts';
+import { listReplacements, readKeptResources } from './aws/replacements.ts';
 import { deployStacks } from './aws/stacks.ts';
 import { startTriggers } from './aws/triggers.ts';
 import { createFaults, type Faults } from './faults.ts';
@@ -72,6 +74,10 @@ export async function startWorld(settings: WorldSettings): Promise<World> {
   startTriggers(lambda, ledger);
 
   async function upgrade(): Promise<void> {
+    const kept = readKeptResources(settings.firstPackage);
+    const replaced = listReplacements(kept, readKeptResources(settings.latestPackage));
+    assert.deepEqual(replaced, [], `CloudFormation would replace resources: ${replaced.join('; ')}.`);
+    narrate(`The upgrade keeps ${[...new Set(Object.values(kept).map(({ Type }) => Type))].join(', ')}`);
     lambda.usePackage(settings.latestPackage);
     await deployStacks(settings.latestPackage, 'UpdateStack');
     // An environment that started meanwhile has the old variables.
