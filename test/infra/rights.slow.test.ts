@@ -88,7 +88,7 @@ describe('rights', () => {
     );
   });
 
-  test('only the steps with a call that nothing brings back may verify MACs, with the key that signs them', () => {
+  test('only preflight and the steps with a call that nothing brings back may verify MACs, with the key that signs them', () => {
     const verifiers = FUNCTIONS.flatMap(({ name }) =>
       muster
         .grantsOf(`muster-${name}`)
@@ -100,6 +100,7 @@ describe('rights', () => {
       .filter((one) => one.Sid === 'LedgerSign')
       .map((one) => one.Resource);
     expect(verifiers).toEqual([
+      ['step-preflight', key],
       ['step-promote-database', key],
       ['step-delete-stale', key],
       ['step-unfence', key],

@@ -6,6 +6,7 @@ import { armApplication, listArmedScenarios } from '../../sandbox/rehearsal/scen
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { forgedVote, forgeVote } from '../../sandbox/rehearsal/scenarios/people.ts';
 import { failCalls } from '../../sandbox/world/api-faults.ts';
+import { WORKERS } from '../../sandbox/rehearsal/scenarios/workers.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import { calls, play, playScenario, type Run } from './runs.ts';
 
@@ -140,6 +141,26 @@ test('without a database, a lock during the scale-out still ends Muster’s own 
       changeShop(armApplication(config, 'shop'), (shop) => ({ ...shop, database: { kind: 'none' }, prewarm: false })),
     people: async (world) => {
       await watchFor(world, 'the scale-out', () => runningOperation(world)?.steps.has('scale-out') === true);
+test('without a database, a forged vote moves neither users nor workers', async () => {
+  const run = await vary('armed-forged-no-database', {
+    allows: forgedVote.allows ?? [],
+    config: (config) =>
+      changeShop(armApplication(config, 'shop'), (shop) => ({ ...shop, database: { kind: 'none' }, workers: WORKERS })),
+    people: async (world) => {
+      await watchFor(world, 'the announcement', () => roundsOf(world)[0]?.announcedAt !== undefined);
+      await forgeVote(world, { identity: MUSTER, slackUser: MUSTER, choice: 'armed' }, 70_000);
+      await world.clock.sleep(420_000);
+      await abort(world);
+    },
+  });
+  const changes = [...run.world.ledger().values()]
+    .flat()
+    .flatMap(({ event }) => (event.type === 'step-acting' ? [event.data.step] : []));
+  expect([...new Set(changes)]).toEqual(['prewarm']);
+  expect(run.result).toMatchObject({ outcome: 'aborted', violations: [] });
+  expect(channelOf(run)).toContain('The record of the approvals is not genuine');
+});
+
       await world.person(CHEN).type('/dr lock shop not tonight');
     },
   });

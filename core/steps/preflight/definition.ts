@@ -29,7 +29,7 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
   id: 'preflight',
   comment: 'Observes again: is it still what people approved?',
   side: 'to',
-  permissions: [...PLAN_PERMISSIONS, 'read-ahead:from', 'read-lock'],
+  permissions: [...PLAN_PERMISSIONS, 'read-ahead:from', 'read-lock', 'verify-votes'],
   data: v.object({ home: v.picklist(['silent', 'answered', 'not-asked']), silentSince: v.nullable(v.string()) }),
   describe: (plan) => readOnly(plan.to, 'only looks; asks again when the writer, the target or the loss bound changed'),
 };

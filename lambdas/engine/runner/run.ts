@@ -36,6 +36,7 @@ import { applyPauseVerdict } from './paused.ts';
 import { CHANGED } from './perform.ts';
 import { recordRoundDecision } from './round.ts';
 import type { PreviousObservation, Step } from './step.ts';
+import { verifyApprovals } from './verify-votes.ts';
 
 /** The result of an attempt, and what the next one may reuse (poll.ts). */
 type RunResult<Observation> = AttemptResult<Observation> & {
@@ -84,6 +85,10 @@ async function runIfAllowed<Observation, Action, Data>(
   const verdict = evaluateGate(deps.config, operation, id, toIsoTime(now_ms));
   const held = verdict.go === 'run' || verdict.go === 'wait' ? await awaitTurn(attempt) : undefined;
   if (held !== undefined) return held;
+  // Also if the ledger says that the step is done or skipped, which may be forged too.
+  const mustVerify = ['run', 'done', 'resume'].includes(verdict.go) && step.needsVerifiedVotes?.(operation) === true;
+  const unverified = mustVerify ? await verifyApprovals(deps, operation, id, now_ms) : undefined;
+  if (unverified !== undefined) return unverified;
   switch (verdict.go) {
     case 'done':
       return DONE;

@@ -159,6 +159,8 @@ export interface Step<Observation, Action, Data = unknown> {
   observe(context: StepContext, previous?: PreviousObservation<Observation>): Promise<Observation>;
   /** Waits for the earlier waves of a group before the step begins. Returns undefined only to leave a pause as it is. */
   awaitTurn?(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined>;
+  /** Returns whether the step lets the operation pass only on votes that KMS has verified. Pure. */
+  needsVerifiedVotes?(operation: Operation): boolean;
   /** Pure. */
   decide(observation: Observation, context: StepContext): Decision<Action, Data>;
   perform(action: Action, context: StepContext): Promise<void>;

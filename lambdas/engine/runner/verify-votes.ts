@@ -5,15 +5,15 @@ import type { StepResult } from '../../../core/engine/protocol.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { pauseStep, recordStepNote, repeatIn } from './entries.ts';
+import { pauseStep, recordStepNote, repeatIn, STOP } from './entries.ts';
 
 const NOT_VERIFIED = 'approvals-not-verified';
 /** Seconds to retry a throttled or silent KMS before people are asked. */
 const KMS_RETRY_S = 60;
 
 /**
- * Verifies the approvals before an irreversible call. Each record of the quorum must be signed with the ledger's key,
- * and these records alone must make the quorum. So write access to the table is not enough to move an application.
+ * Verifies the approvals before an irreversible call, or a move without one. Each record of the quorum must be signed with
+ * the ledger's key, and these records alone must make the quorum. So write access to the table is not enough to approve.
  * Returns undefined if the approvals are valid. Otherwise the step pauses or retries, and calls nothing.
  */
 export async function verifyApprovals(
@@ -22,7 +22,9 @@ export async function verifyApprovals(
   step: StepId,
   now_ms: number,
 ): Promise<StepResult | undefined> {
-  const pause = (why: string): Promise<StepResult> => pauseStep(deps, operation, step, why, now_ms);
+  // A step that is done cannot pause.
+  const pause = async (why: string): Promise<StepResult> =>
+    operation.steps.get(step)?.status === 'done' ? STOP : pauseStep(deps, operation, step, why, now_ms);
   try {
     const forged = await findForgedRecord(deps, operation);
     return forged === undefined ? undefined : await pause(formatForgery(operation, forged));

@@ -2,6 +2,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { unknown } from '../../../core/base/observed.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
+import { getMoveRules } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { formatHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
 import { findApprovalStaleness } from '../../../core/engine/freshness.ts';
@@ -10,6 +11,7 @@ import type { ReadinessNotice } from '../../../core/engine/readiness.ts';
 import { findApprovalInvalidation } from '../../../core/plan/approval.ts';
 import { isServedByWorkers } from '../../../core/plan/capacity-calls.ts';
 import { findHomeSilentSince, type HomeResponse } from '../../../core/plan/loss.ts';
+import { isMove } from '../../../core/plan/plan.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { preflight as definition, type PreflightData } from '../../../core/steps/preflight/definition.ts';
 import { findArmedObjection } from '../../engine/runner/armed-approval.ts';
@@ -101,6 +103,8 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
   limit_s: () => 5 * 60,
   atLimit: 'pause',
   awaitTurn: awaitEarlierWaves,
+  // Otherwise `promote-database` verifies them, before workers and users move.
+  needsVerifiedVotes: ({ plan }) => isMove(plan) && getMoveRules(plan).decidingStep !== 'promote-database',
   observe: async (context) => {
     const { app, configured, operation, now_ms } = context;
     const reobserve = (): Promise<Topology> =>

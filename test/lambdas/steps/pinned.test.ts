@@ -136,7 +136,7 @@ const RIGHTS: Readonly<Record<StepId, readonly Permission[]>> = {
     'read-tables:to',
     'read-replication:to',
   ],
-  preflight: [...SEE_BOTH, 'read-listener', 'read-ahead:from', 'read-lock'],
+  preflight: [...SEE_BOTH, 'read-listener', 'read-ahead:from', 'read-lock', 'verify-votes'],
   fence: [...FENCE, 'stop-writers:from'],
   'snapshot-stale': ['read-clusters:to', 'read-clusters:from', 'snapshot-home', 'read-lock'],
   'delete-stale': ['read-database:to', 'read-database:from', 'read-home-snapshot', 'delete-home', 'verify-votes'],
@@ -277,6 +277,8 @@ describe('the rights of a step', () => {
       'run-smoke-tests',
       'set-capacity:to',
       'suspend-scaling:to',
+      // It only asks KMS whether a vote is genuine.
+      'verify-votes',
       'wake-execution',
     ]);
   });

@@ -91,6 +91,18 @@ test('a vote that was written without the key moves nothing: the step pauses, an
   expect(of(ledger, ledger.abort(ID))).toEqual([]);
 });
 
+test.each([
+  ['signed', undefined, 'done'],
+  ['forged', 'of a forger', 'stop'],
+])('a step that needs verified votes, and is done by the ledger, with a %s vote', async (_, key, status) => {
+  const { ledger, run } = await decided({ votes: [] });
+  ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event, key);
+  const data = { step: definition.id, outcome: 'done', detail: '' } as const;
+  ledger.put(ledger.op(ID), { type: 'step-done', by: 'muster', data }, key);
+  const { step, called } = mover();
+  expect((await run(70, { step: { ...step, needsVerifiedVotes: () => true }, called })).result.status).toBe(status);
+});
+
 test('Retry verifies again, and Abort is still possible', async () => {
   const { ledger, run } = await decided({ votes: [] });
   ledger.put(ledger.vote(ID), vote('bo', 'approve', 59, from.plan).event, 'of a forger');
