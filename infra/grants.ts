@@ -191,6 +191,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowReadSecrets(ownArns, 'botToken'),
     // A report compares with earlier runs, and has the findings; what a drill showed by itself is written down with it.
     ...allowLedger(deployment, ownArns, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
+    ...(hasArmedApplication(deployment.config) ? allowPage(deployment) : []),
     ...allowReadStream(ownArns),
   ],
   reminders: (deployment, ownArns) => [

@@ -6,7 +6,7 @@ import { getStepDefinition } from '../operations/registry.ts';
 /** If a decision takes longer, people have probably not seen the question in Slack. Only without `page_minutes`. */
 const DECISION_TIMEOUT_MINUTES = 10;
 /** Muster pages people itself about these questions (lambdas/engine/page.ts). */
-const STEPS_THAT_PAGE = ['step:request-approval', 'step:read-approval', 'step:preflight'];
+export const STEPS_THAT_PAGE = ['step:request-approval', 'step:read-approval', 'step:preflight'];
 /** The state machine asks for an approval within seconds. */
 const REQUEST_TIMEOUT_MINUTES = 5;
 /** No one can answer a question that Slack does not show. */

@@ -7,6 +7,7 @@ import { withLease } from '../base/lease.ts';
 import { readBotToken } from '../base/secrets.ts';
 import { createLedger } from '../engine/ledger.ts';
 import type { StreamCache } from '../engine/stream-cache.ts';
+import { pageIfUnattended } from '../features/armed/page.ts';
 import { redrawFindings } from '../features/findings/publish.ts';
 import { publishGroup } from '../features/groups/publish.ts';
 import { isUpdatePublished, publishOperation } from '../slack/notify/publish.ts';
@@ -44,6 +45,11 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
     parts: MESSAGE_PARTS,
     groups: new Map<string, GroupRequest>(),
   };
+  // The page does not wait for Slack.
+  const paged = pageIfUnattended(
+    deps,
+    updates.flatMap(({ id, isOfFindings }) => (isOfFindings ? [] : [id])),
+  );
   const failures: unknown[] = [];
   for (const update of updates) {
     const published = update.isOfFindings === true ? redrawFindings(deps, update.id) : publishOperation(deps, update);
@@ -59,6 +65,7 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
       }
     });
   }
+  await paged;
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { MUSTER } from '../../core/engine/armed.ts';
+import type { LedgerEvent } from '../../core/engine/ledger.ts';
 import { CHEN, HOME, runningOperation, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { armApplication, listArmedScenarios } from '../../sandbox/rehearsal/scenarios/armed.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { forgedVote, forgeVote } from '../../sandbox/rehearsal/scenarios/people.ts';
-import { failCalls } from '../../sandbox/world/api-faults.ts';
 import { WORKERS } from '../../sandbox/rehearsal/scenarios/workers.ts';
+import { failCalls } from '../../sandbox/world/api-faults.ts';
 import type { World } from '../../sandbox/world/world.ts';
 import { calls, play, playScenario, type Run } from './runs.ts';
 
@@ -85,6 +86,41 @@ function vary(name: string, change: Partial<Scenario>): Promise<Run> {
 const abort = (world: World) => world.client.command(CHEN, world.config.slack.channel, '/dr abort shop');
 const roundsOf = (world: World) => runningOperation(world)?.rounds ?? [];
 
+/** Returns the seconds from the first event of this kind to each page about a decision. */
+function listPageDelays_s({ world }: Run, isCause: (event: LedgerEvent) => boolean): readonly number[] {
+  const cause = [...world.ledger().values()].flat().find(({ event }) => isCause(event));
+  const pages = world.services.sns.published().filter(({ subject }) => subject?.endsWith('needs your decision'));
+  return pages.map(({ at_ms }) => (at_ms - Date.parse(cause?.event.at ?? '')) / 1000);
+}
+const isPause = ({ type }: LedgerEvent): boolean => type === 'step-paused';
+const within = (limit_s: number) => expect.toSatisfy((delay_s: number) => delay_s >= 0 && delay_s <= limit_s);
+
+test('armed-paused: a pause after Muster’s own vote is one page, at once', async () => {
+  const run = await play('armed-paused');
+  expect(run.result).toMatchObject({ outcome: 'succeeded', violations: [] });
+  expect(listPageDelays_s(run, isPause)).toEqual([within(10)]);
+});
+
+test('a pause after Muster’s own vote also pages while Slack is gone', async () => {
+  const run = await vary('armed-paused-slack-gone', {
+    people: async (world) => {
+      world.slack.faults.set('hang');
+      const endFault = failCalls(world, { service: 'kms', action: 'VerifyMac', how: '503' });
+      await watchFor(
+        world,
+        'a pause',
+        () => runningOperation(world)?.steps.get('promote-database')?.status === 'paused',
+        900,
+      );
+      await world.clock.sleep(180_000);
+      endFault();
+      world.slack.faults.set(undefined);
+      await abort(world);
+    },
+  });
+  expect(listPageDelays_s(run, isPause)).toEqual([within(90)]);
+});
+
 test('a vote `armed` that is forged in the table moves no database', async () => {
   const run = await vary('armed-forged', {
     allows: forgedVote.allows ?? [],
@@ -102,6 +138,26 @@ test('a vote `armed` that is forged in the table moves no database', async () =>
     },
   });
   expectNothingMoved(run);
+  expect(channelOf(run)).toContain('The record of the approvals is not genuine');
+});
+
+test('without a database, a forged vote moves neither users nor workers', async () => {
+  const run = await vary('armed-forged-no-database', {
+    allows: forgedVote.allows ?? [],
+    config: (config) =>
+      changeShop(armApplication(config, 'shop'), (shop) => ({ ...shop, database: { kind: 'none' }, workers: WORKERS })),
+    people: async (world) => {
+      await watchFor(world, 'the announcement', () => roundsOf(world)[0]?.announcedAt !== undefined);
+      await forgeVote(world, { identity: MUSTER, slackUser: MUSTER, choice: 'armed' }, 70_000);
+      await world.clock.sleep(420_000);
+      await abort(world);
+    },
+  });
+  const changes = [...run.world.ledger().values()]
+    .flat()
+    .flatMap(({ event }) => (event.type === 'step-acting' ? [event.data.step] : []));
+  expect([...new Set(changes)]).toEqual(['prewarm']);
+  expect(run.result).toMatchObject({ outcome: 'aborted', violations: [] });
   expect(channelOf(run)).toContain('The record of the approvals is not genuine');
 });
 
@@ -141,26 +197,6 @@ test('without a database, a lock during the scale-out still ends Muster’s own 
       changeShop(armApplication(config, 'shop'), (shop) => ({ ...shop, database: { kind: 'none' }, prewarm: false })),
     people: async (world) => {
       await watchFor(world, 'the scale-out', () => runningOperation(world)?.steps.has('scale-out') === true);
-test('without a database, a forged vote moves neither users nor workers', async () => {
-  const run = await vary('armed-forged-no-database', {
-    allows: forgedVote.allows ?? [],
-    config: (config) =>
-      changeShop(armApplication(config, 'shop'), (shop) => ({ ...shop, database: { kind: 'none' }, workers: WORKERS })),
-    people: async (world) => {
-      await watchFor(world, 'the announcement', () => roundsOf(world)[0]?.announcedAt !== undefined);
-      await forgeVote(world, { identity: MUSTER, slackUser: MUSTER, choice: 'armed' }, 70_000);
-      await world.clock.sleep(420_000);
-      await abort(world);
-    },
-  });
-  const changes = [...run.world.ledger().values()]
-    .flat()
-    .flatMap(({ event }) => (event.type === 'step-acting' ? [event.data.step] : []));
-  expect([...new Set(changes)]).toEqual(['prewarm']);
-  expect(run.result).toMatchObject({ outcome: 'aborted', violations: [] });
-  expect(channelOf(run)).toContain('The record of the approvals is not genuine');
-});
-
       await world.person(CHEN).type('/dr lock shop not tonight');
     },
   });
@@ -183,5 +219,8 @@ test('if home returns while RDS refuses the failover, Muster’s own vote no lon
     },
   });
   expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(0);
+  expect(listPageDelays_s(run, (event) => event.type === 'approval-asked' && event.data.round === 2)).toEqual([
+    within(10),
+  ]);
   expect(run.result).toMatchObject({ outcome: 'aborted', world: { writerRegion: HOME }, violations: [] });
 });

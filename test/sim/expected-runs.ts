@@ -252,6 +252,7 @@ export const ELSEWHERE: readonly string[] = [
   'users-moved-people-asleep',
   'armed-home-lost',
   'armed-slack-gone',
+  'armed-paused',
   'armed-path-broken',
   'armed-locked',
   'armed-not-ready',

@@ -8,6 +8,9 @@ import { formatAnnouncement } from './armed.ts';
 import { formatPlainSummary } from './root.ts';
 import { formatSoloOption, listPendingApprovers } from './state.ts';
 
+export const formatChannelUrl = ({ slack }: Config): string =>
+  `https://slack.com/app_redirect?team=${slack.team_id}&channel=${slack.channel}`;
+
 /**
  * Returns what a pager shows: the summary in plain text, and both ways to answer, because the approver may be unable to
  * open Slack.
@@ -21,7 +24,7 @@ export function formatApprovalPage(
   const round = getCurrentRound(operation);
   const pendingApprovers =
     round === undefined ? [] : listPendingApprovers(operation, config, round).map((person) => person.name);
-  const channel = `https://slack.com/app_redirect?team=${config.slack.team_id}&channel=${config.slack.channel}`;
+  const channel = formatChannelUrl(config);
   const announcement = formatAnnouncement(operation);
   if (announcement !== undefined) {
     const stop = `To prevent it, press Decline in Slack: ${channel}\nWithout Slack, in a terminal: npx muster abort ${operation.id}`;

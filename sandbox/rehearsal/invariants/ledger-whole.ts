@@ -33,6 +33,7 @@ const KIND_OF: Readonly<Record<EventType, StreamKind>> = {
   'step-paused': 'op',
   'step-resumed': 'op',
   'wave-released': 'op',
+  'armed-paged': 'view',
   'group-notified': 'view',
   'database-observed': 'op',
   'fence-acting': 'op',

@@ -5,6 +5,7 @@ import { breakPath } from '../../watch/losses.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { sampleLoad } from '../../world/capacity.ts';
 import { ACCOUNT, type World } from '../../world/world.ts';
+import { retry } from '../actions.ts';
 import type { Scenario, Script } from '../scenario.ts';
 import { hasField, offers } from '../seen.ts';
 import { teamOf } from './own-team.ts';
@@ -122,6 +123,27 @@ export function listArmedScenarios(application: string): readonly Scenario[] {
     },
     {
       ...armed,
+      name: 'armed-paused',
+      says: 'Muster moves, and no task starts in the standby: the pause pages at once, and an approver presses Retry',
+      disaster: (world) => {
+        loseHome(world);
+        world.environment.fix('ecs.task-start', Number.POSITIVE_INFINITY);
+      },
+      people: async (world, script) => {
+        const isPaged = (): boolean =>
+          world.services.sns.published().some(({ subject }) => subject?.endsWith('needs your decision'));
+        if (!(await isAnnounced(world))) return;
+        const isCalled = await waitUntil(world, isPaged, 30);
+        world.environment.unfix('ecs.task-start');
+        if (isCalled) {
+          await script.pause(120, 180);
+          await retryIfPaused(world, application);
+        }
+        await sleepThrough(world, script);
+      },
+    },
+    {
+      ...armed,
       name: 'armed-path-broken',
       says: 'the standby cannot reach home for 10 minutes, and users can: Route 53 disagrees, and Muster holds',
       disaster: (world) => void world.clock.after(10 * MINUTE_MS, breakPath(world, getRunning(world))),
@@ -196,4 +218,14 @@ async function decline(world: World, application: string): Promise<void> {
   await world.clock.sleep(MINUTE_MS);
   await person.fill('reason', reason);
   await person.submit();
+}
+
+/** The step may have gone on by itself. */
+async function retryIfPaused(world: World, application: string): Promise<void> {
+  const { id, account } = findApprover(world);
+  const steps = findArmedRequest(world, application)?.steps.values() ?? [];
+  if (![...steps].some(({ status }) => status === 'paused')) return;
+  if (account === undefined)
+    done(await atTerminal(world, id).type(`retry ${application}`, { answers: answersFor('') }));
+  else await retry(world.person(account));
 }

@@ -1,0 +1,39 @@
+import type { Config } from '../../base/config/schema.ts';
+import { isApprovedByMuster } from '../../engine/armed.ts';
+import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { STEPS_THAT_PAGE } from '../../reconciler/stuck.ts';
+import { formatChannelUrl } from '../../slack/messages/page.ts';
+import { formatPlainSummary } from '../../slack/messages/root.ts';
+import { listPausedSteps } from '../../slack/messages/state.ts';
+
+declare module '../../engine/ledger.ts' {
+  interface EventData {
+    /** view#: the pauses and questions that people were paged for. Written after SNS has accepted the page. */
+    'armed-paged': { readonly keys: readonly string[] };
+  }
+}
+
+/** Returns a key for each pause and question that holds up Muster's own promote, unless its step pages by itself. Pure. */
+export function listUnattendedWaits(operation: Operation): readonly string[] {
+  if (!isApprovedByMuster(operation) || (operation.ended ?? operation.abort)) return [];
+  const round = getCurrentRound(operation);
+  const isAsking = round !== undefined && round.decision === undefined && !STEPS_THAT_PAGE.includes(round.askedBy);
+  return [
+    ...listPausedSteps(operation).map(({ step, pause }) => `${step}/${pause?.at}`),
+    ...(isAsking ? [`round/${round.round}`] : []),
+  ];
+}
+
+export const formatUnattendedPage = (
+  operation: Operation,
+  config: Config,
+  now: string,
+): { readonly subject: string; readonly text: string } => ({
+  subject: `Muster: the promote of ${operation.application} needs your decision`,
+  text: [
+    formatPlainSummary(operation, config, now),
+    `To answer in Slack: ${formatChannelUrl(config)}`,
+    `Without Slack, in a terminal: npx muster watch ${operation.id}`,
+    'You are paged because Muster approved this promote by itself, and cannot go on without people.',
+  ].join('\n'),
+});

@@ -1,0 +1,37 @@
+import type { Config } from '../../../core/base/config/schema.ts';
+import { withSlashCommand } from '../../../core/base/slash-command.ts';
+import { hasArmedApplication } from '../../../core/engine/armed.ts';
+import { formatUnattendedPage, listUnattendedWaits } from '../../../core/features/armed/page.ts';
+import { publishPage } from '../../aws/pages.ts';
+import { toCallFailure } from '../../base/errors.ts';
+import { logError } from '../../base/log.ts';
+import { type Ledger, loadOperation } from '../../engine/ledger.ts';
+
+/**
+ * Pages at once when Muster's own promote waits for people, because no one may be awake. Pauses at the same time are one
+ * page. It never throws, which would hold up Slack's messages: the next event tries again, and the alarm `stuck` follows.
+ */
+export async function pageIfUnattended(
+  { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
+  ids: readonly string[],
+): Promise<void> {
+  const topicArn = config.paging?.topicArn;
+  if (topicArn === undefined || !hasArmedApplication(config)) return;
+  const results = await Promise.allSettled(
+    ids.map(async (id) => {
+      const operation = await loadOperation(ledger, id);
+      const keys = operation === undefined ? [] : listUnattendedWaits(operation);
+      if (operation === undefined || keys.length === 0) return;
+      const view = await ledger.read(ledger.view(id));
+      const pages = view.flatMap(({ event }) => (event.type === 'armed-paged' ? [event.data] : []));
+      if (pages.some((page) => page.keys.some((key) => keys.includes(key)))) return;
+      // The incident of the announcement is still open, and a page with its name might notify no one.
+      const name = `${id}-waits-${pages.length + 1}`;
+      const page = { name, ...formatUnattendedPage(operation, config, new Date().toISOString()) };
+      await publishPage(topicArn, withSlashCommand(page, config.slack.command));
+      await ledger.append(ledger.view(id), () => ({ type: 'armed-paged', by: 'muster', data: { keys } }));
+    }),
+  );
+  for (const result of results)
+    if (result.status === 'rejected') logError('people may not be paged', { failure: toCallFailure(result.reason) });
+}
