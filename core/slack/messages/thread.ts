@@ -226,7 +226,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
       if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'in-use')) return undefined;
       return `${operation.plan.from}: ${formatRollback(event.data)}`;
     case 'vote':
-      return formatVote(event.data, event.at, operation, config);
+      return formatUncountedVote(event.data, event.at, operation, config) ?? formatVote(event.data, operation, config);
     default:
       // Tokens, starts and drafts are not for people; the end has a message of its own (`renderNotificationReply`).
       return undefined;
@@ -312,30 +312,42 @@ function formatRollback({ done, left }: Adjustments): string {
   return `${restored === '' ? 'Nothing was rolled back' : `Rolled back: ${restored}`}.${failedText === '' ? '' : ` *NOT rolled back, check this yourself:* ${failedText}.`}${waitingNote}`;
 }
 
-function formatVote(data: EventData['vote'], at: string, operation: Operation, config: Config): string {
+function describeVote(data: EventData['vote'], operation: Operation, config: Config) {
   const voter = data.identity === null ? `<@${data.slackUser}>` : formatPersonName(config, data.identity);
   const isConfirmed = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
   const what = `${isConfirmed ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
   const why = data.reason === undefined || data.reason === '' ? '' : `: ${quoteText(data.reason, 400)}`;
-  const round = operation.rounds.find((r) => r.round === data.round);
+  return { voter, what, why, round: operation.rounds.find((r) => r.round === data.round) };
+}
+
+/** Returns the line of a vote that was refused or came too late, or undefined for any other. */
+export function formatUncountedVote(
+  data: EventData['vote'],
+  at: string,
+  operation: Operation,
+  config: Config,
+): string | undefined {
+  const { voter, what, why, round } = describeVote(data, operation, config);
   if (data.accepted && round !== undefined && isVoteTooLate(data.choice, at, round))
     return `${voter}: ${what} was not counted: it came too late`;
+  if (data.accepted || data.choice === 'armed') return undefined;
+  const refusal = humanizeCode(data.refusal ?? 'refused');
+  return truncateMrkdwn(`${voter}: ${what} was not counted (${refusal})${why}`, SLACK_LIMITS.section);
+}
+
+function formatVote(data: EventData['vote'], operation: Operation, config: Config): string {
+  const { voter, what, why, round } = describeVote(data, operation, config);
   if (data.choice === 'armed') {
     const heldBackText = `*${formatHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
     return `${formatMentions(listEligibleApprovers(config, operation))} ${data.accepted ? '*Muster approved it by itself*, because no one declined' : heldBackText}`;
   }
-  if (data.accepted && data.choice === 'extend') {
+  if (data.choice === 'extend') {
     return `${voter} *extended* round ${data.round} by ${EXTENSION_MINUTES} minutes; its deadline is now ${formatSlackDateTime(round?.deadline ?? '')}`;
   }
-  if (data.accepted && data.choice === 'approve-alone') {
+  if (data.choice === 'approve-alone') {
     return `${formatMentions(listEligibleApprovers(config, operation))} *${voter} DECIDED ALONE*, because no one else answered (round ${data.round})${why}. Until the point of no return \`/dr abort ${operation.application}\` stops it`;
   }
-  return data.accepted
-    ? `${voter}: *${what}* (round ${data.round})${why}`
-    : truncateMrkdwn(
-        `${voter}: ${what} was not counted (${humanizeCode(data.refusal ?? 'refused')})${why}`,
-        SLACK_LIMITS.section,
-      );
+  return `${voter}: *${what}* (round ${data.round})${why}`;
 }
 
 /** Returns whether Muster itself had stopped home by then. Its own fence is no news of a failure. */

@@ -6,6 +6,7 @@ import { foldOperation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { getGroupStatus, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { formatEndLines, formatMemberLines, toMemberPlan } from '../../../core/features/groups/lines.ts';
+import { formatRefusedVotes } from '../../../core/features/groups/refused-votes.ts';
 import { findHomeBack } from '../../../core/slack/messages/notices.ts';
 import { needsOwnMessage } from '../../../core/slack/messages/own-message.ts';
 import { formatMentionPrefix } from '../../../core/slack/messages/state.ts';
@@ -22,6 +23,8 @@ import { finishAll } from './in-turn.ts';
 
 /** The members of a group ask one question within so many seconds. Its first post waits for all: no edit notifies. */
 const ALL_ASKED_WITHIN_S = 15;
+/** One click writes a vote for each member, usually within this time. The thread then has one line for all. */
+const ALL_VOTES_WITHIN_MS = 1_000;
 
 /** Draws the one message of a group and its thread. What people were told is in the view of its first member. */
 export async function publishGroup(deps: PublishDependencies, group: GroupRequest): Promise<void> {
@@ -84,6 +87,12 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     const text = `${mentions}*${back?.plan.from} is back.* The applications of ${group.name} stay in ${back?.plan.to} until you move each home: \`/dr failback ${back?.application}\`.`;
     return reply([text], once, true);
   });
+  const told = notified.flatMap(({ data }) => data.keys);
+  if (formatRefusedVotes(snapshots, told, config).keys.length > 0) {
+    await deps.sleep(ALL_VOTES_WITHIN_MS);
+    const { lines, keys } = formatRefusedVotes(await loadSnapshots(deps, group), told, config);
+    await notify(keys, (once) => reply(lines, once));
+  }
   await finishAll(snapshots, async ({ operation, op, votes, view: own }) => {
     if (findRootMessage(own.map((event) => ({ event }))) !== undefined || needsOwnMessage(operation)) return;
     const data = { opSeq: op.length, voteSeq: votes.length, isOfGroup: true } as const;

@@ -1,0 +1,27 @@
+import type { Config } from '../../base/config/schema.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { formatList } from '../../engine/format/block-kit.ts';
+import type { LedgerEvent } from '../../engine/ledger.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { formatUncountedVote } from '../../slack/messages/thread.ts';
+
+/** Returns a line for each vote that did not count, with its applications. `keys` are those votes, and `told` earlier keys. */
+export function formatRefusedVotes(
+  members: readonly { readonly operation: Operation; readonly votes: readonly LedgerEvent[] }[],
+  told: readonly string[],
+  config: Config,
+): { readonly lines: readonly string[]; readonly keys: readonly string[] } {
+  const refused = members.flatMap(({ operation, votes }) =>
+    votes.flatMap((event) => {
+      const key = `${operation.application}/vote/${event.seq}`;
+      if (event.type !== 'vote' || told.includes(key)) return [];
+      const text = formatUncountedVote(event.data, event.at, operation, config);
+      return text === undefined ? [] : [{ key, text, application: operation.application }];
+    }),
+  );
+  const lines = [...groupBy(refused, ({ text }) => text)].map(([text, same]) => {
+    const names = [...new Set(same.map(({ application }) => application))];
+    return `${names.length === members.length ? 'All applications' : formatList(names, 30)} · ${text}`;
+  });
+  return { lines, keys: refused.map(({ key }) => key) };
+}
