@@ -25,6 +25,14 @@ export function listGroupEntries(config: Config, nameOrId: string) {
 export const findGroupWithEarlierWave = ({ groups = {} }: Config, application: string): string | undefined =>
   Object.entries(groups).find(([, waves]) => waves.slice(1).flat().includes(application))?.[0];
 
+/** Returns the largest group that has the application, or undefined if none has it together with another. */
+export const findLargestGroup = ({ groups = {} }: Config, application: string) =>
+  Object.entries(groups)
+    .filter(([, waves]) => waves.flat().includes(application))
+    .map(([name, waves]) => ({ name, size: waves.flat().length }))
+    .toSorted((a, b) => b.size - a.size)
+    .find(({ size }) => size > 1);
+
 /** Commands take a group where they take an application, so both have one namespace. */
 export function checkGroups({ groups = {}, applications }: Config): Contradiction[] {
   const names = Object.keys(applications);

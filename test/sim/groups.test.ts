@@ -1,5 +1,16 @@
 import { expect, test } from 'vitest';
-import { ANA, approve, askForPromote, BO, CHEN, HOME, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
+import {
+  ANA,
+  approve,
+  askForPromote,
+  askInDialog,
+  BO,
+  CHEN,
+  DEE,
+  HOME,
+  STANDBY,
+  watchFor,
+} from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { findOperation, IN_WAVES, listRequested, withGroup } from '../../sandbox/rehearsal/scenarios/groups.ts';
 import { answersFor, atTerminal } from '../../sandbox/rehearsal/scenarios/without-slack.ts';
@@ -197,4 +208,35 @@ test('a repeated click completes half of the votes, and a plan that has changed 
   ).toEqual([1, 1, 2]);
   expect(listRoots(run).map(({ text }) => /promote of (the group )?(\w+)/.exec(text)?.[2])).toEqual(['all', 'blog']);
   expect(listVotes(run.world, 'shop')[0]?.groupHash).toBe(listVotes(run.world, 'identity')[0]?.groupHash);
+});
+
+test('a lost region is one page, its alert opens the group’s promote, and the thread notes a refused vote once', async () => {
+  const run = await playWith('group-from-alert', {
+    isWatched: true,
+    people: async (world, script) => {
+      const ana = world.person(ANA);
+      await ana.waitForMessage(offers('modal:open-group'), { timeout_s: 600 });
+      await script.pause(130, 140);
+      await ana.click('modal:open-group');
+      await askInDialog(script, ana, STANDBY, ASKED);
+      await world.person(BO).waitForMessage(offers('approve'));
+      await world.person(DEE).type('/dr decline all not today');
+      await script.pause(10, 15);
+      await approve(script, world.person(BO));
+    },
+  });
+  expect(getOutcomes(run)).toEqual(ALL_MOVED);
+  expect(run.result.violations).toEqual([]);
+  expect(run.world.services.sns.published().map(({ subject }) => subject)).toEqual([
+    expect.stringMatching(/^ALARM: Muster: users of \w+ are not served \(group all\)$/),
+  ]);
+  const notes = run.world.slack.workspace.messages
+    .in(run.world.config.slack.channel)
+    .filter(({ text }) => text.includes('was not counted'));
+  expect(notes).toMatchObject([
+    {
+      thread_ts: listRoots(run).find(({ text }) => text.includes('promote of the group all'))?.ts,
+      text: expect.stringMatching(/^All applications · Dee Okafor: decline was not counted \(.+\): not today$/),
+    },
+  ]);
 });

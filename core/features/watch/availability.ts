@@ -153,6 +153,8 @@ export interface WatchEvents {
   'alert-heard': WatchEvidence & Pick<Alert, 'by' | 'says' | 'sentAt'>;
   /** The message in the channel that told people. Set as well if they were told in its thread. */
   'watch-told': { readonly channel: string; readonly ts: string; readonly service: Availability };
+  /** In a stream of the application's group. Written after SNS has accepted the page. */
+  'group-paged': { readonly application: string };
 }
 
 declare module '../../engine/ledger.ts' {

@@ -8,6 +8,8 @@ type PostedMessage = WatchEvents['watch-told'];
 
 /** A change that comes so soon after another belongs to the same outage. */
 const SAME_OUTAGE_WINDOW_MS = 900_000;
+/** The applications of a lost region fail within two runs of the watch. A later outage may be another one. */
+export const GROUP_PAGE_WINDOW_MS = 300_000;
 /** If Slack was down, the next runs retry the message for so long. That of an outage, as long as it lasts. */
 const RETRY_WINDOW_MS = 600_000;
 /** An alarm that comes and goes, or a tool that repeats itself, is a message an hour at most. */

@@ -1,5 +1,6 @@
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { findLargestGroup } from '../../config/groups.ts';
 import { toUserClaims, withClaims } from '../../engine/claims.ts';
 import {
   actions,
@@ -18,7 +19,7 @@ import { formatSlackTime, formatUtcTime } from '../../engine/format/text.ts';
 import { mentionOnCall } from '../../slack/messages/state.ts';
 import { formatMention } from '../reminders/reminder-message.ts';
 import { AVAILABILITIES } from './availability.ts';
-import { type AvailabilityChange, isUrgent, type ReceivedAlert } from './notifications.ts';
+import { type AvailabilityChange, GROUP_PAGE_WINDOW_MS, isUrgent, type ReceivedAlert } from './notifications.ts';
 
 const listApproverMentions = (config: Config): readonly string[] =>
   Object.entries(config.people).flatMap(([id, { approver }]) => (approver ? [formatMention(config, id)] : []));
@@ -43,6 +44,7 @@ export function renderWatchMessage(
   const mentions =
     isChange && isUrgent(event) ? `${mentionOnCall(config)}${listApproverMentions(config).join(' ')} ` : '';
   const isRecovered = isChange && event.service === 'served';
+  const group = isChange && isUrgent(event) ? findLargestGroup(config, name) : undefined;
   const nextAction = event.isAway
     ? `\`/dr status ${name}\` shows both regions. \`/dr failback ${name}\` moves it to ${app.home}.`
     : `To move ${name} to ${app.standby}, open the plan. ${formatWhoDecides(app)}`;
@@ -61,7 +63,7 @@ export function renderWatchMessage(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
       isChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
     ),
-    ...(isRecovered || event.isAway ? [] : actions([promoteButton(name)])),
+    ...(isRecovered || event.isAway ? [] : actions([promoteButton(name), ...(group ? [groupButton(group)] : [])])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
   ];
   const text = `${mentions}${headline} ${quoteText(event.fails[0] ?? '')}`.replaceAll('*', '').trimEnd();
@@ -127,6 +129,20 @@ export const formatOutagePage = (
     `Works: ${works.join('; ') || 'nothing that Muster checked'}`,
     `To move ${name}: /dr ${isAway ? 'failback' : 'promote'} ${name} in Slack, or npx muster ${isAway ? 'failback' : 'promote'} ${name} in a terminal. ${formatWhoDecides(isAway ? {} : app)}`,
   ].join('\n');
+
+/** Returns what the one page for a group adds to that of its first application. */
+export const formatGroupPageLine = (group: string, { isAway }: AvailabilityChange): string =>
+  `Others of the group ${group} may be down too, and get no page of their own for ${GROUP_PAGE_WINDOW_MS / 60_000} minutes. To see all: /dr status ${group}.${isAway ? '' : ` To move all: /dr promote ${group} in Slack, or npx muster promote ${group} in a terminal.`}`;
+
+/** Slack refuses two buttons with the same action in one block. */
+export const OPEN_GROUP_ACTION = 'modal:open-group';
+
+const groupButton = ({ name, size }: { readonly name: string; readonly size: number }): Button => ({
+  type: 'button',
+  action_id: OPEN_GROUP_ACTION,
+  text: plainText(`Open promote of the group ${name} (${size}) ...`, 75),
+  value: JSON.stringify({ application: name }),
+});
 
 /** The button opens the same dialog as `/dr promote`. */
 const promoteButton = (application: string): Button => ({

@@ -13,6 +13,7 @@ import {
   renderGroupModal,
 } from '../../../core/features/groups/group-modals.ts';
 import { findLeftOutReason } from '../../../core/features/groups/lines.ts';
+import { OPEN_GROUP_ACTION } from '../../../core/features/watch/watch-message.ts';
 import { digest } from '../../base/digest.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import { createOperationId } from '../../engine/operation-id.ts';
@@ -143,6 +144,9 @@ async function recordNotStarted({ ledger }: RequestContext, { id, request }: Ope
   );
 }
 
-/** No button opens the dialog. */
+/** The button of the watch's alert does what the command does. */
+const openGroup: FeatureModal['open'] = (_, { application }) =>
+  Promise.resolve(application === undefined ? '/dr help promote' : `/dr promote ${application}`);
+
 export const groupModals: FeatureModalLookup = (name) =>
-  name === GROUP_MODAL ? { open: () => Promise.resolve('/dr help promote'), submit: submitGroup } : undefined;
+  name === GROUP_MODAL || name === OPEN_GROUP_ACTION ? { open: openGroup, submit: submitGroup } : undefined;

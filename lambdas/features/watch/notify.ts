@@ -1,4 +1,3 @@
-import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import {
@@ -6,33 +5,15 @@ import {
   chooseDestination,
   findWorstChange,
   getReportedAvailability,
-  isUrgent,
   type ReceivedAlert,
 } from '../../../core/features/watch/notifications.ts';
-import { formatOutagePage, renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
-import { publishPage } from '../../aws/pages.ts';
+import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
 import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import { findChannelProblem } from '../../slack/channel-access.ts';
 import { withChannelWarning } from '../../slack/notify/direct.ts';
 import { createSlack, type MessageRef, type Slack, type SlackResult } from '../../slack/slack.ts';
 import type { WatchTarget } from './watch-target.ts';
-
-/** Pages people once, in addition to Slack. People who were just paged are already looking. */
-export async function pageOutage(
-  { config, name, app }: WatchTarget,
-  outageChange: AvailabilityChange,
-  history: readonly LedgerEvent[],
-): Promise<void> {
-  const { topicArn } = config.paging ?? {};
-  if (topicArn === undefined || !isUrgent(outageChange)) return;
-  if (chooseDestination(outageChange, history, Date.now()) !== 'channel') return;
-  await publishPage(topicArn, {
-    name: `watch-${name}-${outageChange.since}`,
-    subject: `Muster: users of ${name} are not served`,
-    text: withSlashCommand(formatOutagePage(name, outageChange, app), config.slack.command),
-  });
-}
 
 /** Posts what the ledger already has. If Slack does not accept it, the next run posts it. */
 export async function notifySlack(

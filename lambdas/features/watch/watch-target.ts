@@ -7,6 +7,8 @@ import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 export interface WatchTarget extends Dependencies {
   readonly name: string;
   readonly app: ApplicationConfig;
+  /** By group: the newest attempt of this run to page for it. */
+  readonly groupPages: Map<string, Promise<void>>;
 }
 
 export const loadWatchContext = async ({ ledger, name, app }: WatchTarget): Promise<WatchContext> =>

@@ -23,7 +23,8 @@ import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
 import { observePlacement } from '../../plan/observe-placement.ts';
 import { checkArmed, showArmedDecision } from './armed.ts';
-import { notifySlack, pageOutage } from './notify.ts';
+import { notifySlack } from './notify.ts';
+import { pageOutage } from './page.ts';
 import { isReplicationCheckDue, watchReplication } from './watch-replication.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
@@ -33,7 +34,8 @@ import { loadWatchContext, type WatchTarget } from './watch-target.ts';
  * run. With an alert, it checks only that application, and reports it in the same way.
  */
 export async function runWatch(deps: Dependencies, event?: unknown): Promise<void> {
-  const applications = Object.entries(deps.config.applications).map(([name, app]) => ({ ...deps, name, app }));
+  const run = { ...deps, groupPages: new Map<string, Promise<void>>() };
+  const applications = Object.entries(deps.config.applications).map(([name, app]) => ({ ...run, name, app }));
   const alerts = parseAlerts(event, deps.config);
   const clients = createFleetClients();
   const results = await Promise.allSettled(

@@ -79,6 +79,7 @@ const KIND_OF: Readonly<Record<EventType, StreamKind>> = {
   'service-changed': 'watch',
   'alert-heard': 'watch',
   'watch-told': 'watch',
+  'group-paged': 'watch',
   'armed-decided': 'watch',
   'copies-read': 'watch',
   'copies-told': 'watch',

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { runWatch } from '../../../lambdas/features/watch/watch.ts';
 import { config, later, planned, timed } from '../../core/fixture.ts';
 import { type Answer, fakeAws, inputsOf, silence } from '../aws.ts';
@@ -66,10 +66,14 @@ afterEach(() => {
 });
 
 /** One run, in which all waiting is passed over. `until`: it is left as it is then. */
-async function watched(answers: Readonly<Record<string, Answer>> = {}, until: () => boolean = () => false) {
+async function watched(
+  answers: Readonly<Record<string, Answer>> = {},
+  until: () => boolean = () => false,
+  deployed = CONFIG,
+) {
   const calls = fakeAws({ ...WELL, ...answers });
   const run = { isOver: false, failure: undefined as unknown };
-  const isDone = runWatch({ config: CONFIG, environment: ENVIRONMENT, ledger })
+  const isDone = runWatch({ config: deployed, environment: ENVIRONMENT, ledger })
     .catch((error: unknown) => {
       run.failure = error;
     })
@@ -95,6 +99,43 @@ test('users who are not served are a page and a message, once', async () => {
   expect([slack.posted.length, types()]).toEqual([1, ['service-changed', 'watch-told']]);
   expect((await watched()).pages).toEqual([]);
   expect(slack.posted).toHaveLength(1);
+});
+
+describe('applications of a group that fail together', () => {
+  const NAMES = ['shop', 'blog', 'wiki'];
+  beforeEach(() => {
+    ledger = memoryLedger({ now: () => new Date().toISOString() });
+  });
+  const failTogether = (names: readonly string[], answers = {}) => {
+    net.ask = () => ({ status: 503 });
+    const applications = Object.fromEntries(
+      names.map((name) => [name, CONFIG.applications['shop'] ?? expect.unreachable()]),
+    );
+    return watched(answers, undefined, { ...CONFIG, applications, groups: { two: [['blog', 'wiki']], all: [NAMES] } });
+  };
+
+  test('are one page, which names the largest group. One outside it has its own', async () => {
+    const { run, pages } = await failTogether([...NAMES, 'admin']);
+    expect([run.failure, pages.length, slack.posted.length]).toEqual([undefined, 2, 4]);
+    expect(JSON.stringify(pages)).toContain('ALARM: Muster: users of admin are not served"');
+    expect(JSON.stringify(pages)).toMatch(/are not served \(group all\).*To move all: \/dr promote all/);
+    expect(slack.posted.filter((body) => body.includes('open-group'))).toHaveLength(3);
+  });
+
+  test.each([
+    [120, 0],
+    [301, 1],
+  ])('and one that follows %i s later: %i pages more', async (after_s, count) => {
+    ledger = memoryLedger({ now: () => new Date(Date.now() - after_s * 1000).toISOString() });
+    await failTogether(['shop', 'blog']);
+    expect((await failTogether(NAMES)).pages).toHaveLength(count);
+  });
+
+  test('page again if SNS refuses the first page', async () => {
+    let tries = 0;
+    const { run, pages } = await failTogether(NAMES, { Publish: () => (++tries === 1 ? new Error('refused') : {}) });
+    expect([String(run.failure), pages.length]).toEqual([expect.stringContaining('refused'), 2]);
+  });
 });
 
 test('the run ends only after the page was sent, and fails with it', async () => {

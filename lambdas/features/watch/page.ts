@@ -1,0 +1,45 @@
+import { withSlashCommand } from '../../../core/base/slash-command.ts';
+import { findLargestGroup } from '../../../core/config/groups.ts';
+import type { LedgerEvent } from '../../../core/engine/ledger.ts';
+import {
+  type AvailabilityChange,
+  chooseDestination,
+  GROUP_PAGE_WINDOW_MS,
+  isUrgent,
+} from '../../../core/features/watch/notifications.ts';
+import { formatGroupPageLine, formatOutagePage } from '../../../core/features/watch/watch-message.ts';
+import { publishPage } from '../../aws/pages.ts';
+import type { WatchTarget } from './watch-target.ts';
+
+/**
+ * Pages people once, in addition to Slack. People who were just paged are already looking. The applications of a group
+ * take turns, so the next one pages only if the page before was not sent.
+ */
+export async function pageOutage(
+  { config, ledger, name, app, groupPages }: WatchTarget,
+  change: AvailabilityChange,
+  history: readonly LedgerEvent[],
+): Promise<void> {
+  const { topicArn } = config.paging ?? {};
+  if (topicArn === undefined || !isUrgent(change)) return;
+  if (chooseDestination(change, history, Date.now()) !== 'channel') return;
+  const send = (subject: string, ...more: readonly string[]): Promise<void> => {
+    const text = withSlashCommand([formatOutagePage(name, change, app), ...more].join('\n'), config.slack.command);
+    return publishPage(topicArn, { name: `watch-${name}-${change.since}`, subject, text });
+  };
+  const subject = `Muster: users of ${name} are not served`;
+  const group = findLargestGroup(config, name)?.name;
+  if (group === undefined) return send(subject);
+  const pageGroup = async (): Promise<void> => {
+    const stream = ledger.watch(`${group}/pages`);
+    // A second page is better than none.
+    const [last] = await ledger.newest(stream, 1).catch(() => []);
+    if (last !== undefined && Date.now() - Date.parse(last.event.at) < GROUP_PAGE_WINDOW_MS) return;
+    await send(`${subject} (group ${group})`, formatGroupPageLine(group, change));
+    const event = { type: 'group-paged', by: 'muster', data: { application: name } } as const;
+    await ledger.append(stream, () => event, 'newest-only');
+  };
+  const turn = (groupPages.get(group) ?? Promise.resolve()).then(pageGroup, pageGroup);
+  groupPages.set(group, turn);
+  return turn;
+}
