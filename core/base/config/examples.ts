@@ -1,4 +1,4 @@
-import { isRequired, type Schema } from './schema-parts.ts';
+import { type Entries, isRequired, type Schema } from './schema-parts.ts';
 
 const ELB = 'arn:aws:elasticloadbalancing';
 const CONTROL = 'arn:aws:route53-recovery-control::111122223333:controlpanel/0123abcd/routingcontrol';
@@ -60,6 +60,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   url: 'https://shop.example.com/cart',
   function: 'shop-smoke-test',
   check: 'ttl',
+  subnets: '[subnet-0a1b2c3d]',
   why: 'our users ignore the TTL',
 };
 
@@ -74,5 +75,11 @@ export function formatExample(schema: Schema, path: readonly string[]): string |
   if (item?.type === 'variant') return `[${formatExample(item, path)}]`;
   if (entries === undefined) return EXAMPLES[path.slice(-2).join('.')] ?? EXAMPLES[path.at(-1) ?? ''];
   const required = Object.entries(entries).filter(([, entry]) => isRequired(entry));
+  if (required.length === 0) return formatFirstDefault(entries);
   return `{ ${required.map(([key, entry]) => `${key}: ${formatExample(entry, [...path, key]) ?? '...'}`).join(', ')} }`;
+}
+
+function formatFirstDefault(entries: Entries): string | undefined {
+  const found = Object.entries(entries).find(([, entry]) => ['number', 'boolean'].includes(typeof entry.default));
+  return found && `{ ${found[0]}: ${found[1].default} }`;
 }

@@ -30,6 +30,8 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
 
   /** `keys` is the part of `path` that the schema names. */
   const normalizeValue = (at: Schema, value: unknown, path: Path, keys: readonly string[]): unknown => {
+    if (at.wrapped?.type === 'strict_object' && value === false)
+      problems.push({ path, value, fix: 'remove this key: it takes a mapping of keys, and may be left out' });
     if (at.wrapped !== undefined) return normalizeValue(at.wrapped, value, path, keys);
     // `database: none` is short for `database: { kind: none }`.
     if (
@@ -62,6 +64,8 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
         entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...keys, key]),
       );
     }
+    const example = at.type === 'strict_object' && formatExample(at, keys);
+    if (example) problems.push({ path, value, fix: `write a mapping of keys, such as \`${example}\`` });
     if (typeof value !== 'string') return value;
     if (IN_TYPOGRAPHIC_QUOTES.test(value))
       warnings.push({ path, value, fix: "the quotation marks are part of it: type straight ones (')" });

@@ -9,6 +9,7 @@ export interface Schema {
   readonly key?: unknown;
   readonly options?: readonly Schema[];
   readonly literal?: unknown;
+  readonly default?: unknown;
 }
 export type Entries = Readonly<Record<string, Schema>>;
 

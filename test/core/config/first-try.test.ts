@@ -49,6 +49,18 @@ test.each(['home', 'database', 'services', 'traffic', 'verify', 'verify.resolver
   },
 );
 
+test.each([
+  ['armed', true, 'is true: write a mapping of keys, such as `{ veto_s: 60 }`'],
+  ['armed', null, 'write a mapping of keys, such as `{ veto_s: 60 }`'],
+  ['armed', false, 'is false: remove this key'],
+  ['drill.isolate', true, 'such as `{ subnets: [subnet-0a1b2c3d] }`'],
+  ['database.addInstance', 'db.r6g.large', 'such as `{ class: db.r6g.2xlarge }`'],
+])('%s: %j is told what to write in its place', (key, value, says) => {
+  const document = parseDocument(YAML);
+  document.setIn(['applications', 'shop', ...key.split('.')], value);
+  expect(problemsOf(String(document)).split('\n')).toEqual([expect.stringContaining(says)]);
+});
+
 describe('a file beyond the limits is refused with the limit', () => {
   const nested = (inner: string): string => `${'['.repeat(60)}${inner}${']'.repeat(60)}`;
   test.each([
