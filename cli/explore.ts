@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { canonicalJson } from '../core/base/canonical.ts';
+import { detectEncoding } from '../core/base/config/decode.ts';
 import { findNearest } from '../core/base/nearest.ts';
 import { drawRun, drawRuns, listFeatures, MAX_MISSES, type Target } from '../sandbox/explorer/draw.ts';
 import { playRun } from '../sandbox/explorer/play.ts';
@@ -140,7 +141,7 @@ async function loadTarget(file: string | undefined, app: string | undefined): Pr
 
 async function readRun(target: Target, input: string): Promise<Run> {
   if (/^\d+(-\d+)?$/.test(input)) return drawRun(target, input);
-  const text = input.trimStart().startsWith('{') ? input : await readFile(input, 'utf8');
+  const text = input.trimStart().startsWith('{') ? input : await readText(input);
   let value: unknown;
   try {
     value = JSON.parse(text.trim());
@@ -154,6 +155,12 @@ async function readRun(target: Target, input: string): Promise<Run> {
   if (typeof run === 'string')
     throw new UsageError(`this is no run: ${run}`, 'Give it as it was printed, in single quotes.');
   return run;
+}
+
+/** PowerShell's `>` writes UTF-16. */
+async function readText(file: string): Promise<string> {
+  const bytes = await readFile(file);
+  return new TextDecoder(detectEncoding(bytes)).decode(bytes);
 }
 
 async function printRun(target: Target, run: Run): Promise<number> {

@@ -37,16 +37,7 @@ const Act = v.strictObject({
 const Run = v.strictObject({
   /** Draws the durations. */
   seed: v.string(),
-  setup: v.optional(
-    v.pipe(
-      v.record(v.picklist(Object.keys(SETTINGS)), v.union([v.string(), v.boolean()])),
-      v.check(
-        (setup) => Object.entries(setup).every(([key, value]) => SETTINGS[key]?.values.includes(value ?? '')),
-        'a setting has a value that sandbox/explorer/settings.ts does not list',
-      ),
-    ),
-    {},
-  ),
+  setup: v.optional(v.record(v.picklist(Object.keys(SETTINGS)), v.union([v.string(), v.boolean()])), {}),
   acts: v.pipe(v.array(Act), v.minLength(1), v.maxLength(10)),
 });
 
@@ -62,10 +53,19 @@ export interface Run {
 export const PLAIN_ACT: Act = v.parse(Act, {});
 export const PLAIN_TROUBLE = { at: 'before', after_s: 0, lasts_min: 8 } as const;
 
+function findUnknownValue(setup: Run['setup']): string | undefined {
+  for (const [key, value] of Object.entries(setup)) {
+    const values = SETTINGS[key]?.values ?? [];
+    if (!values.includes(value))
+      return `setup.${key}: ${JSON.stringify(value)} is none of ${JSON.stringify([...new Set(values)])}`;
+  }
+  return undefined;
+}
+
 /** Returns the run with its defaults, or what is wrong with it. */
 export function parseRun(value: unknown): Run | string {
   const parsed = v.safeParse(Run, value);
-  if (parsed.success) return parsed.output as Run;
+  if (parsed.success) return findUnknownValue((parsed.output as Run).setup) ?? (parsed.output as Run);
   const [issue] = parsed.issues;
   return `${v.getDotPath(issue) ?? 'the run'}: ${issue.message}`;
 }

@@ -1,5 +1,7 @@
-import { readFileSync } from 'node:fs';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { loadConfig } from '../../cli/artifacts.ts';
 import { createPlayer } from '../../cli/explore-pool.ts';
 import { rehearseCommand } from '../../cli/rehearse.ts';
@@ -53,6 +55,13 @@ describe('muster rehearse --explore', () => {
     expect(out).toMatch(
       /holds users at home\. To let them go, run aws route53 update-health-check .* --disabled --inverted/,
     );
+  });
+
+  test('reads a run that PowerShell saved as UTF-16', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'muster-run-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, 'run.json'), '\ufeff{"seed":"1","acts":[{"people":"dance"}]}\r\n', 'utf16le');
+    expect((await type('--tell', join(folder, 'run.json'))).err).toMatch(/acts\.0\.people/);
   });
 
   test.each([

@@ -60,7 +60,7 @@ test('a printed run is read as the same run', () => {
 test.each([
   [{ seed: '1', acts: [] }, /^acts: /],
   [{ seed: '1', acts: [{ troubles: [{ what: 'meteor' }] }] }, /^acts\.0\.troubles\.0\.what: .*home-lost/],
-  [{ seed: '1', setup: { database: 'oracle' }, acts: [{}] }, /^setup: /],
+  [{ seed: '1', setup: { database: 'oracle' }, acts: [{}] }, /^setup\.database: "oracle" is none of .*"none"/],
   [null, /^the run: /],
 ])('%j is no run', (value, why) => {
   expect(parseRun(value)).toMatch(why);
