@@ -185,7 +185,7 @@ export const COMMANDS = [
   defineCommand({
     name: 'drill',
     form: '/dr drill [application] [rehearsal|live] [reason]',
-    says: 'tests the standby without moving users; `live` explains how to move users for practice',
+    says: 'tests the standby without moving users; `live` moves them for practice, and then home again',
     menu: { when: 'quiet', says: 'Test the standby. Users are not moved.' },
     role: 'listed',
     dialog: 'drill',
