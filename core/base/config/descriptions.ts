@@ -111,6 +111,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     says: "Who must approve that a failback deletes home's stale database. Default: 2 people, and the request does not count.",
     keys: {
       ...APPROVAL,
+      people:
+        'Number of different people who must approve. A number that the listed approvers cannot reach is an error. With 1, `muster doctor` warns.',
       requesterCounts:
         'As for a promote. If you write `approvals.delete`, write `false` here: a deletion is never urgent.',
     },
@@ -170,7 +172,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
       syncedBelow_ms: "Before a failback, home's replication lag must stay below this value.",
       syncedFor_minutes: 'How long it must stay below `syncedBelow_ms`, or below 10 s for a read replica.',
       recreate:
-        "How home's database is created again after its deletion: `api` (Muster does it, with the old settings), `by-hand` (Muster asks, and continues when it sees the cluster), or `terraform`.",
+        "How home's database is created again after its deletion: `api` (Muster does it, with the old settings), `by-hand` (Muster asks, and continues when it sees the database), or `terraform`.",
       'recreate.terraform.project': 'The CodeBuild project that applies the infrastructure code.',
       'recreate.terraform.region': 'Its region.',
       rescueWithin_days:
@@ -277,7 +279,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   'applications.<name>.steps': {
     says: 'Your own steps in a promote and a failback: one function or one question at each point (docs/steps.md#your-own-steps). `capacity` runs beside the scale-out, `ready` after the writer has moved and before users come, and `served` after the verification.',
     keys: {
-      '{capacity,ready,served}.title': 'Its name in plans, messages and reports. At most 40 characters.',
+      '{capacity,ready,served}.title':
+        'Needed in each step. Its name in plans, messages and reports. At most 40 characters.',
       '{capacity,ready,served}.function':
         "Your Lambda function, in the application's account. Muster calls it in the region that takes over, so it has the same name in both.",
       '{capacity,ready,served}.ask':
