@@ -1,6 +1,6 @@
 # The traffic strategy "stop" for one application, in your own Terraform: flag, endpoint, health check and failover records.
 # Names and values are those of the example muster.yaml. flag-endpoint.zip holds dist/lambdas/flag-endpoint.cjs of the
-# installed package as index.cjs. Not applied in AWS yet: docs/deploy.md, "Checks that need a real AWS account".
+# installed package as index.cjs. Not applied in AWS yet: docs/aws-checks.md.
 
 provider "aws" {
   region = "us-west-2" # the standby
