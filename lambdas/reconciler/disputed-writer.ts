@@ -22,8 +22,8 @@ export async function isWriterDisputed(app: ApplicationConfig, placement: Placem
     );
     return view.ok ? view.value?.members.find((member) => member.region === home) : undefined;
   };
-  return (
-    (await observeHomeFrom(home))?.isWriter === true &&
-    (await observeHomeFrom(standby))?.synchronization === 'connected'
-  );
+  if ((await observeHomeFrom(home))?.isWriter !== true) return false;
+  // After a detach the standby knows home as a writer too. That is no old view: home's database is stale.
+  const homeInStandbyView = await observeHomeFrom(standby);
+  return homeInStandbyView?.isWriter === false && homeInStandbyView.synchronization === 'connected';
 }

@@ -31,3 +31,10 @@ test.each([
     expect(await isWriterDisputed(shop(), placed({ ...AWAY, users: [users] }))).toBe(isDisputed);
   },
 );
+
+test('a home that a detach has left behind disputes nothing', async () => {
+  const home = { DBClusterArn: `arn:aws:rds:${HOME}:111122223333:cluster:shop`, IsWriter: true };
+  const GlobalClusterMembers = [{ ...home, SynchronizationStatus: 'connected' }];
+  fakeAws({ DescribeGlobalClusters: () => ({ GlobalClusters: [{ Status: 'available', GlobalClusterMembers }] }) });
+  expect(await isWriterDisputed(shop(), placed({ ...AWAY, users: [HOME] }))).toBe(false);
+});
