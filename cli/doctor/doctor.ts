@@ -140,7 +140,7 @@ export const checkSingleApprover = (config: Config): readonly DoctorFinding[] =>
       : [
           warn('configuration', {
             what: `${what} (approvals.${kind})`,
-            means: 'one mistake or one stolen Slack account moves an application',
+            means: `one mistake or one stolen Slack account ${kind === 'delete' ? 'deletes a stale database' : 'moves an application'}`,
             todo: `set approvals.${kind}.people to 2 in muster.yaml, and deploy`,
           }),
         ];
