@@ -62,9 +62,16 @@ export async function failbackByTwo(world: World, script: Script): Promise<void>
   await ended(world, 'failback', 4);
 }
 
-/** Home follows again: what is written reaches it. */
-export const following = (world: World): Promise<void> =>
-  watchFor(world, 'home to follow', () => world.services.rds.lagOf_ms(HOME, 'shop-use1') !== undefined, 12 * 3_600);
+/** Home follows again: what is written reaches it. Without a database there is nothing to wait for. */
+export async function following(world: World): Promise<void> {
+  if (world.config.applications['shop']?.database.kind === 'none') return;
+  await watchFor(
+    world,
+    'home to follow',
+    () => world.services.rds.lagOf_ms(HOME, 'shop-use1') !== undefined,
+    12 * 3_600,
+  );
+}
 
 const back = (name: string, says: string, people: Scenario['people'], which?: Scenario['which']): Scenario => ({
   ...(which === undefined ? {} : { which }),
