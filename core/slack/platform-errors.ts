@@ -3,9 +3,10 @@ const TRANSIENT_ERROR_CODES = [
   'fatal_error',
   'service_unavailable',
   'request_timeout',
+  'update_failed',
   'team_added_to_org',
   'org_login_required',
 ];
 
-/** Returns whether an error is Slack's own trouble, which passes: https://docs.slack.dev/reference/methods/chat.postMessage */
+/** Returns whether an error is Slack's own trouble, which passes: https://docs.slack.dev/reference/methods */
 export const isPlatformError = (code: string): boolean => TRANSIENT_ERROR_CODES.includes(code);

@@ -114,6 +114,8 @@ export function createSlack(
         await call('chat.update', {
           channel: messageRef.channel,
           ts: messageRef.ts,
+          // The default of an edit, unlike that of a post, shows the markup of a link as text.
+          parse: 'none',
           blocks: [],
           ...toMessageBody(message),
         }),

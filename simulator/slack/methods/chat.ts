@@ -125,6 +125,9 @@ function ownMessage(args: Args, call: MethodCall, denied: string): Message {
   return message;
 }
 
+/** An edit reads its text as a person's input by default, so a link's markup shows (chat.update, "Formatting"). */
+const escapeLinks = (text: string): string => text.replaceAll(/<(https?:[^<>]*)>/g, '&lt;$1&gt;');
+
 const update: Method = {
   ...writes,
   limit: 'tier3',
@@ -136,7 +139,8 @@ const update: Method = {
     if (isArchived) throw new SlackApiError('is_inactive');
     if (restriction === 'ekm_access_denied') throw new SlackApiError(restriction);
     const { spec, messages } = call.workspace;
-    const text = textOf(args, UPDATE_TEXT_MAX);
+    const sent = textOf(args, UPDATE_TEXT_MAX);
+    const text = args.string('parse') === 'none' ? sent : escapeLinks(sent);
     const given = blocksOf(args, spec.progressBlocksInUpdate ? 'message' : 'update');
     if (text === '' && (given === undefined || given.length === 0)) throw new SlackApiError('no_text');
     // Text without blocks deletes the blocks, and blocks without text delete the text.

@@ -238,9 +238,19 @@ describe('the client', () => {
     expect(fetched).not.toHaveBeenCalled();
   });
 
+  test('an edit keeps the links of its text', async () => {
+    const world = new NotifyWorld(asked());
+    const posted = await world.during(world.slack.postMessage('C0DR', { text: 'one', blocks: [] }));
+    if (!posted.ok) throw new Error('not posted');
+    const text = 'See <https://example.com/x|an earlier message>.';
+    await world.during(world.slack.update(posted.value, { text, blocks: [] }));
+    expect(world.simulated.workspace.messages.find(posted.value.channel, posted.value.ts)?.text).toBe(text);
+  });
+
   test('Slack’s own trouble is not taken for a refusal', () => {
     const platform = (error: string) => toSlackFailure({ code: 'slack_webapi_platform_error', data: { error } });
-    for (const error of ['internal_error', 'fatal_error', 'service_unavailable', '<html>Bad Gateway</html>']) {
+    const codes = ['internal_error', 'fatal_error', 'service_unavailable', 'update_failed'];
+    for (const error of [...codes, '<html>Bad Gateway</html>']) {
       expect(platform(error).kind).toBe('slack-down');
     }
     expect(platform('invalid_blocks')).toMatchObject({ kind: 'rejected', code: 'invalid_blocks' });
