@@ -154,7 +154,7 @@ async function promptForAnswers(
     flagValueOrSkip(values.channel ?? pastedChannelId, hasIds),
     'Slack channel id (C...) or link (empty: later)',
     async (text) =>
-      createValidator('--channel', channel)((await resolveSlackId('channel', text)) || PLACEHOLDERS.channel),
+      createValidator('--channel', channel)((await resolveSlackId('channel', text, team)) || PLACEHOLDERS.channel),
   );
   const app = await prompt(
     '--app',
@@ -162,7 +162,7 @@ async function promptForAnswers(
     'Slack app id (A...; empty: it does not exist yet)',
     (text) => createValidator('--app', AppId)(parsePastedId('app', text) ?? (text || PLACEHOLDERS.app)),
   );
-  const people = await promptForApprovers(values.approver, terminal);
+  const people = await promptForApprovers(values.approver, team, terminal);
   const question = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
   const me = await prompt('--me', flagValueOrSkip(values.me, values.offline !== true), question, (text) =>
     findApprover(text, people),
@@ -226,11 +226,12 @@ const MIN_APPROVERS = 2;
 
 async function promptForApprovers(
   flagValue: readonly string[] | undefined,
+  team: string,
   terminal: Interface | undefined,
 ): Promise<ApproverAnswer[]> {
   const ids = new Set<string>();
   const people: ApproverAnswer[] = [];
-  for (const text of flagValue ?? []) people.push(await parseApprover(text, ids));
+  for (const text of flagValue ?? []) people.push(await parseApprover(text, team, ids));
   if (flagValue === undefined && terminal !== undefined) {
     const prompt = createPrompt(terminal);
     for (let isDone = false; !isDone; ) {
@@ -238,7 +239,7 @@ async function promptForApprovers(
       const example = `the name in Slack, such as Ana Souza${stopHint}`;
       await prompt('--approver', undefined, `Approver ${people.length + 1} (${example})`, async (text) => {
         isDone = text === '' && people.length >= MIN_APPROVERS;
-        if (!isDone) people.push(await parseApprover(text, ids));
+        if (!isDone) people.push(await parseApprover(text, team, ids));
         return text;
       });
     }
@@ -253,7 +254,7 @@ async function promptForApprovers(
 }
 
 /** `Ana Souza:U024BE7LH,U0ANA2`. A name alone is looked up in Slack, or gets a placeholder without a token. */
-async function parseApprover(text: string, ids: Set<string>): Promise<ApproverAnswer> {
+async function parseApprover(text: string, team: string, ids: Set<string>): Promise<ApproverAnswer> {
   const colonIndex = text.indexOf(':');
   const name = (colonIndex < 0 ? text : text.slice(0, colonIndex)).trim();
   const example = "write a name, ':' and Slack user ids, such as 'Ana Souza:U024BE7LH'";
@@ -262,7 +263,7 @@ async function parseApprover(text: string, ids: Set<string>): Promise<ApproverAn
   const slack = needsPlaceholder ? [formatPersonPlaceholder(ids.size + 1)] : [];
   for (const account of needsPlaceholder ? [] : text.slice(colonIndex + 1).split(',')) {
     slack.push(
-      await resolveSlackId('person', account.trim()).catch((error: unknown) => {
+      await resolveSlackId('person', account.trim(), team).catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error;
         throw new UsageError(`--approver '${text}': ${example} (${error.message})`);
       }),

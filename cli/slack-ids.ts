@@ -1,5 +1,6 @@
 import { readAllPages } from './discover/reader.ts';
 import { createSlackCaller, type SlackCall, SlackUnavailableError } from './doctor/slack-api.ts';
+import { isPlaceholder } from './placeholders.ts';
 import { UsageError } from './usage.ts';
 
 /** First letters of Slack's ids: docs.slack.dev, "Identifiers". */
@@ -29,6 +30,7 @@ export function createSlackCallerFromEnv(): SlackCall | undefined {
 export async function resolveSlackId(
   kind: 'channel' | 'person',
   text: string,
+  team: string,
   call: SlackCall | undefined = createSlackCallerFromEnv(),
 ): Promise<string> {
   const id = parsePastedId(kind, text) ?? text;
@@ -39,7 +41,7 @@ export async function resolveSlackId(
       `'${text}' is no id: paste ${link}. Names are looked up with SLACK_BOT_TOKEN set, or later by muster setup`,
     );
   }
-  const found = findByName(await (kind === 'channel' ? listChannels(call) : listPeople(call)), text);
+  const found = findByName(await (kind === 'channel' ? listChannels : listPeople)(call, team), text);
   const [namedId, ...others] = found;
   if (namedId !== undefined && others.length === 0) return namedId.id;
   if (namedId === undefined) throw new UsageError(`Slack shows Muster's token no ${kind} '${text}'`);
@@ -72,14 +74,18 @@ export function findByName(list: readonly NamedId[], text: string): readonly Nam
   return exact.length > 0 || name === '' ? exact : list.filter(({ names }) => names.map(normalizeName).includes(name));
 }
 
-export async function listChannels(call: SlackCall): Promise<readonly NamedId[]> {
+export async function listChannels(call: SlackCall, team: string): Promise<readonly NamedId[]> {
   const types = 'public_channel,private_channel';
-  const found = await listAll(call, 'conversations.list', 'channels', { types, exclude_archived: 'true' });
+  const found = await listAll(call, 'conversations.list', 'channels', {
+    types,
+    exclude_archived: 'true',
+    ...toTeamArgument(team),
+  });
   return found.map((data) => ({ id: String(data['id']), label: `#${data['name']}`, names: [data['name']], data }));
 }
 
-export async function listPeople(call: SlackCall): Promise<readonly NamedId[]> {
-  const found = await listAll(call, 'users.list', 'members', {});
+export async function listPeople(call: SlackCall, team: string): Promise<readonly NamedId[]> {
+  const found = await listAll(call, 'users.list', 'members', toTeamArgument(team));
   return found
     .filter((data) => data['deleted'] !== true && data['is_bot'] !== true)
     .map((data) => {
@@ -92,6 +98,10 @@ export async function listPeople(call: SlackCall): Promise<readonly NamedId[]> {
       };
     });
 }
+
+/** The token of an app that is installed in a whole organisation lists nothing without a workspace. */
+const toTeamArgument = (team: string): Readonly<Record<string, string>> =>
+  isPlaceholder(team) ? {} : { team_id: team };
 
 function listAll(call: SlackCall, method: string, key: string, args: Readonly<Record<string, string>>) {
   return readAllPages<Item>(async (cursor) => {

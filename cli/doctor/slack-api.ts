@@ -34,7 +34,7 @@ export function createSlackCaller(token: string, base = process.env['SLACK_API_U
         signal: AbortSignal.timeout(TIMEOUT_MS),
       });
       const text = await response.text();
-      if (response.status === 429 && 'cursor' in args && attempt < LIST_ATTEMPTS) {
+      if (response.status === 429 && 'limit' in args && attempt < LIST_ATTEMPTS) {
         await sleep(Math.min(Number(response.headers.get('retry-after')) || 1, 60) * 1000);
         return call(method, args, attempt + 1);
       }

@@ -87,12 +87,13 @@ function checkScopes(authTest: SlackApiResponse): DoctorFinding {
   return bad(AREA, { what, means: 'what needs them fails in the middle of an operation', todo: REINSTALL_HINT });
 }
 
-/** auth.test does not say which app it is; the bot's own record does. */
+/** auth.test does not say which app it is; the bot's own record does. An organisation's token needs `team_id`. */
 export async function findAppId(
   call: SlackCall,
   authTest: SlackApiResponse,
 ): Promise<{ app: string | undefined; error: string }> {
-  const { body, error } = await call('bots.info', { bot: String(authTest.body['bot_id'] ?? '') });
+  const { bot_id = '', team_id = getOrganisationId(authTest.body) } = authTest.body;
+  const { body, error } = await call('bots.info', { bot: String(bot_id), team_id: String(team_id) });
   return { app: (body['bot'] as { app_id?: string } | undefined)?.app_id, error };
 }
 

@@ -11,6 +11,7 @@ export async function findIds(context: SetupContext, slack: SlackApp): Promise<r
   const { config, file, flags } = context;
   if (flags.channel !== undefined && !isPlaceholder(config.slack.channel))
     console.log(`--channel is not used: ${file} names the channel ${config.slack.channel}, and only you change that.`);
+  const team = slack.team ?? config.slack.team_id;
   const resolvedIds: ConfigId[] = [];
   let members: readonly NamedId[] | undefined;
   for (const placeholder of findPlaceholders(config)) {
@@ -18,10 +19,8 @@ export async function findIds(context: SetupContext, slack: SlackApp): Promise<r
     const key = formatKey(placeholder);
     const person = path[0] === 'people' ? config.people[String(path[1])] : undefined;
     if (person !== undefined) {
-      members ??= (await listPeople(slack.call)).filter(
-        ({ id, data }) =>
-          findIneligibility(parseSlackAccount(id, data, slack.organisation), slack.team ?? config.slack.team_id) ===
-          undefined,
+      members ??= (await listPeople(slack.call, team)).filter(
+        ({ id, data }) => findIneligibility(parseSlackAccount(id, data, slack.organisation), team) === undefined,
       );
       const ownIds = [
         ...person.slack,
@@ -31,16 +30,16 @@ export async function findIds(context: SetupContext, slack: SlackApp): Promise<r
       resolvedIds.push({ path, id: await findPerson(context, person.name, key, candidates) });
     } else if (key === 'slack.team_id' && slack.team !== undefined) resolvedIds.push({ path, id: slack.team });
     else if (key === 'slack.app_id') resolvedIds.push({ path, id: slack.app });
-    else if (key === 'slack.channel') resolvedIds.push({ path, id: await findChannel(context, slack) });
+    else if (key === 'slack.channel') resolvedIds.push({ path, id: await findChannel(context, slack, team) });
     else throw new UsageError(`${key} is a placeholder that setup cannot look up: write the id into ${file}`);
   }
   return resolvedIds;
 }
 
-async function findChannel(context: SetupContext, { call }: SlackApp): Promise<string> {
+async function findChannel(context: SetupContext, { call }: SlackApp, team: string): Promise<string> {
   const find = async (text: string): Promise<string> => {
     // It may have been created, or Muster invited, since the last answer.
-    const channels = await listChannels(call);
+    const channels = await listChannels(call, team);
     const matches = findByName(channels, text);
     const fix = 'check the name. A private channel is found only after the invitation: type /invite @Muster in it';
     if (matches.length === 0) throw new UsageError(`Slack shows Muster no channel '${text}': ${fix}`);

@@ -40,6 +40,8 @@ type Restriction =
 interface Organisation {
   readonly id: string;
   readonly name: string;
+  /** The app is installed in all of its workspaces, with one token. */
+  readonly hasApp?: boolean;
 }
 
 export interface UserGroup {

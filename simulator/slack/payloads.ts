@@ -43,7 +43,7 @@ export function commandForm(typed: CommandTyped, workspace: Workspace): Readonly
     text: typed.text,
     api_app_id: spec.appId,
     ...(spec.organisation && { enterprise_id: spec.organisation.id, enterprise_name: spec.organisation.name }),
-    is_enterprise_install: 'false',
+    is_enterprise_install: String(spec.organisation?.hasApp === true),
     response_url: workspace.newResponseUrl(typed.user, channel.id, undefined),
     trigger_id: workspace.newTrigger(typed.user),
   };
@@ -59,8 +59,8 @@ function common(user: string, workspace: Workspace): Json {
     api_app_id: spec.appId,
     token: VERIFICATION_TOKEN,
     team: { id: spec.teamId, domain: spec.teamDomain },
-    enterprise: spec.organisation ?? null,
-    is_enterprise_install: false,
+    enterprise: spec.organisation === undefined ? null : { id: spec.organisation.id, name: spec.organisation.name },
+    is_enterprise_install: spec.organisation?.hasApp === true,
   };
 }
 

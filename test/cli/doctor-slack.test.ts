@@ -74,6 +74,13 @@ describe('Slack', () => {
     expect(await trouble()).toMatchObject([{ what: expect.stringMatching(/U0BO is of another workspace$/) }]);
   });
 
+  test('an app that is installed in the whole organisation is recognised', async () => {
+    cli.world.slack.workspace.spec = { ...slack, organisation: { id: 'E0SEA', name: 'Sea', hasApp: true } };
+    const found = await checkSlack(cli.config, createSlackCaller(slack.botToken));
+    expect(found.filter(({ status }) => status !== 'ok')).toEqual([]);
+    expect(found.map(({ what }) => what)).toContain('it is the app A0MUSTER1');
+  });
+
   test('a separate channel of the self-test is checked as well', async () => {
     const incident = { id: 'C0INCIDENT', name: 'incident', kind: 'public' as const, members: [slack.botUserId] };
     const quiet = { id: 'C0QUIET', name: 'quiet', kind: 'public' as const, members: ['U0ANA'] };

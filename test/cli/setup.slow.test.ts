@@ -188,6 +188,21 @@ describe('the file stays as it is', () => {
   });
 });
 
+describe('an app that is installed in the whole organisation', () => {
+  beforeEach(() => changeSlack({ organisation: { id: 'E0SEA', name: 'Sea', hasApp: true } }));
+
+  test('finds the channel and the people of the workspace in the file', async () => {
+    await team.write(open.replace('T0PLACEHOLDER', slack.teamId).replace('every_days: 90', 'every_days: 30'));
+    expect(await team.setup(UNATTENDED, { env })).toMatchObject({ status: 3 });
+    expect(await team.read()).not.toContain('PLACEHOLDER');
+  });
+
+  test('needs that workspace', async () => {
+    const said = expect.stringContaining('slack.team_id is a placeholder');
+    expect(await team.setup(UNATTENDED, { env })).toMatchObject({ status: 2, said });
+  });
+});
+
 describe('the proof fails', () => {
   test('after ten minutes without an invitation', async () => {
     changeChannel({ members: [] });

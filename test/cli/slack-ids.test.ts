@@ -1,6 +1,8 @@
-import { describe, expect, test } from 'vitest';
-import type { SlackCall } from '../../cli/doctor/slack-api.ts';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { createSlackCaller, type SlackCall } from '../../cli/doctor/slack-api.ts';
 import { parsePastedId, resolveSlackId } from '../../cli/slack-ids.ts';
+
+afterEach(() => vi.restoreAllMocks());
 
 test.each([
   ['team', 'https://app.slack.com/client/T024BE7LD/C024BE7LR', 'T024BE7LD'],
@@ -38,16 +40,26 @@ describe('a name', () => {
   };
 
   test('is looked up in Slack, page after page', async () => {
-    expect(await resolveSlackId('channel', '#Incident', slack)).toBe('C02');
-    expect(await resolveSlackId('person', 'Ana Souza', slack)).toBe('U01');
-    expect(await resolveSlackId('person', '@bo2', slack)).toBe('U03');
+    expect(await resolveSlackId('channel', '#Incident', 'T01', slack)).toBe('C02');
+    expect(await resolveSlackId('person', 'Ana Souza', 'T01', slack)).toBe('U01');
+    expect(await resolveSlackId('person', '@bo2', 'T01', slack)).toBe('U03');
+  });
+
+  test('waits if an earlier look-up has used up the rate', async () => {
+    vi.spyOn(globalThis, 'fetch')
+      .mockResolvedValueOnce(new Response('', { status: 429, headers: { 'retry-after': '0.001' } }))
+      .mockResolvedValueOnce(Response.json({ ok: true, ...pages['users.list']?.[0] }));
+    const call = createSlackCaller('xoxb-test', 'http://127.0.0.1:9/api');
+    expect(await resolveSlackId('person', 'Ana Souza', 'T01', call)).toBe('U01');
   });
 
   test('of several people, of none, or without a token for Slack, is refused with what to do', async () => {
-    await expect(resolveSlackId('person', 'Bo Larsen', slack)).rejects.toThrow('one of the ids U02, U03');
-    await expect(resolveSlackId('person', 'gone', slack)).rejects.toThrow("no person 'gone'");
-    await expect(resolveSlackId('channel', '#incident')).rejects.toThrow(/paste the channel's link.*SLACK_BOT_TOKEN/);
+    await expect(resolveSlackId('person', 'Bo Larsen', 'T01', slack)).rejects.toThrow('one of the ids U02, U03');
+    await expect(resolveSlackId('person', 'gone', 'T01', slack)).rejects.toThrow("no person 'gone'");
+    await expect(resolveSlackId('channel', '#incident', 'T01')).rejects.toThrow(
+      /paste the channel's link.*SLACK_BOT_TOKEN/,
+    );
     const refusing: SlackCall = async () => ({ ok: false, error: 'missing_scope', body: {}, scopes: [] });
-    await expect(resolveSlackId('channel', '#incident', refusing)).rejects.toThrow('missing_scope');
+    await expect(resolveSlackId('channel', '#incident', 'T01', refusing)).rejects.toThrow('missing_scope');
   });
 });

@@ -1,7 +1,16 @@
 import { SlackApiError } from '../body.ts';
 import type { Message, SlackChannel } from '../model.ts';
 import { channelJson, messageJson } from '../shapes.ts';
-import { channelOf, type Method, type MethodCall, type Methods, needMember, needScope, page } from './method.ts';
+import {
+  channelOf,
+  type Method,
+  type MethodCall,
+  type Methods,
+  needMember,
+  needScope,
+  needTeam,
+  page,
+} from './method.ts';
 
 /** The family of scopes that a kind of conversation needs: `channels:read`, `groups:history`. */
 const FAMILY = { public: 'channels', private: 'groups', im: 'im' } as const;
@@ -26,6 +35,7 @@ const list: Method = {
   limit: 'tier2',
   run: (args, call) => {
     const { spec } = call.workspace;
+    needTeam(args, call);
     const types = (args.string('types') ?? 'public_channel').split(',').map((type) => type.trim());
     const kinds = (['public', 'private', 'im'] as const).filter((kind) => types.includes(TYPE[kind]));
     if (kinds.length !== types.length) throw new SlackApiError('invalid_types');

@@ -32,6 +32,14 @@ export function needScope(call: MethodCall, scope: string): void {
   throw new SlackApiError('missing_scope', { needed: scope, provided: scopes.join(',') });
 }
 
+/** An organisation's token must name the workspace, and a workspace's token need not (`team_id` of each method). */
+export function needTeam(args: Args, { workspace: { spec } }: MethodCall, alsoValid?: string): void {
+  if (spec.organisation?.hasApp !== true) return;
+  const team = args.string('team_id');
+  if (team === undefined) throw new SlackApiError('missing_argument', { arg: 'team_id' });
+  if (team !== spec.teamId && team !== alsoValid) throw new SlackApiError('team_access_not_granted');
+}
+
 /** The channel that an argument names, if the app may see it. */
 export function channelOf(args: Args, call: MethodCall, key = 'channel'): SlackChannel {
   const { workspace } = call;

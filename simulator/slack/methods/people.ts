@@ -1,7 +1,7 @@
 import { SlackApiError } from '../body.ts';
 import type { UserGroup } from '../model.ts';
 import { userJson } from '../shapes.ts';
-import { type Method, type MethodCall, type Methods, page } from './method.ts';
+import { type Method, type MethodCall, type Methods, needTeam, page } from './method.ts';
 
 const authTest: Method = {
   scopes: [],
@@ -11,11 +11,11 @@ const authTest: Method = {
     url: `https://${spec.teamDomain}.slack.com/`,
     team: spec.teamDomain,
     user: 'muster',
-    team_id: spec.teamId,
+    team_id: spec.organisation?.hasApp === true ? spec.organisation.id : spec.teamId,
     user_id: spec.botUserId,
     bot_id: spec.botId,
     ...(spec.organisation && { enterprise_id: spec.organisation.id }),
-    is_enterprise_install: false,
+    is_enterprise_install: spec.organisation?.hasApp === true,
   }),
 };
 
@@ -24,7 +24,9 @@ const botsInfo: Method = {
   scopes: ['users:read'],
   limit: 'tier3',
   takesJson: false,
-  run: (args, { workspace: { spec } }) => {
+  run: (args, call) => {
+    const { spec } = call.workspace;
+    needTeam(args, call, spec.organisation?.id);
     if (args.required('bot', 'bot_not_found') !== spec.botId) throw new SlackApiError('bot_not_found');
     return { bot: { id: spec.botId, deleted: false, name: 'muster', app_id: spec.appId, user_id: spec.botUserId } };
   },
@@ -45,7 +47,9 @@ const usersList: Method = {
   scopes: ['users:read'],
   limit: 'tier2',
   takesJson: false,
-  run: (args, { workspace: { spec } }) => {
+  run: (args, call) => {
+    const { spec } = call.workspace;
+    needTeam(args, call);
     const { items, response_metadata } = page(spec.users, args);
     return { members: items.map((user) => userJson(user, spec)), response_metadata };
   },
@@ -77,6 +81,7 @@ const usergroupsList: Method = {
 const usergroupsUsersList: Method = {
   ...groups,
   run: (args, call) => {
+    needTeam(args, call);
     const id = args.required('usergroup', 'invalid_arguments');
     const group = groupsOf(call).find((g) => g.id === id);
     if (group === undefined) throw new SlackApiError('no_such_subteam');
