@@ -22,10 +22,10 @@ export interface ReadRequest<T> {
 export type ReadAws = <T>(request: ReadRequest<T>) => Promise<T>;
 
 /**
- * `absent`: the resource does not exist. `denied`: Muster has no permission to see it. `silent`: the service gave no
- * valid answer. `nonsense`: the answer lacks a required part.
+ * `absent`: the resource does not exist. `elsewhere`: it is in another region. `denied`: Muster has no permission to see
+ * it. `silent`: the service gave no valid answer. `nonsense`: the answer lacks a required part.
  */
-export type ReadFailureKind = 'absent' | 'denied' | 'silent' | 'nonsense';
+export type ReadFailureKind = 'absent' | 'elsewhere' | 'denied' | 'silent' | 'nonsense';
 
 /** AWS did not answer a question. The same cause always has the same message, without times and request ids. */
 export class ReadError extends Error {
@@ -111,7 +111,7 @@ export async function runSafely(
       ];
     }
     const { why, id, message: what, fix } = error;
-    return [{ verdict: why === 'absent' ? 'fail' : 'unknown', id: `${why} ${id}`, what, fix }];
+    return [{ verdict: why === 'absent' || why === 'elsewhere' ? 'fail' : 'unknown', id: `${why} ${id}`, what, fix }];
   }
 }
 

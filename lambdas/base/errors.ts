@@ -39,6 +39,7 @@ interface SdkError {
   /** The name of an adapter's own error, for decisions. */
   readonly reason?: string;
   readonly $metadata?: { readonly httpStatusCode?: number; readonly attempts?: number };
+  readonly $response?: { readonly headers?: Readonly<Record<string, string>> };
 }
 
 const THROTTLE_PATTERN =
@@ -105,6 +106,15 @@ const NOT_FOUND_PATTERN =
 export function isNotFoundError(error: unknown): boolean {
   const failure = toCallFailure(error);
   return failure.kind === 'refused' && NOT_FOUND_PATTERN.test(failure.code);
+}
+
+/**
+ * Returns the region of a bucket that S3 was asked for in another one, or undefined. S3 then refuses with 301 or 400,
+ * and only a header says why (API reference, HeadBucket).
+ */
+export function findOtherBucketRegion(error: unknown, askedRegion: string): string | undefined {
+  const region = ((error ?? {}) as SdkError).$response?.headers?.['x-amz-bucket-region'];
+  return region === askedRegion ? undefined : region;
 }
 
 /**

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { ReadAction } from '../../core/checks/actions.ts';
 import { type ReadAws, ReadError, type ReadRequest } from '../../core/checks/check.ts';
-import { type Failure, isDenied, isNotFoundError, toCallFailure } from '../base/errors.ts';
+import { type Failure, findOtherBucketRegion, isDenied, isNotFoundError, toCallFailure } from '../base/errors.ts';
 import type { SdkReader } from './reads.ts';
 
 /**
@@ -120,6 +120,12 @@ interface FailedRead {
 function toReadError(error: unknown, failure: Failure, { action, region, input, fix }: FailedRead): ReadError {
   const [service = ''] = action.split(':');
   const errorId = `${action}@${region}`;
+  const bucketRegion = findOtherBucketRegion(error, region);
+  if (bucketRegion !== undefined) {
+    const bucket = String(input['Bucket']);
+    const what = `the bucket ${bucket} is in ${bucketRegion}, not in ${region}`;
+    return new ReadError('elsewhere', bucket, what, `name a bucket of ${region} in muster.yaml`);
+  }
   if (isDenied(error)) return new ReadError('denied', errorId, `no permission for ${action} in ${region}`, fix);
   if (isNotFoundError(error)) {
     const resourceName = Object.values(input)

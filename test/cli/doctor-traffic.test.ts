@@ -6,7 +6,7 @@ import { getCheck } from '../../core/features/readiness/checks.ts';
 import { RECORD_CHECKS } from '../../core/traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../core/traffic/stop/checks.ts';
 import { config, shop, YAML } from '../core/fixture.ts';
-import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../lambdas/aws.ts';
+import { type Answer, fails, fakeAws, inputsOf, no, redirect, silence } from '../lambdas/aws.ts';
 import { createContext, runDoctor } from './doctor-checks.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -152,8 +152,8 @@ describe('the flag’s bucket', () => {
   test.each<[string, Readonly<Record<string, Answer>>, RegExp]>([
     [
       'is in another region',
-      { HeadBucket: { BucketRegion: 'us-east-1' } },
-      /^bad: flag bucket muster-flag-usw2 is in us-east-1$/,
+      { HeadBucket: redirect('us-east-1') },
+      /^bad: the bucket muster-flag-usw2 is in us-east-1, not in us-west-2$/,
     ],
     ['keeps no versions', { GetBucketVersioning: {} }, /^warn: .*keeps no versions$/],
     ['has suspended them', { GetBucketVersioning: { Status: 'Suspended' } }, /^warn: .*keeps no versions$/],

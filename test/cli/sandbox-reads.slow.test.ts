@@ -3,6 +3,10 @@ import { GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambd
 import { ListBucketsCommand, type ListBucketsCommandInput, S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSlackCaller } from '../../cli/doctor/slack-api.ts';
+import { getCheck } from '../../core/features/readiness/checks.ts';
+import { STOP_CHECKS } from '../../core/traffic/stop/checks.ts';
+import { shop } from '../core/fixture.ts';
+import { runDoctor } from './doctor-checks.ts';
 import { type CliWorld, openCliWorld } from './world.ts';
 
 /** Reads that only the set-up commands make. The simulated services answer them as AWS and Slack do. */
@@ -20,6 +24,24 @@ beforeAll(async () => {
     cli.world.services.s3.seedBucket({ name, region: where });
 });
 afterAll(() => cli.close());
+
+describe('a bucket in another region than muster.yaml says is a cross', () => {
+  const finding = { status: 'bad', what: 'the bucket zz-one is in us-east-1, not in us-west-2' };
+
+  test('for the flag', async () => {
+    const app = shop();
+    const traffic = { ...app.traffic, flag: { bucket: 'zz-one', key: 'shop' } };
+    const checks = STOP_CHECKS.filter(({ id }) => id === null);
+    expect(await runDoctor({ ...app, traffic }, checks)).toMatchObject([finding]);
+  });
+
+  test('for a store', async () => {
+    const data = [{ kind: 's3-bucket', home: 'zz-two', standby: 'zz-one' } as const];
+    expect(await runDoctor({ ...shop(), data }, [getCheck('buckets')])).toContainEqual(
+      expect.objectContaining(finding),
+    );
+  });
+});
 
 describe('S3 ListBuckets', () => {
   const list = (input: ListBucketsCommandInput) => new S3Client({ region }).send(new ListBucketsCommand(input));

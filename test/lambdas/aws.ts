@@ -56,6 +56,9 @@ export function inTurn(...answers: readonly (object | Error)[]): () => object | 
 
 /** AWS refused, so the call had no effect. */
 export const no = (name: string, attempts = 1): Error => answered(name, 400, attempts);
+/** S3's answer to HEAD for a bucket that is in this other region. */
+export const redirect = (region: string): Error =>
+  Object.assign(answered('Unknown', 301, 1), { $response: { headers: { 'x-amz-bucket-region': region } } });
 /** AWS answered with a failure of its own. */
 export const fails = (name = 'InternalFailure'): Error => answered(name, 500, 4);
 /** No answer at all. */

@@ -111,9 +111,8 @@ const flagBucket: ReadinessCheck = {
     const label = `flag bucket ${bucket}`;
     const fix = `create it in ${region}, or fix traffic.flag.bucket`;
     const request = { region, input: { Bucket: bucket }, missing: { what: `there is no ${label} in ${region}`, fix } };
-    const schema = v.object({ BucketRegion: v.optional(v.string(), region), Status: v.optional(v.string()) });
-    const { BucketRegion } = await read({ action: 's3:ListBucket', ...request, answer: schema });
-    if (BucketRegion !== region) return [fail(`elsewhere ${bucket}`, `${label} is in ${BucketRegion}`, fix)];
+    const schema = v.object({ Status: v.optional(v.string()) });
+    await read({ action: 's3:ListBucket', ...request, answer: schema });
     const { Status } = await read({ action: 's3:GetBucketVersioning', ...request, answer: schema });
     if (Status === 'Enabled') return [pass(`${label} is in ${region} and keeps versions`)];
     return [warn(`unversioned ${bucket}`, `${label} keeps no versions`, 'enable versioning')];

@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffort, createClientConfig } from '../../base/clients.ts';
-import { tryCall } from '../../base/errors.ts';
+import { findOtherBucketRegion, isNotFoundError } from '../../base/errors.ts';
 import type { SwitchCheck } from '../client.ts';
 
 const CALL_MS = 3_000;
@@ -14,7 +14,13 @@ export const createStopCheck =
   async ({ configured: { standby }, isWayHome }) => {
     if (isWayHome) return undefined;
     const s3 = new S3Client(createClientConfig(standby, getClientOptions(app, bestEffort(CALL_MS))));
-    const found = await tryCall(s3.send(new HeadBucketCommand({ Bucket: bucket })));
-    const isMissing = !found.ok && found.failure.kind === 'refused' && found.failure.code === 'NotFound';
-    return isMissing ? { why: `The flag’s bucket ${bucket} does not exist. Create it in ${standby}` } : undefined;
+    try {
+      await s3.send(new HeadBucketCommand({ Bucket: bucket }));
+      return undefined;
+    } catch (error) {
+      if (isNotFoundError(error)) return { why: `The flag’s bucket ${bucket} does not exist. Create it in ${standby}` };
+      const region = findOtherBucketRegion(error, standby);
+      if (region === undefined) return undefined;
+      return { why: `The flag’s bucket ${bucket} is in ${region}. Name one of ${standby} in traffic.flag.bucket` };
+    }
   };

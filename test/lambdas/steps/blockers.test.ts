@@ -7,7 +7,7 @@ import { promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts
 import { byControls } from '../../../sandbox/rehearsal/scenarios/arc.ts';
 import { FAILOVER } from '../../core/acts.ts';
 import { config, database, HOME, ID, opening, planned, STANDBY, shop, termsWith } from '../../core/fixture.ts';
-import { fakeAws, inTurn, no, silence } from '../aws.ts';
+import { fakeAws, inTurn, no, redirect, silence } from '../aws.ts';
 import { connect, net } from '../web.ts';
 import { acted, ended } from './fixture.ts';
 import { looking } from './observe/context.ts';
@@ -173,6 +173,7 @@ describe('what a move needs was deleted', () => {
   };
   test.each([
     [no('NotFound'), 'bucket muster-flag-usw2 does not exist'],
+    [redirect('us-east-1'), 'bucket muster-flag-usw2 is in us-east-1'],
     [no('Forbidden'), undefined],
     [silence(), undefined],
   ])('the flag’s bucket answers %s', async (HeadBucket, why) => {
