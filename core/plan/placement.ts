@@ -36,6 +36,8 @@ export interface Writer {
   readonly takesRemoteWrites: boolean;
   /** After a detach the old writer takes writes too, which the new one never gets. Left out if there is one writer. */
   readonly oldRegion?: string;
+  /** The writer was detached, and its tasks may still use the global endpoint, which does not lead to it any more. */
+  readonly isEndpointUnverified?: true;
 }
 
 /**
@@ -127,13 +129,34 @@ function withOwnWriter(placement: Placement, region: string): Placement {
   return { ...placement, writer: { ...writer, value: { region, takesRemoteWrites: false } } };
 }
 
+export const hasUnverifiedEndpoint = ({ writer }: Placement): boolean =>
+  writer?.known === true && writer.value.isEndpointUnverified === true;
+
+/** AWS does not show which endpoint tasks use. `isVerified` comes from the ledger (core/steps/verify/endpoint.ts). */
+export function withEndpointVerified(placement: Placement, isVerified: boolean): Placement {
+  const { writer } = placement;
+  if (!isVerified || writer?.known !== true) return placement;
+  const { isEndpointUnverified: _, ...value } = writer.value;
+  return { ...placement, writer: { ...writer, value } };
+}
+
+/** Returns whether the users who are in a region write there. */
+function canUsersWrite(placement: Placement, region: string): Observed<boolean> {
+  const { writer } = placement;
+  const can = canWrite(withOwnWriter(placement, region), region);
+  const isUnverified = hasUnverifiedEndpoint(placement) && writer?.known === true && writer.value.region === region;
+  return can.known && can.value && isUnverified
+    ? unknown(`the database’s endpoint has changed, and no write in ${region} was seen since`)
+    : can;
+}
+
 /** Returns whether users can write, wherever DNS leads them. */
 export function getUserAccess(placement: Placement): Observed<UserAccess> {
   const { dns, users } = placement;
   if (!dns.known) return unknown(dns.why);
   const verdicts = listUserRegions(placement).map((region) => ({
     region,
-    can: canWrite(withOwnWriter(placement, region), region),
+    can: canUsersWrite(placement, region),
   }));
   const regions = verdicts.flatMap(({ region, can }) => (can.known && can.value ? [region] : []));
   const unobserved = verdicts.map(({ can }) => can).find((can) => !can.known);

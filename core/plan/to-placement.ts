@@ -1,10 +1,17 @@
 import type { DatabaseObserved, ServiceObserved, TrafficObserved } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
-import { findWriterRegion, getMovement, isUnpromotable } from '../data/database-state.ts';
+import { findWriterRegion, getMovement, isStandalone, isUnpromotable } from '../data/database-state.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import type { HomeObservation, Probe } from './home.ts';
-import type { HealthAnswer, Placement, RegionPlacement, Timed, Writer } from './placement.ts';
+import {
+  type HealthAnswer,
+  type Placement,
+  type RegionPlacement,
+  type Timed,
+  type Writer,
+  withEndpointVerified,
+} from './placement.ts';
 import type { Topology } from './topology.ts';
 
 export const mapKnown = <T, U>(field: Timed<T>, map: (value: T) => U): Timed<U> =>
@@ -51,6 +58,7 @@ export function toWriter(observed: DatabaseObserved, app: ApplicationConfig, isF
     region,
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
     ...(oldRegion && { oldRegion }),
+    ...(hasGlobalEndpoint && isStandalone(observed) && { isEndpointUnverified: true }),
   };
 }
 
@@ -71,7 +79,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
       }),
     );
   const standbyCluster = database?.known === true ? database.value.standbyCluster : database;
-  return {
+  const placement: Placement = {
     at,
     ...(database && { writer: mapKnown({ ...database, at }, (observed) => toWriter(observed, app)) }),
     ...toRouting({ ...traffic, at }, fronts?.users ?? notObserved, app),
@@ -93,6 +101,7 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
       },
     },
   };
+  return withEndpointVerified(placement, topology.isEndpointVerified === true);
 }
 
 function toHealthAnswer({ probes }: HomeObservation): Observed<HealthAnswer> {

@@ -57,6 +57,8 @@ export interface Topology {
    * record sets. Absent if there is no such move, or if the plan does not need it.
    */
   readonly moved?: { readonly to: string; readonly hasRecordsLeft: boolean } | undefined;
+  /** Whether `verify` has written since a detach, from the ledger. Absent if the plan does not need it. */
+  readonly isEndpointVerified?: boolean;
   /** Where the intent in force has the users. Absent if there is none, or if the plan does not need it. */
   readonly intended?: string | undefined;
   /** Whether the flag holds users in the standby. Absent if another fact shows that (`isHeldBySwitch`, promoted.ts). */

@@ -4,6 +4,7 @@ import { known } from '../../core/base/observed.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
+import { isEndpointVerified } from '../../core/steps/verify/endpoint.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { readKnownFaults } from '../engine/known-faults.ts';
 import type { Ledger } from '../engine/ledger.ts';
@@ -40,9 +41,14 @@ async function readLastMove(
   application: string,
   app: ApplicationConfig,
   kind: OperationKind,
-): Promise<Pick<Topology, 'moved' | 'intended' | 'flag'>> {
+): Promise<Pick<Topology, 'moved' | 'intended' | 'flag' | 'isEndpointVerified'>> {
   if (app.database.kind !== 'none' && KIND_TRAITS[kind].moves.to !== 'home') return {};
   const [{ recent }, flag] = await Promise.all([loadOperationsBackTo(ledger, application), observeFlag(app)]);
   const holder = findIntentHolder(recent);
-  return { moved: findLastMove(recent), intended: holder && getIntent(holder).users, flag };
+  return {
+    moved: findLastMove(recent),
+    intended: holder && getIntent(holder).users,
+    flag,
+    isEndpointVerified: isEndpointVerified(recent),
+  };
 }

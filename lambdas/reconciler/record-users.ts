@@ -5,9 +5,10 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { getCurrentUsers } from '../../core/engine/users.ts';
 import { evaluateHomeProbes, type HomeVerdict, SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
-import { isRegionLost, type Placement } from '../../core/plan/placement.ts';
+import { isRegionLost, type Placement, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { isOutage, listProbes, summarizeUsers } from '../../core/plan/users.ts';
+import { isEndpointVerified } from '../../core/steps/verify/endpoint.ts';
 import { sleep } from '../aws/web.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
@@ -19,16 +20,18 @@ import { observePlacement } from '../plan/observe-placement.ts';
  * (lambdas/engine/runner/lost-region.ts). Muster runs in the standby, so it never observes that region's loss.
  */
 export async function recordUsers(
-  { app, recent: [operation] }: ApplicationHistory,
+  { app, recent }: ApplicationHistory,
   { ledger }: ReconcilerDependencies,
 ): Promise<void> {
+  const [operation] = recent;
   if (operation === undefined || operation.ended !== undefined || !isMove(operation.plan)) return;
   const approvedApp = getApprovedAppOr(app, operation);
-  let changes = listPlacementEvents(operation, approvedApp, await observePlacement(approvedApp));
+  const observe = async () => withEndpointVerified(await observePlacement(approvedApp), isEndpointVerified(recent));
+  let changes = listPlacementEvents(operation, approvedApp, await observe());
   // A failure of some seconds is no news.
   if (changes.some((change) => isFailure(change, operation))) {
     await sleep(SAMPLE_INTERVAL_S * 1000);
-    changes = listPlacementEvents(operation, approvedApp, await observePlacement(approvedApp));
+    changes = listPlacementEvents(operation, approvedApp, await observe());
   }
   for (const change of changes) {
     await ledger.append(ledger.op(operation.id), (records) =>

@@ -16,6 +16,7 @@ export interface Scene {
   readonly writer?: string | null | 'none' | 'unknown';
   readonly takesRemoteWrites?: boolean;
   readonly oldRegion?: string;
+  readonly isEndpointUnverified?: true;
   readonly dns?: readonly string[] | 'unknown';
   /** Left out: as the first region of `dns` answers. */
   readonly users?: HealthAnswer['result'];
@@ -50,7 +51,12 @@ export function placementOf(scene: Scene = {}): Placement {
       writer:
         writer === 'unknown'
           ? { ...unknown('RDS fails'), at }
-          : timed({ region: writer, takesRemoteWrites, ...(scene.oldRegion && { oldRegion: scene.oldRegion }) }),
+          : timed({
+              region: writer,
+              takesRemoteWrites,
+              ...(scene.oldRegion && { oldRegion: scene.oldRegion }),
+              ...(scene.isEndpointUnverified && { isEndpointUnverified: true as const }),
+            }),
     }),
     dns: dns === 'unknown' ? noResolver : timed(dns),
     users: answer(scene.users ?? doorOf(dns[0] === STANDBY ? standby : home)),

@@ -18,6 +18,7 @@ import { getPhase } from '../../slack/messages/state.ts';
 import { getLatestFenceVerdict, isUnfenced } from '../../steps/fence/verdict.ts';
 import { getAwaySince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
+import { isEndpointVerified } from '../../steps/verify/endpoint.ts';
 import type {
   ApplicationState,
   ApplicationStatus,
@@ -65,7 +66,11 @@ export interface DetailedObservation {
 /** Returns the status of one application from what was observed. Pure. */
 export function buildApplicationStatus(app: ApplicationConfig, config: Config, input: StatusInput): ApplicationStatus {
   const { recent, closer, recorded } = input;
-  const topology: Topology = { ...input.topology, moved: findLastMove(recent) };
+  const topology: Topology = {
+    ...input.topology,
+    moved: findLastMove(recent),
+    isEndpointVerified: isEndpointVerified(recent),
+  };
   const { canWrite, regions } = summarizeUsers(toPlacement(topology, app));
   const runningOperation = recent[0]?.ended === undefined ? recent[0] : undefined;
   const partial: Omit<ApplicationStatus, 'says' | 'state'> = {

@@ -2,11 +2,10 @@ import { getMoveRules } from '../../data/kinds.ts';
 import { type Claims, toUserClaims } from '../../engine/claims.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { getStepData } from '../../engine/step-result.ts';
 import { getCurrentUsers, listUsersObserved } from '../../engine/users.ts';
 import { isMove } from '../../plan/plan.ts';
 import { isOutage, type UsersObserved } from '../../plan/users.ts';
-import { promoteDatabase } from '../../steps/promote-database/definition.ts';
+import { hasDetached } from '../../steps/verify/endpoint.ts';
 
 /** A sentence about users, and the same as data. */
 export interface UsersStatement {
@@ -36,11 +35,10 @@ const UNCERTAIN_USERS: UsersStatement = { sentence: 'Users may not be served.', 
  */
 function isInconclusive(operation: Operation, { at, canWrite, regions, writer }: UsersObserved): boolean {
   const { home, noReturn, plan, steps } = operation;
-  const { changesEndpoint, oldSide } = getMoveRules(plan);
+  const { changesEndpoint } = getMoveRules(plan);
   // After a detach, tasks keep the old endpoint until people replace it. Only `verify` shows that they have.
   if (writer === plan.to && regions.includes(plan.to)) {
-    const isDetached = oldSide === 'stale' || getStepData(operation, promoteDatabase)?.standalone === true;
-    return changesEndpoint && isDetached && steps.get('verify')?.outcome !== 'done';
+    return changesEndpoint && hasDetached(operation) && steps.get('verify')?.outcome !== 'done';
   }
   // A home that was lost has missed the order to stop writing. Once it is back, it may take writes until the writer has moved.
   const promotion = steps.get('promote-database');

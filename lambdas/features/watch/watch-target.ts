@@ -1,7 +1,11 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { getWatchContext, type WatchContext } from '../../../core/features/watch/situation.ts';
+import { hasUnverifiedEndpoint, type Placement, withEndpointVerified } from '../../../core/plan/placement.ts';
+import { isEndpointVerified } from '../../../core/steps/verify/endpoint.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
+import type { ObservationClients } from '../../plan/fleet.ts';
+import { observePlacement } from '../../plan/observe-placement.ts';
 
 /** One application in a run of the watch. */
 export interface WatchTarget extends Dependencies {
@@ -13,3 +17,13 @@ export interface WatchTarget extends Dependencies {
 
 export const loadWatchContext = async ({ ledger, name, app }: WatchTarget): Promise<WatchContext> =>
   getWatchContext((await loadOperationsBackTo(ledger, name)).recent, app);
+
+/** Reads the operations only after a detach. */
+export async function observeTarget(
+  { ledger, name, app }: WatchTarget,
+  clients: ObservationClients,
+): Promise<Placement> {
+  const placement = await observePlacement(app, clients);
+  if (!hasUnverifiedEndpoint(placement)) return placement;
+  return withEndpointVerified(placement, isEndpointVerified((await loadOperationsBackTo(ledger, name)).recent));
+}

@@ -16,17 +16,18 @@ import {
   getReportedAvailability,
   isNewAlert,
 } from '../../../core/features/watch/notifications.ts';
+import { hasUnverifiedEndpoint } from '../../../core/plan/placement.ts';
+import { summarizeUsers } from '../../../core/plan/users.ts';
 import { listServiceChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { sleep } from '../../aws/web.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
-import { observePlacement } from '../../plan/observe-placement.ts';
 import { checkArmed, showArmedDecision } from './armed.ts';
 import { notifySlack } from './notify.ts';
 import { pageOutage } from './page.ts';
 import { isReplicationCheckDue, watchReplication } from './watch-replication.ts';
-import { loadWatchContext, type WatchTarget } from './watch-target.ts';
+import { loadWatchContext, observeTarget, type WatchTarget } from './watch-target.ts';
 
 /**
  * Observes every minute, from the standby, where each application is, and records that. It reports once when users
@@ -62,13 +63,14 @@ const readHistory = async ({ ledger, name }: WatchTarget): Promise<readonly Ledg
 /** Returns a check of this run by its place, and makes it once it is due. */
 type GetSample = (index: number) => Promise<RecordedPlacement>;
 
-function createSampler({ ledger, name, app }: WatchTarget, clients: ObservationClients): GetSample {
+function createSampler(target: WatchTarget, clients: ObservationClients): GetSample {
+  const { ledger, name, app } = target;
   const samples: Promise<RecordedPlacement>[] = [];
   const observe: GetSample = async (index) => {
     const firstSample = index === 0 ? undefined : await samples[0];
     if (firstSample)
       await sleep(Math.max(0, Date.parse(firstSample.placement.at) + index * WATCH_INTERVAL_S * 1000 - Date.now()));
-    return recordPlacement(ledger, name, await observePlacement(app, clients), app.armed !== undefined);
+    return recordPlacement(ledger, name, await observeTarget(target, clients), app.armed !== undefined);
   };
   return (index) => (samples[index] ??= observe(index));
 }
@@ -97,8 +99,11 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   const { region, isMoving, lastMove } = await loadWatchContext(target);
   if (isMoving) return;
   const isAfterMove = (lastMove?.endedAt ?? '') > (listServiceChanges(history).at(-1)?.at ?? '');
-  if (isAfterMove && lastMove?.movedAt !== undefined && getReportedAvailability(history) !== 'served') {
-    const moveFields = { since: lastMove.movedAt, movedTo: region, fails: [], works: [], looked: '' };
+  const isInDoubt =
+    hasUnverifiedEndpoint(firstSample.placement) && summarizeUsers(firstSample.placement).canWrite !== 'all';
+  const movedAt = isAfterMove && !isInDoubt ? lastMove?.movedAt : undefined;
+  if (movedAt !== undefined && getReportedAvailability(history) !== 'served') {
+    const moveFields = { since: movedAt, movedTo: region, fails: [], works: [], looked: '' };
     return recordAndNotify(
       target,
       { service: 'served', was: getReportedAvailability(history), ...moveFields },
@@ -159,7 +164,7 @@ async function handleAlert(
   if (!isNewAlert(sentAt, history)) return;
   const { region, isMoving } = await loadWatchContext(target);
   if (isMoving) return;
-  const evidence = collectEvidence(await observePlacement(app, clients), app, region);
+  const evidence = collectEvidence(await observeTarget(target, clients), app, region);
   const receivedAlert = { by, says: says.slice(0, MAX_ALERT_LENGTH), sentAt, ...evidence, looked: '1 check' };
   await ledger.append(ledger.watch(name), () => ({ type: 'alert-heard', by: 'muster', data: receivedAlert }));
   await notifySlack(target, receivedAlert, history);

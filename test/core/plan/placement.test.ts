@@ -11,6 +11,7 @@ import { later, planned } from '../fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
 
 const MOVED = { dns: [STANDBY] };
+const DETACHED = { writer: STANDBY, oldRegion: HOME, isEndpointUnverified: true } as const;
 
 describe('whether users can write', () => {
   test.each<[string, Scene, string, readonly string[]]>([
@@ -29,6 +30,9 @@ describe('whether users can write', () => {
     ['Route 53 has moved them, without a database', { ...MOVED, home: 'lost', writer: 'none' }, 'all', [STANDBY]],
     ['they see a page that answers 200', { ...MOVED, standby: 'page', writer: STANDBY }, 'none', []],
     ['the standby was detached behind their back', { writer: STANDBY, oldRegion: HOME }, 'all', [HOME]],
+    ['a detach has changed the endpoint of their tasks', { ...DETACHED, ...MOVED }, 'unknown', []],
+    ['those tasks fail', { ...DETACHED, ...MOVED, standby: 'failing' }, 'none', []],
+    ['the old endpoint still serves them at home', DETACHED, 'all', [HOME]],
     ['the writer moves', { writer: null }, 'none', []],
     ['half of them have followed the writer', { dns: [HOME, STANDBY], writer: STANDBY }, 'some', [STANDBY]],
     ['a CDN reaches a home that Muster cannot', { home: 'silent', users: 'ok' }, 'all', [HOME]],

@@ -1,0 +1,16 @@
+import { getMoveRules } from '../../data/kinds.ts';
+import { findIntentHolder } from '../../engine/intent.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
+import { promoteDatabase } from '../promote-database/definition.ts';
+import { verify } from './definition.ts';
+
+/** Returns whether this operation has detached the standby's cluster, or has found it detached. */
+export const hasDetached = (operation: Operation): boolean =>
+  getMoveRules(operation.plan).oldSide === 'stale' || getStepData(operation, promoteDatabase)?.standalone === true;
+
+/** Returns whether `verify` has written through the standby since its detach. Only that shows the tasks' endpoint. Pure. */
+export function isEndpointVerified(newestFirst: readonly Operation[]): boolean {
+  const holder = findIntentHolder(newestFirst);
+  return holder !== undefined && hasDetached(holder) && getStepData(holder, verify)?.writtenAt != null;
+}
