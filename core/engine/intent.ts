@@ -1,7 +1,7 @@
 import { getMoveRules } from '../data/kinds.ts';
 import { deriveIntent, type Intent } from '../plan/intent.ts';
 import { isMove } from '../plan/plan.ts';
-import { findInterruption_s, MIN_INTERRUPTION_S } from './folds/interruption.ts';
+import { findGap } from './folds/interruption.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { LedgerEvent } from './ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
@@ -114,6 +114,8 @@ export function isHomeNeeded(operation: Operation): boolean {
   return isAtHome && (movingStep.status === 'paused' || getCurrentRound(operation)?.decision === undefined);
 }
 
+const OLD_WRITER_LASTS_S = 30 * 60;
+
 /**
  * Returns whether a writer in the region that is left can only be the old one, which this move is about to replace. After
  * an interruption, or long after the writer has moved, people may have brought it back. Pure.
@@ -121,7 +123,7 @@ export function isHomeNeeded(operation: Operation): boolean {
 export function isReplacingWriter(operation: Operation, now: string): boolean {
   if (operation.ended !== undefined || isHomeNeeded(operation)) return false;
   const sinceMove_s = secondsSince(operation.steps.get('promote-database')?.endedAt, Date.parse(now));
-  return sinceMove_s < MIN_INTERRUPTION_S && findInterruption_s(operation, now) === undefined;
+  return sinceMove_s < OLD_WRITER_LASTS_S && findGap(operation, now) === undefined;
 }
 
 /** Returns whether the fence that stands since the newest irreversible call was already lifted. Pure. */

@@ -161,7 +161,7 @@ export interface EventData {
     readonly canSkip?: true;
     /** An earlier wave of its group does not serve users. Skip ends only that wait. */
     readonly isOfWave?: true;
-    /** The operation stood still for long. Retry says that no one has moved the application meanwhile. */
+    /** Muster did not run for a while, and the application may be home. Retry says that no one has moved it there. */
     readonly isAfterInterruption?: true;
     /** `why` is a team's own question. Retry confirms it, and ends the step. */
     readonly isQuestion?: true;

@@ -87,12 +87,13 @@ function pickByAge(age_s: number, [inFirstHour, upTo4Hours, upTo8Hours, upToOneD
 }
 
 /**
- * Returns the seconds since the step began, or since people last decided how to go on. After a decision, the step is
- * checked often again.
+ * Returns the seconds since the step began, since people last decided how to go on, or since an interruption. The step is
+ * checked often again then.
  */
 export function getWaitTime_s(operation: Operation, elapsed_s: number, now_ms: number): number {
   const decidedAt = findApprovedRound(operation)?.decision?.at;
-  return decidedAt === undefined ? elapsed_s : Math.min(elapsed_s, secondsSince(decidedAt, now_ms));
+  const restarts = [decidedAt, operation.activity?.settledAt].filter((at) => at !== undefined);
+  return Math.min(elapsed_s, ...restarts.map((at) => secondsSince(at, now_ms)));
 }
 
 const HOUR_S = 3_600;

@@ -8,7 +8,14 @@ import type { RecordedPlacement } from '../engine/placement-history.ts';
 import { isWorker } from '../plan/capacity-calls.ts';
 import { getRegion, listUserRegions, type Placement } from '../plan/placement.ts';
 import { formatCommand } from '../plan/requests.ts';
-import { findExternalMove, type GuardFacts, getWriterRegion, isRefusedByGuard } from '../steps/guard.ts';
+import {
+  findExternalMove,
+  type GuardFacts,
+  getWriterRegion,
+  isRefusedByGuard,
+  PARTIAL_MOVE_GRACE_S,
+} from '../steps/guard.ts';
+import { findInterruption } from '../steps/interruption.ts';
 import { hasRecordsLeft } from '../steps/switch-traffic/moved.ts';
 
 type Workers = Pick<ApplicationConfig, 'services' | 'workers'>;
@@ -57,25 +64,29 @@ export function findWorkersToStop(facts: GuardFacts): ReturnType<typeof findDupl
 const isWholeMove = (facts: GuardFacts): boolean =>
   findExternalMove(facts)?.moved.length === (facts.placement.writer === undefined ? 1 : 2);
 
-/** People move the writer first and users some minutes later. Their move is one message. */
-const PARTIAL_MOVE_GRACE_MS = 6 * 60_000;
-
 /** Returns whether a move outside Muster is half done, and the watch has not seen it so for long. Pure. */
 export function mayMoveGoOn(facts: GuardFacts, recorded: RecordedPlacement | undefined, now_ms: number): boolean {
   if (recorded === undefined || findExternalMove(facts) === undefined || isWholeMove(facts)) return false;
   return (
-    now_ms - Date.parse(recorded.outage?.since ?? recorded.placement.at) < PARTIAL_MOVE_GRACE_MS ||
+    now_ms - Date.parse(recorded.outage?.since ?? recorded.placement.at) < PARTIAL_MOVE_GRACE_S * 1000 ||
     findExternalMove({ ...facts, placement: recorded.placement }) === undefined
   );
 }
 
-/** A move that runs decides. Otherwise workers belong to the writer, or without one to the users. */
+/** A move that runs decides, unless it was interrupted. Otherwise workers belong to the writer, or without one to the users. */
 function chooseWorkersRegion({ holder, placement, running }: GuardFacts): string | null | undefined {
-  if (running !== undefined && isMoving(running))
-    return running.abort === undefined ? getIntent(running).workers : null;
+  const moving = running !== undefined && isMoving(running) ? running : undefined;
+  const deciding = moving ?? holder;
+  const interruption = deciding && findInterruption(deciding, placement.at);
+  if (moving !== undefined && interruption === undefined)
+    return moving.abort === undefined ? getIntent(moving).workers : null;
   const writer = getWriterRegion(placement);
-  if (writer !== undefined) return writer;
   const [users, ...otherRegions] = listUserRegions(placement);
+  if (interruption !== undefined) {
+    if (moving !== undefined && interruption.sign === undefined) return null;
+    return writer === undefined && otherRegions.length === 0 ? users : writer;
+  }
+  if (writer !== undefined) return writer;
   const isUnsettled = otherRegions.length > 0 || (holder !== undefined && hasRecordsLeft(holder));
   return isUnsettled ? holder && getIntent(holder).workers : users;
 }

@@ -1,9 +1,11 @@
 import type { FailedAdjustment } from '../aws/changes.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasTrafficPropagated } from '../engine/fence/lift.ts';
+import { isFenceConfirmed } from '../engine/fence/observation.ts';
 import { hasReachedGoal } from '../engine/goal-state.ts';
 import { getIntent, hasMoved, isMoving, isReplacingWriter } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
+import { secondsSince } from '../engine/waiting.ts';
 import {
   canWrite,
   getRegion,
@@ -13,6 +15,8 @@ import {
   type Placement,
 } from '../plan/placement.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import { getLatestFenceVerdict } from './fence/verdict.ts';
+import { findInterruption } from './interruption.ts';
 import { hasRecordsLeft } from './switch-traffic/moved.ts';
 
 /** A change that no person has just approved, by what it can do to users. */
@@ -57,10 +61,10 @@ export const isRefusedByGuard = ({ why }: FailedAdjustment): boolean => GUARD_CO
 export function checkChange(change: GuardedChange, facts: GuardFacts): GuardRefusal | undefined {
   const { placement, running } = facts;
   const { kind, region } = change;
-  if (running !== undefined && conflictsWithOperation(change, running))
+  if (running !== undefined && conflictsWithOperation(change, running, placement))
     return { code: 'in-use', operation: running.id };
   if (kind === 'stop-worker') return undefined;
-  if (kind === 'fence') return checkFence(change.holder, region, placement);
+  if (kind === 'fence') return checkFence(change.holder, region, facts);
   // Where people have taken the application, Muster may still give back what it took away.
   const move = findExternalMove(facts);
   if (move !== undefined && (kind === 'lower-capacity' || region !== move.to)) {
@@ -79,9 +83,9 @@ export function checkChange(change: GuardedChange, facts: GuardFacts): GuardRefu
 }
 
 /** An operation that waits for people holds up only what would take its capacity away. */
-function conflictsWithOperation({ kind, region }: GuardedChange, running: Operation): boolean {
+function conflictsWithOperation({ kind, region }: GuardedChange, running: Operation, { at }: Placement): boolean {
   const isTarget = running.plan.to === region;
-  if (kind === 'stop-worker') return isTarget && isMoving(running);
+  if (kind === 'stop-worker') return isTarget && isMoving(running) && findInterruption(running, at)?.sign === undefined;
   if (kind === 'fence') return isTarget && running.steps.has('scale-out');
   return isMoving(running) || (isTarget && kind === 'lower-capacity');
 }
@@ -134,16 +138,46 @@ function checkStoppedInOtherRegion(
   return isFenced ? undefined : refuse('unobserved', `Muster cannot see whether it runs in ${otherRegion}`);
 }
 
-/** A fence may close a region that has users. It may close one that has the writer only while its move replaces that writer. */
-function checkFence(holder: Operation, region: string, { at, writer }: Placement): GuardRefusal | undefined {
+/**
+ * A fence may close a region that has users, because their writes would be lost. It may close one that has the writer only
+ * while its move replaces that writer.
+ */
+function checkFence(holder: Operation, region: string, facts: GuardFacts): GuardRefusal | undefined {
+  const { at, writer } = facts.placement;
   const { fenced } = getIntent(holder);
   if (fenced.region !== region || fenced.parts !== 'everything') {
     return refuse('users-there', `no one has approved a fence of ${region}`);
   }
-  if (writer === undefined || isReplacingWriter(holder, at)) return undefined;
+  if (writer?.known === true && writer.value.region === region && !isReplacingWriter(holder, at))
+    return refuse('writer-there', `the writer may be in ${region}`);
+  if (holder.ended === undefined && findInterruption(holder, at) !== undefined)
+    return refuse('unobserved', `Muster stood still, and people may have brought the application to ${region}`);
+  if (writer === undefined) return checkFenceWithoutDatabase(holder, region, facts);
   // A stale writer that wakes up takes writes that are lost. So a silent API does not hold up the fence of a finished move.
-  if (!writer.known) return hasReachedGoal(holder, 'promote-database') ? undefined : WRITER_UNKNOWN;
-  return writer.value.region === region ? refuse('writer-there', `the writer may be in ${region}`) : undefined;
+  return writer.known || isReplacingWriter(holder, at) || hasReachedGoal(holder, 'promote-database')
+    ? undefined
+    : WRITER_UNKNOWN;
+}
+
+/** People move the writer or start the capacity first, and users follow some minutes later. */
+export const PARTIAL_MOVE_GRACE_S = 6 * 60;
+
+/** Without a writer, only the users show that people have moved the application. */
+function checkFenceWithoutDatabase(
+  holder: Operation,
+  region: string,
+  { app, placement }: GuardFacts,
+): GuardRefusal | undefined {
+  if (holder.ended === undefined && !hasReachedGoal(holder, 'switch-traffic')) return undefined;
+  const refusal = canRouteAutomatically(holder, app, placement) ? undefined : checkUnused(region, placement);
+  const last = getLatestFenceVerdict(holder);
+  if (refusal !== undefined || last?.later !== true) return refusal;
+  // The reconciler records this refusal as its verdict, which starts the time.
+  const isWaiting =
+    last.atWork?.includes('moved') === true && secondsSince(last.at, Date.parse(placement.at)) < PARTIAL_MOVE_GRACE_S;
+  return isFenceConfirmed(last.fence) || isWaiting
+    ? refuse('moved', `${region} was started again outside Muster, and users may be on their way`)
+    : undefined;
 }
 
 /** What left the region where a finished move put it. */
@@ -167,9 +201,13 @@ export function findExternalMove({ app, holder, placement }: Omit<GuardFacts, 'r
   return moved.length === 0 ? undefined : { to, moved };
 }
 
-/** Returns whether users may be outside the intended region without anyone's doing: by a health check, or by a TTL. */
+/**
+ * Returns whether users may be outside the intended region without anyone's doing: by a health check, or by a TTL. After an
+ * interruption, people may have decided that they stay there.
+ */
 export function canRouteAutomatically(holder: Operation, app: ApplicationConfig, { at }: Placement): boolean {
   const { home, traffic } = app;
+  if (holder.ended !== undefined && findInterruption(holder, at) !== undefined) return false;
   if (!hasTrafficPropagated(holder, app, Date.parse(at))) return true;
   if (getIntent(holder).users !== home) return hasRecordsLeft(holder);
   return getTrafficRules(traffic).canFailOverAlone;

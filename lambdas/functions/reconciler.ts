@@ -13,6 +13,7 @@ import {
 import type { StreamCache } from '../engine/stream-cache.ts';
 import { addInstanceAfterMove, deleteAddedInstance } from '../reconciler/added-instance.ts';
 import { endBake, restoreHome, rollBackEnded } from '../reconciler/adjust.ts';
+import { checkInterruption } from '../reconciler/check-interruption.ts';
 import { cleanUpDrills } from '../reconciler/clean-drills.ts';
 import { isInFlight, recordInFlight } from '../reconciler/in-flight.ts';
 import { enforceFence } from '../reconciler/keep-fence.ts';
@@ -35,6 +36,7 @@ const DUTIES: readonly Duty[] = [
   reconcileLock,
   recordInFlight,
   recordUsers,
+  checkInterruption,
   enforceFence,
   restoreHome,
   retryPin,

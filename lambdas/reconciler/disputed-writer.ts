@@ -8,14 +8,17 @@ import { getDatabaseClient } from '../data/kinds.ts';
 
 const CALL_MS = 3_000;
 
+/** Returns whether users are home, and each region names itself as the writer. */
+export const isWriterDisputed = async (app: ApplicationConfig, placement: Placement): Promise<boolean> =>
+  listUserRegions(placement).join() === app.home && doBothClaimWriter(app, placement);
+
 /**
- * Returns whether users are home, and each region names itself as the writer. A standby that wakes up after
- * `force-home.sh` may do so for a while. A home that was left by force does too, but the standby then knows that it is
- * not in sync.
+ * Returns whether each region names itself as the writer. A standby that wakes up after `force-home.sh` may do so for a
+ * while. A home that was left by force does too, but the standby then knows that it is not in sync.
  */
-export async function isWriterDisputed(app: ApplicationConfig, placement: Placement): Promise<boolean> {
+export async function doBothClaimWriter(app: ApplicationConfig, placement: Placement): Promise<boolean> {
   const { home, standby } = app;
-  if (getWriterRegion(placement) !== standby || listUserRegions(placement).join() !== home) return false;
+  if (getWriterRegion(placement) !== standby) return false;
   const observeHomeFrom = async (region: string) => {
     const view = await tryCall(
       getDatabaseClient(app).observeMembers(region, getClientOptions(app, bestEffort(CALL_MS))),

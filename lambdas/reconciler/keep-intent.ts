@@ -11,7 +11,7 @@ import {
   findWorkersToStop,
   mayMoveGoOn,
 } from '../../core/reconciler/divergence.ts';
-import { type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
+import { checkChange, type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
 import { loadOperation } from '../engine/ledger.ts';
 import { readPlacement } from '../engine/placement-history.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -90,9 +90,12 @@ async function stopWorkers(
   guard: Guard,
 ): Promise<WorkersToStop | 'stopping'> {
   const toStop = findWorkersToStop(facts);
-  // A fence stops them itself.
-  if (toStop === undefined || findFenceHolder(history.recent)?.plan.from === toStop.region) return undefined;
+  if (toStop === undefined) return undefined;
   const { region, ...workers } = toStop;
+  const holder = findFenceHolder(history.recent);
+  // A fence stops them itself.
+  if (holder?.plan.from === region && checkChange({ kind: 'fence', region, holder }, facts) === undefined)
+    return undefined;
   const plan = { ...operation.plan, from: region };
   const scope: FenceScope = { plan, app: { ...history.app, ...workers }, parts: ['services', 'workers'] };
   const { changes } = decideFence(await observeFence(scope, deps.config, CALL_TIMEOUT_MS), scope);

@@ -2,6 +2,7 @@ import { afterAll, vi } from 'vitest';
 import { unknown } from '../../core/base/observed.ts';
 import { createStreamNames, type Stream } from '../../core/base/streams.ts';
 import { countExtensions, MAX_EXTENSIONS } from '../../core/engine/extension.ts';
+import { findGap } from '../../core/engine/folds/interruption.ts';
 import { createNextEvent, type LedgerRecord, type NewEvent, serializeEvent } from '../../core/engine/ledger.ts';
 import { foldOperation, getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import type { StepInput } from '../../core/engine/protocol.ts';
@@ -272,6 +273,13 @@ export async function play(day: Day) {
     sfn.clock.after(day.retry === undefined && day.isAskedLong !== true ? 30_000 : 5_000, everySecond);
   };
   everySecond();
+  // The reconciler writes as seldom as it may, because each event costs this test time.
+  const reconcile = (): void => {
+    if (findGap(operation(), new Date(now_ms() + 10_000).toISOString()) !== undefined)
+      put(names.op(ID), { type: 'reconciler-ran', by: 'muster:reconciler', data: {} });
+    sfn.clock.after(10_000, reconcile);
+  };
+  reconcile();
 
   const report = await sfn.settle(
     sfn.start(machineOf(from.plan.kind === 'failback' ? 'failback' : 'promote'), { operation: ID }, ID),

@@ -1,61 +1,73 @@
 import type { Plan } from '../../plan/plan.ts';
 import type { LedgerEvent } from '../ledger.ts';
-import { getStepRules, type StepId } from '../steps.ts';
-import type { OperationRequest } from './request.ts';
-import type { ApprovalRound } from './rounds.ts';
+import type { StepId } from '../steps.ts';
 import type { StepState } from './steps.ts';
 
-/** What an operation knows about times in which it should have run, and did not. */
-export interface Activity {
-  readonly lastEventAt: string;
-  /** The length of an interruption after which no person has chosen to go on yet. */
-  readonly interrupted_s?: number | undefined;
+declare module '../ledger.ts' {
+  interface EventData {
+    /** Written while nothing else is, so that a gap in the stream means that Muster did not run. */
+    'reconciler-ran': Readonly<Record<string, never>>;
+    /** What the reconciler found after a gap. `sign` says why the application may be home, and is null if it is not. */
+    'interruption-checked': { readonly observedAt: string; readonly sign: string | null };
+  }
 }
 
-/** A step that waits records what it sees far more often (`progressInterval_s`, `minInvocationInterval_s`). */
-export const MIN_INTERRUPTION_S = 30 * 60;
-/** Both of those intervals grow with the age of the operation, and together stay below this share of it. */
-const SHARE_OF_AGE = 1 / 12;
+/** A time in which Muster did not run. Its region may have been lost, and people may have brought the application home. */
+export interface Interruption {
+  readonly length_s: number;
+  /** The first event after it. Left out if there is none yet. */
+  readonly endedAt?: string;
+  /** Why the application may be home. Left out until the reconciler has found that. */
+  readonly sign?: string;
+}
 
-/** The parts of an operation that show whether it should be running. */
+export interface Activity {
+  readonly lastEventAt: string;
+  /** Until the reconciler has ruled out that the application is home, or people have chosen to go on. */
+  readonly interruption?: Interruption | undefined;
+  /** When the last interruption was settled. The time before is no step's own. */
+  readonly settledAt?: string | undefined;
+}
+
 interface State {
   readonly activity?: Activity;
-  readonly ended: object | undefined;
+  readonly inFlight: number;
   readonly plan: Plan;
-  readonly request: OperationRequest;
-  readonly rounds: readonly ApprovalRound[];
   readonly steps: ReadonlyMap<StepId, StepState>;
 }
 
-/**
- * Returns for how many seconds a promote stood still although it waited for no person, or undefined if it never did.
- * Muster's region may have been lost then, and people may have brought the application home. A failback needs no such
- * care, because it has the same goal as they. Before its end, `preflight` observes everything again. Pure.
- */
-export function findInterruption_s(state: State, now: string): number | undefined {
-  const { activity, ended, plan, request, steps } = state;
-  if (activity === undefined || ended !== undefined || plan.kind !== 'promote') return undefined;
-  if (activity.interrupted_s !== undefined) return activity.interrupted_s;
-  if (steps.get('preflight')?.status !== 'done') return undefined;
-  const silence_s = (Date.parse(now) - Date.parse(activity.lastEventAt)) / 1000;
-  if (silence_s < MIN_INTERRUPTION_S || isAwaitingPeople(state)) return undefined;
-  const age_s = (Date.parse(now) - Date.parse(request.draftedAt)) / 1000;
-  return silence_s >= age_s * SHARE_OF_AGE ? silence_s : undefined;
+/** The reconciler runs every minute, and one run may be late. */
+const GRACE_S = 105;
+
+/** Returns after how long a silence the reconciler writes. Each event redraws a message, and all share Slack's rate. */
+export const getHeartbeat_s = ({ inFlight }: Pick<State, 'inFlight'>): number => Math.max(45, 5 * inFlight);
+
+const getSecondsBetween = (from: string, to: string): number => (Date.parse(to) - Date.parse(from)) / 1000;
+
+/** A failback has the same goal as people who force an application home. Before its end, `preflight` observes everything. */
+export const isInterruptible = ({ plan, steps }: Pick<State, 'plan' | 'steps'>): boolean =>
+  plan.kind === 'promote' && steps.get('preflight')?.status === 'done';
+
+/** Returns the gap in the stream that is not settled, or undefined if there is none. Pure. */
+export function findGap(state: State, now: string): Interruption | undefined {
+  const { activity } = state;
+  if (activity === undefined || !isInterruptible(state)) return undefined;
+  const length_s = getSecondsBetween(activity.lastEventAt, now);
+  return activity.interruption ?? (length_s > getHeartbeat_s(state) + GRACE_S ? { length_s } : undefined);
 }
 
-function isAwaitingPeople({ rounds, steps }: State): boolean {
-  if (rounds.at(-1)?.decision === undefined) return true;
-  const statuses = [...steps.values()].flatMap(({ step, status }) =>
-    getStepRules(step).runsWithoutApproval ? [] : [status],
-  );
-  return statuses.includes('paused') && !statuses.includes('running');
-}
-
-/** `state` is the operation before the event. Only Retry on the pause that names the interruption ends it. */
+/** `state` is the operation before the event. Once the application may be home, only Retry on that pause settles it. */
 export function foldActivity(event: LedgerEvent, state: State): Activity {
-  const pause = event.type === 'step-resumed' ? state.steps.get(event.data.step)?.pause : undefined;
-  return {
-    lastEventAt: event.at,
-    interrupted_s: pause?.isAfterInterruption ? undefined : findInterruption_s(state, event.at),
-  };
+  const { at } = event;
+  const gap = findGap(state, at);
+  const unchanged = { ...state.activity, lastEventAt: at };
+  if (gap === undefined) return unchanged;
+  const settled = { lastEventAt: at, settledAt: at };
+  if (event.type === 'step-resumed' && state.steps.get(event.data.step)?.pause?.isAfterInterruption) return settled;
+  const interruption = { endedAt: at, ...gap };
+  // A function that was frozen with its region may record what it saw before.
+  const isCheck = event.type === 'interruption-checked' && getSecondsBetween(event.data.observedAt, at) < GRACE_S;
+  if (!isCheck || gap.sign !== undefined) return { ...unchanged, interruption };
+  const { sign } = event.data;
+  return sign === null ? settled : { ...unchanged, interruption: { ...interruption, sign } };
 }

@@ -1,6 +1,5 @@
 import type { Act } from '../../../core/aws/acts.ts';
 import { assertNever } from '../../../core/base/refusals.ts';
-import { MIN_INTERRUPTION_S } from '../../../core/engine/folds/interruption.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import { isOutageLimitExceeded } from '../../../core/engine/outage-limit.ts';
@@ -10,8 +9,8 @@ import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { type Attempt, createStepContext, findAccessBlocker, giveUp } from './attempt.ts';
-import { appendUnlessEnded, finishStep, repeatIn, requireOperation, STOP } from './entries.ts';
-import { pauseIfInterrupted } from './interruption.ts';
+import { appendUnlessEnded, finishStep, repeatIn, STOP } from './entries.ts';
+import { findStepInterruption, holdInterruptedStep } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { withdrawIneffectiveCall, withdrawNoReturn } from './no-return.ts';
 import { observeAndDecide, type StepEvaluation } from './observe.ts';
@@ -42,8 +41,6 @@ export async function evaluateStep<Observation, Action, Data>(
   if (configured === undefined) throw new Error(`muster.yaml no longer has the application ${operation.application}`);
   // The plan that people approved used the same rule.
   const description = step.definition.describe(operation.plan, configured);
-  const interruption = description.applies ? await pauseIfInterrupted(attempt) : undefined;
-  if (interruption !== undefined) return interruption;
   // The start is written in parallel with the first observation. The step does not act on that before the start is in
   // the ledger. Parallel steps append in turn while users wait, so an idle one writes it only to name the old region.
   const needsStart = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
@@ -53,7 +50,9 @@ export async function evaluateStep<Observation, Action, Data>(
     return finishStep(deps, operation, id, 'not-needed', description.why);
   }
   const context = createStepContext(attempt, configured);
-  if (operation.lostRegion !== undefined) await startRecorded;
+  const interruption = findStepInterruption(attempt);
+  if (interruption !== undefined || operation.lostRegion !== undefined) await startRecorded;
+  if (interruption !== undefined) return holdInterruptedStep(attempt, interruption);
   const reaction = await reactToLostRegion(attempt, context);
   if (reaction !== undefined) return reaction;
   let evaluation: StepEvaluation<Observation, Action, Data>;
@@ -65,7 +64,6 @@ export async function evaluateStep<Observation, Action, Data>(
     const { text } = toCallFailure(error);
     const why = findReasonToGiveUp(attempt, context, () => `still not seen after ${formatElapsed(context)}: ${text}`);
     if (why !== undefined) return giveUp(attempt, why);
-    await recordProgressIfSilent(attempt, context, text);
     return repeatIn(nextPoll_s(context));
   }
   return applyDecision(attempt, context, evaluation);
@@ -104,12 +102,7 @@ async function applyDecision<Observation, Action, Data>(
         const actsText = decision.changes.map(({ act }) => formatAct(act)).join('; ');
         return giveUp(attempt, `not finished after ${formatElapsed(context)} of trying: ${actsText}`);
       }
-      const result = await performChanges(step, deps, context, decision.changes, (why, options) =>
-        giveUp(attempt, why, options),
-      );
-      if (isRepeat && result.status === 'again')
-        await recordProgressIfSilent(attempt, context, 'AWS has not carried out the change yet');
-      return result;
+      return performChanges(step, deps, context, decision.changes, (why, options) => giveUp(attempt, why, options));
     }
     default:
       return assertNever(decision);
@@ -188,19 +181,6 @@ async function recordProgress<Observation, Action, Data>(
   if (secondsSince(since, now_ms) < interval_s) return false;
   await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data: { step: id, says } });
   return true;
-}
-
-/** A step that only fails or repeats its calls writes nothing else, which would look like an interruption. */
-async function recordProgressIfSilent<Observation, Action, Data>(
-  attempt: Attempt<Observation, Action, Data>,
-  context: StepContext,
-  says: string,
-): Promise<void> {
-  const { deps, operation, now_ms } = attempt;
-  if (secondsSince(operation.activity?.lastEventAt, now_ms) < MIN_INTERRUPTION_S / 2) return;
-  // This attempt may have written an event itself.
-  if ((await requireOperation(deps, operation.id)).size === operation.size)
-    await recordProgress(attempt, context, says);
 }
 
 /** Records that AWS accepted an act and gave it up. It then no longer prevents an abort. */

@@ -1,24 +1,39 @@
-import { findInterruption_s } from '../../../core/engine/folds/interruption.ts';
+import { findGap, type Interruption } from '../../../core/engine/folds/interruption.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
+import { secondsSince } from '../../../core/engine/waiting.ts';
 import { formatReverseCommand } from '../../../core/plan/requests.ts';
 import type { Attempt } from './attempt.ts';
-import { pauseStep, toIsoTime } from './entries.ts';
+import { appendUnlessEnded, pauseStep, repeatIn, toIsoTime } from './entries.ts';
 
-/**
- * Pauses a step of a promote that stood still for long. People decide, because a region that wakes up may still name
- * itself as the writer. Returns undefined if the step may run.
- */
-export async function pauseIfInterrupted<Observation, Action, Data>({
-  step: { definition },
-  deps,
+/** The reconciler has had two runs by then. */
+const MAX_WAIT_S = 150;
+
+export const findStepInterruption = <Observation, Action, Data>({
+  step,
   operation,
   now_ms,
-}: Attempt<Observation, Action, Data>): Promise<StepResult | undefined> {
-  const interrupted_s = definition.runsWithoutApproval ? undefined : findInterruption_s(operation, toIsoTime(now_ms));
-  if (interrupted_s === undefined) return undefined;
+}: Attempt<Observation, Action, Data>): Interruption | undefined =>
+  step.definition.runsWithoutApproval ? undefined : findGap(operation, toIsoTime(now_ms));
+
+/**
+ * Holds a step of a promote that Muster has lost sight of, until the reconciler has observed where the application is.
+ * People are asked if it may be home, or if the reconciler does not tell.
+ */
+export async function holdInterruptedStep<Observation, Action, Data>(
+  { step, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
+  { length_s, endedAt, sign }: Interruption,
+): Promise<StepResult> {
+  const { id } = step.definition;
   const { application, noReturn, plan } = operation;
+  const stoodStill = `Muster stood still for ${formatDuration(60 * Math.round(length_s / 60))}`;
+  if (endedAt === undefined) {
+    const data = { step: id, says: `${stoodStill}, and checks where ${application} is` };
+    await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data });
+  }
+  if (sign === undefined && secondsSince(endedAt, now_ms) < MAX_WAIT_S) return repeatIn(5);
+  const finding = sign ?? `cannot see where ${application} is`;
   const wayOut = noReturn === undefined ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
-  const why = `Muster stood still for ${formatDuration(60 * Math.round(interrupted_s / 60))}, so ${plan.to} may have been lost. If people have brought ${application} back to ${plan.from} meanwhile, such as with force-home.sh, ${wayOut}. If no one has, Retry continues the move to ${plan.to}`;
-  return pauseStep(deps, operation, definition.id, why, now_ms, { isAfterInterruption: true });
+  const why = `${stoodStill}, and ${finding}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${wayOut}. If no one has, Retry continues the move to ${plan.to}`;
+  return pauseStep(deps, operation, id, why, now_ms, { isAfterInterruption: true });
 }

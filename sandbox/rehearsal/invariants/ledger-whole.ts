@@ -46,6 +46,8 @@ const KIND_OF: Readonly<Record<EventType, StreamKind>> = {
   'region-observed': 'op',
   'home-restored': 'op',
   'operations-counted': 'op',
+  'reconciler-ran': 'op',
+  'interruption-checked': 'op',
   'application-locked': 'op',
   vote: 'vote',
   'no-return': 'abort',

@@ -18,6 +18,8 @@ const AFTER_END = [
   'home-restored',
   'intent-blocked',
   'intent-met',
+  'reconciler-ran',
+  'interruption-checked',
   'operation-undone',
   'side-scaled-in',
   'rescue-observed',

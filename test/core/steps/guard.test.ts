@@ -5,7 +5,7 @@ import { checkChange, findExternalMove, type GuardedChange, isRefusedByGuard } f
 import { approvals, approvedBy, end, noReturn, operationWith, promoted } from '../../lambdas/reconciler/operations.ts';
 import { acted, ended } from '../../lambdas/steps/fixture.ts';
 import { notAdjusted, PUT_FLAG } from '../acts.ts';
-import { approvedOperation, HOME, planned, STANDBY, timed } from '../fixture.ts';
+import { approvedOperation, HOME, later, planned, STANDBY, timed } from '../fixture.ts';
 import { AT_HOME, AWAY, placed, type Where, WORKING, withWorkers } from '../placed.ts';
 
 const app = withWorkers();
@@ -110,7 +110,39 @@ describe('a fence', () => {
   });
   test('closes a region that has users, because they would write to a stale database', () => {
     expect(fence(forced, { writer: STANDBY, users: [HOME] })).toBe('allowed');
-    expect(fence(cut, { writer: 'none', users: [HOME] })).toBe('allowed');
+  });
+  describe('without a database', () => {
+    const away: Where = { writer: 'none', users: [STANDBY] };
+    const home: Where = { writer: 'none', users: [HOME] };
+    const withVerdict = (state: 'fenced' | 'unknown', atWork: string[], seconds: number): Operation => ({
+      ...forced,
+      home: { ...forced.home, fence: { fence: state, detail: '', atWork, at: later(seconds) } },
+    });
+    const awake = withVerdict('unknown', ['web:6'], 4_940);
+    test('spares a region where users may be, once its move has ended', () => {
+      const places = [away, home, { ...home, users: [HOME, STANDBY] }, { ...home, users: 'unknown' } as const];
+      expect(places.map((where) => fence(awake, where))).toEqual([
+        'allowed',
+        'users-there',
+        'users-there',
+        'unobserved',
+      ]);
+      expect([fence(runs, home), fence(cut, home)]).toEqual(['allowed', 'users-there']);
+    });
+    test('closes it under users whom record sets still lead there, unless Muster stood still', () => {
+      const left = ended('switch-traffic', 100, 'adopted', { pinned: false, recordsLeft: true });
+      const ran = operationWith([...approvedBy(60), ended('preflight', 62), left, end('succeeded', 120)], approvals);
+      const holder: Operation = { ...ran, plan: { ...ran.plan, database: { method: 'none' } } };
+      const watched = { ...holder, activity: { lastEventAt: later(4_950) } };
+      expect([fence(watched, home), fence(holder, home)]).toEqual(['allowed', 'users-there']);
+    });
+    test('gives users 6 minutes to follow people who have opened it', () => {
+      const holders = [
+        withVerdict('fenced', [], 500),
+        ...[4_700, 4_600].map((at) => withVerdict('unknown', ['moved'], at)),
+      ];
+      expect(holders.map((holder) => fence(holder, away))).toEqual(['moved', 'moved', 'allowed']);
+    });
   });
   test('closes the writer’s region only while its own move runs', () => {
     expect([fence(runs, AT_HOME), fence(cut, AT_HOME), fence(forced, AT_HOME)]).toEqual([
@@ -124,7 +156,7 @@ describe('a fence', () => {
     const interrupted = operationWith([...approvedBy(60), ended('preflight', 62), noReturn(80)], approvals);
     const waitsLong = operationWith([...approvedBy(60), noReturn(80), ended('promote-database', 200)], approvals);
     expect([fence(interrupted, AT_HOME), fence(waitsLong, AT_HOME)]).toEqual(['writer-there', 'writer-there']);
-    expect([fence(interrupted, AWAY), fence(waitsLong, AWAY)]).toEqual(['allowed', 'allowed']);
+    expect([fence(interrupted, AWAY), fence(waitsLong, AWAY)]).toEqual(['unobserved', 'allowed']);
   });
   test('needs no answer of RDS once the writer was seen to move', () => {
     const silent = { ...AWAY, writer: 'unknown' };

@@ -147,7 +147,9 @@ describe('the fence of home', () => {
       expect(await first([home])).toBe('fence-lifted');
       expect(await first([home, away])).toBe('fence-acting');
       expect(await first([away, home])).toBe('fence-acting');
-      expect(await first([{ ...home, users: 'unknown' }])).toBe('fence-acting');
+    });
+    test('is neither lifted nor enforced while users may be at home', async () => {
+      expect(await first([{ ...home, users: 'unknown' }])).toBe('fence-observed');
     });
     test('stands if only record sets that Muster could not move yet took them there', async () => {
       expect(await first([home], { recordsLeft: true })).toBe('fence-acting');

@@ -72,8 +72,18 @@ describe('a worker that runs twice', () => {
     expect(await minute({ ...AWAY, standby: WORKING, home: { nightly: true } })).toEqual([`${HOME} nightly`]);
   });
   test('is stopped in the region that a running move leaves, though the writer is still there', async () => {
-    const { minute } = await stage([...approvedBy(60), ended('preflight', 62)]);
+    const { minute } = await stage([...approvedBy(60), ended('preflight', 4_990)]);
     expect(await minute(twice(AT_HOME))).toEqual([`${HOME} nightly`, `${HOME} orders`]);
+  });
+  test('is left alone after an interruption, and follows the writer once that was found at home', async () => {
+    const interrupted = [...approvedBy(60), ended('preflight', 62)];
+    const data = { observedAt: later(4_980), sign: `the writer is in ${HOME}` };
+    const checked = timed({ type: 'interruption-checked', by: 'muster:reconciler', data }, 4_990);
+    expect(await (await stage(interrupted)).minute(twice(AT_HOME))).toEqual([]);
+    expect(await (await stage([...interrupted, checked])).minute(twice(AT_HOME))).toEqual([
+      `${STANDBY} nightly`,
+      `${STANDBY} orders`,
+    ]);
   });
 });
 

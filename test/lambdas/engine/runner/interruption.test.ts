@@ -17,15 +17,33 @@ const paused = (seconds: number, cause: object = {}) =>
 const retried = (seconds: number) =>
   timed({ type: 'step-resumed', by: 'bo', data: { step, choice: 'retry', by: 'bo' } }, seconds);
 
+const ran = (seconds: number) => timed({ type: 'reconciler-ran', by: 'muster:reconciler', data: {} }, seconds);
+const checked = (seconds: number, sign: string | null, observed = seconds - 5) =>
+  timed(
+    { type: 'interruption-checked', by: 'muster:reconciler', data: { observedAt: later(observed), sign } },
+    seconds,
+  );
+const everyMinute = (from: number) => Array.from({ length: (1_000 - from) / 60 }, (_, nth) => ran(from + 60 * nth));
+const HOME = 'the writer is in us-east-1';
+
 test.each([
-  ['nothing was recorded for hours', [looked(100)], true],
-  ['another event came first after the gap', [looked(100), looked(9_990)], true],
-  ['people retried a pause that did not name the gap', [looked(100), paused(9_900), retried(9_990)], true],
-  ['people retried its own pause', [looked(100), paused(9_900, { isAfterInterruption: true }), retried(9_990)], false],
-  ['people slept through a pause', [looked(100), paused(110), retried(9_990)], false],
-  ['the step has waited for hours', Array.from({ length: 10 }, (_, index) => looked(1_000 * (index + 1))), false],
-])('only an interruption holds a step: %s', async (_, events, isHeld) => {
-  const { world } = ledgerWith([ended('preflight', 62), ...events], 10_000);
+  ['nothing was recorded for 3 minutes', [...everyMinute(100).slice(0, -2)], 'waits'],
+  ['another event came first after the gap', [looked(100), looked(990)], 'waits'],
+  ['people retried a pause that the gap fell into', [paused(100), retried(990)], 'waits'],
+  ['the check is from before the gap', [looked(100), checked(990, null, 110)], 'waits'],
+  ['the reconciler does not tell', [looked(100), ...everyMinute(820)], 'asks'],
+  ['the application may be home', [looked(100), checked(990, HOME)], 'asks'],
+  ['it was home, and a later check differs', [looked(100), checked(930, HOME), checked(990, null)], 'asks'],
+  ['it is home while the step asks something else', [paused(100), checked(990, HOME)], 'asks'],
+  ['the application is not home', [looked(100), checked(990, null)], 'runs'],
+  [
+    'people retried its own pause',
+    [checked(900, HOME), paused(910, { isAfterInterruption: true }), retried(990)],
+    'runs',
+  ],
+  ['people slept through a pause', [paused(90), ...everyMinute(100), retried(990)], 'runs'],
+])('after a gap, a step goes by the reconciler’s check: %s', async (_, events, expected) => {
+  const { world } = ledgerWith([ended('preflight', 62), ...events], 1_000);
   let hasObserved = false;
   const waiting: Step<null, never> = {
     definition,
@@ -40,5 +58,5 @@ test.each([
   };
   await runStep(waiting, { operation: ID, step }, world);
   const { pause } = (await requireOperation(world, ID)).steps.get(step) ?? {};
-  expect([hasObserved, pause?.isAfterInterruption === true]).toEqual([!isHeld, isHeld]);
+  expect([hasObserved, pause?.isAfterInterruption === true]).toEqual([expected === 'runs', expected === 'asks']);
 });

@@ -1,0 +1,50 @@
+import { getHeartbeat_s } from '../../core/engine/folds/interruption.ts';
+import { findIntentHolder } from '../../core/engine/intent.ts';
+import type { NewEvent } from '../../core/engine/ledger.ts';
+import type { Operation } from '../../core/engine/operation.ts';
+import { secondsSince } from '../../core/engine/waiting.ts';
+import { isWorkDue } from '../../core/engine/work-due.ts';
+import type { Placement } from '../../core/plan/placement.ts';
+import { findSignOfHome } from '../../core/reconciler/sign-of-home.ts';
+import { canUndoMoveHome, findInterruption } from '../../core/steps/interruption.ts';
+import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
+import type { Guard } from '../steps/guard.ts';
+import { doBothClaimWriter } from './disputed-writer.ts';
+
+const by = 'muster:reconciler';
+
+/**
+ * Keeps the stream of a promote free of gaps while Muster runs. After a gap it records whether people may have brought the
+ * application home. The steps wait for that (lambdas/engine/runner/interruption.ts).
+ */
+export async function checkInterruption(
+  history: ApplicationHistory,
+  { ledger, now_ms }: ReconcilerDependencies,
+  guard: Guard,
+): Promise<void> {
+  const candidates = new Set([history.recent[0], findIntentHolder(history.recent)]);
+  for (const operation of candidates) {
+    if (operation === undefined || !canUndoMoveHome(operation)) continue;
+    const interruption = findInterruption(operation, new Date(now_ms).toISOString());
+    if (interruption?.sign !== undefined) continue;
+    if (operation.ended !== undefined && !isWorkDue(Date.parse(operation.ended.at), undefined, now_ms)) continue;
+    const check = interruption && (await observeInterrupted(operation, history, guard));
+    const isSilent = secondsSince(operation.activity?.lastEventAt, now_ms) >= getHeartbeat_s(operation);
+    const event = check ?? (isSilent ? ({ type: 'reconciler-ran', by, data: {} } as const) : undefined);
+    if (event !== undefined) await ledger.append(ledger.op(operation.id), () => event);
+  }
+}
+
+/** Returns undefined unless two observations agree. */
+async function observeInterrupted(
+  operation: Operation,
+  { app }: ApplicationHistory,
+  guard: Guard,
+): Promise<NewEvent | undefined> {
+  const findSign = async (placement: Placement) =>
+    findSignOfHome(operation, placement, await doBothClaimWriter(app, placement));
+  const first = await guard.observe();
+  const sign = await findSign(first);
+  if (sign === undefined || sign !== (await findSign(await guard.observeAgain()))) return undefined;
+  return { type: 'interruption-checked', by, data: { observedAt: first.at, sign } };
+}

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { findSignOfHome } from '../../../core/reconciler/sign-of-home.ts';
+import { approvals, approvedBy, operationWith } from '../../lambdas/reconciler/operations.ts';
+import { ended } from '../../lambdas/steps/fixture.ts';
+import { HOME, STANDBY } from '../fixture.ts';
+import { AT_HOME, AWAY, placed, type Where } from '../placed.ts';
+
+const early = operationWith(approvedBy(60), approvals);
+const routed = operationWith([...approvedBy(60), ended('switch-traffic', 300)], approvals);
+
+test.each<[Where, string | null | undefined]>([
+  [AWAY, null],
+  [{ ...AT_HOME, home: 'lost' }, null],
+  [{ ...AWAY, writer: HOME }, `the writer is in ${HOME}`],
+  [{ ...AWAY, writer: null }, undefined],
+  [{ ...AWAY, writer: 'unknown' }, undefined],
+  [{ ...AWAY, home: 'apis-silent' }, undefined],
+  [{ writer: 'none', users: [STANDBY] }, null],
+  [{ writer: 'none', users: [HOME] }, `DNS sends users to ${HOME}`],
+  [{ writer: 'none', users: [HOME, STANDBY] }, undefined],
+  [{ writer: 'none', users: 'unknown' }, undefined],
+])('after users were moved, %j shows: %s', (where, sign) => {
+  expect(findSignOfHome(routed, placed(where), false)).toBe(sign);
+});
+
+test('a standby that names itself as the writer proves nothing against home', () => {
+  expect(findSignOfHome(routed, placed(AWAY), true)).toBe(`${HOME} names itself as the writer`);
+});
+
+test('without a database, a home that answers counts until users were moved', () => {
+  expect(findSignOfHome(early, placed({ writer: 'none', users: [STANDBY] }), false)).toBe(`${HOME} answers`);
+});
