@@ -2,8 +2,9 @@ import { listPermittedInstances } from '../../core/aws/aurora-instances.ts';
 import { STALE_SNAPSHOT_PREFIX, snapshotPattern } from '../../core/aws/snapshots.ts';
 import type { Aurora, AuroraApp } from '../../core/data/aurora-global/config.ts';
 import { arn } from '../deployment-target.ts';
-import { allowDatabaseKeys, clusterArns, globalClusterArns } from './aurora-global.ts';
+import { clusterArns, globalClusterArns } from './aurora-global.ts';
 import { allowRunBuilds } from './builds.ts';
+import { allowDatabaseKeys } from './database-keys.ts';
 import { type Grant, grantIfAny, unique } from './grant.ts';
 
 /**

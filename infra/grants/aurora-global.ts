@@ -1,8 +1,8 @@
 import { RESCUE_COPY_PREFIX, RESCUE_SNAPSHOT_PREFIX, snapshotPattern } from '../../core/aws/snapshots.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { AuroraApp } from '../../core/data/aurora-global/config.ts';
-import type { Regions } from '../../core/data/database-rules.ts';
 import { arn } from '../deployment-target.ts';
+import { allowDatabaseKeys } from './database-keys.ts';
 import { type Grant, grantIfAny, unique } from './grant.ts';
 
 type Apps = readonly AuroraApp[];
@@ -58,21 +58,6 @@ export function allowKeepSnapshots(apps: Apps, sides: readonly Side[]): readonly
     }),
     ...allowDatabaseKeys(apps, sides),
   ];
-}
-
-/**
- * RDS uses a customer key with the caller's rights, to create a cluster and to copy a snapshot (Aurora User Guide, "AWS
- * KMS key management").
- */
-export function allowDatabaseKeys(apps: readonly Regions[], sides: readonly Side[]): readonly Grant[] {
-  const regions = unique(apps.flatMap((app) => sides.map((side) => app[side])));
-  return grantIfAny({
-    sid: 'UseKeys',
-    actions: ['kms:CreateGrant', 'kms:DescribeKey'],
-    resources: regions.map((region) => arn('kms', region, 'key/*')),
-    conditions: { StringEquals: { 'kms:ViaService': regions.map((region) => `rds.${region}.amazonaws.com`) } },
-    pattern: 'muster.yaml does not name the database’s key; it is used through RDS alone',
-  });
 }
 
 export function allowListClusters(apps: Apps): readonly Grant[] {

@@ -3,8 +3,8 @@ import { SIDES, type Side } from '../../core/base/side.ts';
 import type { ReplicaApp } from '../../core/data/rds-replica/config.ts';
 import { SUCCESSOR_TAG } from '../../core/data/rds-replica/instance.ts';
 import { arn } from '../deployment-target.ts';
-import { allowDatabaseKeys } from './aurora-global.ts';
 import { allowRunBuilds } from './builds.ts';
+import { allowDatabaseKeys } from './database-keys.ts';
 import { type Grant, unique } from './grant.ts';
 
 type Apps = readonly ReplicaApp[];

@@ -2,10 +2,11 @@ import { CreateDBInstanceCommand, DeleteDBInstanceCommand } from '@aws-sdk/clien
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
 import type { Aurora } from '../../../core/data/aurora-global/config.ts';
 import type { Regions } from '../../../core/data/database-rules.ts';
+import { getRdsClient } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import type { AddedInstanceClient } from '../database-client.ts';
-import { databaseClient, getRdsClient } from './database.ts';
+import { databaseClient } from './database.ts';
 
 export function createAddedInstanceClient(
   database: Aurora,

@@ -7,7 +7,7 @@ import {
   DescribeGlobalClustersCommand,
   FailoverGlobalClusterCommand,
   type GlobalCluster,
-  RDSClient,
+  type RDSClient,
   RemoveFromGlobalClusterCommand,
   SwitchoverGlobalClusterCommand,
 } from '@aws-sdk/client-rds';
@@ -20,9 +20,10 @@ import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { NO_GLOBAL_CLUSTER } from '../../../core/data/database-state.ts';
 import { type DataPoint, MAX_METRICS_PER_CALL, type MetricSelector, readNewestPoints } from '../../aws/data-point.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
+import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
+import type { ClientOptions } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
-import { type Failure, toCallFailure, toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
+import { type Failure, toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
 import type { CallCache } from '../database-client.ts';
 
 /** Aurora Global Database, seen and changed through one region's endpoint. */
@@ -35,10 +36,6 @@ export interface RegionClient {
 }
 
 export type RegionReader = Omit<RegionClient, 'promote'>;
-
-export const getRdsClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new RDSClient(createClientConfig(region, clientOptions)),
-);
 
 const NO_CACHE: CallCache = { call: (_, call) => call() };
 
@@ -118,14 +115,6 @@ export function toGlobalObservation(described: GlobalCluster): Membership {
     })),
   };
 }
-
-/** Returns undefined if RDS refuses the call because there is no such resource. Any other failure is thrown. */
-export const ignoreNotFound = <T>(resource: string, call: Promise<T>): Promise<T | undefined> =>
-  call.catch((error: unknown) => {
-    const failure = toCallFailure(error);
-    if (failure.kind === 'refused' && failure.code.startsWith(`${resource}NotFound`)) return undefined;
-    throw error;
-  });
 
 /** No real account has `maxPages` pages of databases. */
 export async function readAllPages<Page extends { readonly Marker?: string | undefined }>(

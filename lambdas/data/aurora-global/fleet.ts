@@ -4,11 +4,11 @@ import {
   DescribeGlobalClustersCommand,
 } from '@aws-sdk/client-rds';
 import { getMetricsClient } from '../../aws/metric-data.ts';
+import { getRdsClient } from '../../aws/rds.ts';
 import { batchCalls } from '../../base/batch-calls.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import type { Batches } from '../database-client.ts';
 import {
-  getRdsClient,
   MAX_LAGS_PER_CALL,
   type RegionReader,
   readAllPages,

@@ -1,9 +1,10 @@
 import type { ConnectionSamples } from '../../../core/data/shape.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
+import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
 import { readSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import type { ClusterDetails } from '../database-client.ts';
-import { describeCluster, getRdsClient, ignoreNotFound, toClusterObservation } from './database.ts';
+import { describeCluster, toClusterObservation } from './database.ts';
 import { toDatabaseShape } from './shape.ts';
 
 /** Returns undefined if there is none by that name. */

@@ -14,7 +14,6 @@ import {
 import type { Act } from '../../../core/aws/acts.ts';
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../../core/aws/aurora-instances.ts';
 import type { Aurora } from '../../../core/data/aurora-global/config.ts';
-import { findRecreateBlocker } from '../../../core/data/aurora-global/region-capabilities.ts';
 import type { Regions } from '../../../core/data/database-rules.ts';
 import {
   findMember,
@@ -23,8 +22,11 @@ import {
   NO_GLOBAL_CLUSTER,
 } from '../../../core/data/database-state.ts';
 import { isFailedStatus, parseClusterName } from '../../../core/data/rebuild.ts';
+import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
 import { type DatabaseShape, omitDefaultGroups } from '../../../core/data/shape.ts';
+import { getRdsClient } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
+import { readRegionCapabilities } from '../capabilities.ts';
 import type {
   ActiveDatabase,
   ClusterDetails,
@@ -32,8 +34,8 @@ import type {
   RebuildClient,
   RebuildProgress,
 } from '../database-client.ts';
-import { readRegionCapabilities } from './capabilities.ts';
-import { databaseClient, getRdsClient } from './database.ts';
+import { readSnapshotKeyState } from '../snapshots.ts';
+import { databaseClient } from './database.ts';
 import { describeClusterDetails, readConnectionCounts } from './home-database.ts';
 import { snapshotClient } from './snapshots.ts';
 
@@ -46,8 +48,7 @@ export function createAuroraRebuild(database: Aurora, app: Regions, clientOption
     observeWriter: () => databaseClient(app.standby, clientOptions).cluster(database.standby),
     observeClients: (now_ms) => readConnectionCounts(app.home, clientOptions, name, now_ms),
     observeSnapshot: snapshots.find,
-    observeKey: async (snapshot) =>
-      snapshot?.encrypted === true && snapshot.key !== undefined ? snapshots.keyState(snapshot.key) : undefined,
+    observeKey: (snapshot) => readSnapshotKeyState(app.home, clientOptions, snapshot),
     takeSnapshot: (id, operation) => snapshots.create(name, id, operation),
     findObstacle: async ({ instances, shape }, version, deployed) => {
       if (deployed?.kind === 'aurora-global') {

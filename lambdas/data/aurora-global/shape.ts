@@ -1,6 +1,7 @@
-import type { CreateDBClusterMessage, CreateDBInstanceMessage, DBCluster, DBInstance, Tag } from '@aws-sdk/client-rds';
+import type { CreateDBClusterMessage, CreateDBInstanceMessage, DBCluster, DBInstance } from '@aws-sdk/client-rds';
 import { isAutoscaledReplica } from '../../../core/aws/aurora-instances.ts';
 import type { DatabaseShape } from '../../../core/data/shape.ts';
+import { listSecurityGroupIds, type Nullable, withoutAwsTags, withoutEmptyValues } from '../shape.ts';
 
 /**
  * Converts what RDS describes into the input that creates the same again. Some names differ between the two (API
@@ -80,18 +81,3 @@ function listUnrestoredSettings(described: DBCluster): readonly string[] {
     ...(described.HttpEndpointEnabled === true ? ['the Data API (aws rds enable-http-endpoint)'] : []),
   ];
 }
-
-export type Nullable<T> = { readonly [K in keyof T]: T[K] | undefined };
-
-const listSecurityGroupIds = (groups: DBCluster['VpcSecurityGroups']): string[] =>
-  (groups ?? []).flatMap(({ VpcSecurityGroupId }) => VpcSecurityGroupId ?? []);
-
-/** Leaves out tags that begin with `aws:`, which only AWS can set. */
-export const withoutAwsTags = (tags: readonly Tag[] | undefined): Tag[] =>
-  (tags ?? []).filter(({ Key }) => Key !== undefined && !Key.startsWith('aws:'));
-
-/** Leaves out what AWS did not describe. Also leaves out empty lists, because RDS would apply them. */
-export const withoutEmptyValues = (input: object): Readonly<Record<string, unknown>> =>
-  Object.fromEntries(
-    Object.entries(input).filter(([, value]) => value !== undefined && !(Array.isArray(value) && value.length === 0)),
-  );

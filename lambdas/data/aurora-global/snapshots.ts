@@ -1,4 +1,3 @@
-import { DescribeKeyCommand, KMSClient } from '@aws-sdk/client-kms';
 import {
   CopyDBClusterSnapshotCommand,
   CreateDBClusterSnapshotCommand,
@@ -12,8 +11,10 @@ import {
   type SnapshotObserved,
   STALE_SNAPSHOT_PREFIX,
 } from '../../../core/aws/snapshots.ts';
-import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
-import { getRdsClient, ignoreNotFound, readAllPages } from './database.ts';
+import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
+import type { ClientOptions } from '../../base/clients.ts';
+import { toSnapshotObservation } from '../snapshots.ts';
+import { readAllPages } from './database.ts';
 
 /** The cluster snapshots of one region, as far as Muster has to do with them. */
 export interface SnapshotClient {
@@ -23,15 +24,9 @@ export interface SnapshotClient {
   find(id: string): Promise<SnapshotObserved | undefined>;
   /** Starts a manual snapshot, tagged with the operation. */
   create(cluster: string, targetName: string, operation: string): Promise<void>;
-  /** `KeyState` as KMS gives it, such as `Enabled`. */
-  keyState(key: string): Promise<string>;
   /** Copies a snapshot to a manual one, which does not expire. The copy is tagged with the operation. */
   copy(id: string, targetName: string, operation: string): Promise<void>;
 }
-
-const getKmsClient = cachePerRegion(
-  (region, clientOptions: ClientOptions) => new KMSClient(createClientConfig(region, clientOptions)),
-);
 
 const SNAPSHOT_PREFIXES = [RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX, STALE_SNAPSHOT_PREFIX];
 
@@ -45,12 +40,12 @@ export function snapshotClient(region: string, clientOptions: ClientOptions): Sn
       );
       return pages
         .flatMap((page) => page.DBClusterSnapshots ?? [])
-        .map(toSnapshotObservation)
+        .map(toClusterSnapshot)
         .filter(({ id }) => SNAPSHOT_PREFIXES.some((prefix) => id.startsWith(prefix)));
     },
     find: async (id) => {
       const pending = rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterSnapshotIdentifier: id }));
-      return (await ignoreNotFound('DBClusterSnapshot', pending))?.DBClusterSnapshots?.map(toSnapshotObservation)[0];
+      return (await ignoreNotFound('DBClusterSnapshot', pending))?.DBClusterSnapshots?.map(toClusterSnapshot)[0];
     },
     create: async (cluster, targetName, operation) => {
       await rds.send(
@@ -60,10 +55,6 @@ export function snapshotClient(region: string, clientOptions: ClientOptions): Sn
           Tags: [{ Key: OPERATION_TAG, Value: operation }],
         }),
       );
-    },
-    keyState: async (KeyId) => {
-      const { KeyMetadata } = await getKmsClient(region, clientOptions).send(new DescribeKeyCommand({ KeyId }));
-      return KeyMetadata?.KeyState ?? 'unknown';
     },
     copy: async (id, targetName, operation) => {
       await rds.send(
@@ -78,14 +69,12 @@ export function snapshotClient(region: string, clientOptions: ClientOptions): Sn
   };
 }
 
-const toSnapshotObservation = (snapshot: DBClusterSnapshot): SnapshotObserved => ({
-  id: snapshot.DBClusterSnapshotIdentifier ?? '',
-  arn: snapshot.DBClusterSnapshotArn ?? '',
-  cluster: snapshot.DBClusterIdentifier ?? '',
-  status: snapshot.Status ?? 'unknown',
-  at: snapshot.SnapshotCreateTime?.toISOString(),
-  clusterId: snapshot.DbClusterResourceId,
-  encrypted: snapshot.StorageEncrypted === true,
-  key: snapshot.KmsKeyId,
-  operation: snapshot.TagList?.find(({ Key }) => Key === OPERATION_TAG)?.Value,
-});
+const toClusterSnapshot = (snapshot: DBClusterSnapshot): SnapshotObserved =>
+  toSnapshotObservation({
+    ...snapshot,
+    DBSnapshotIdentifier: snapshot.DBClusterSnapshotIdentifier,
+    DBSnapshotArn: snapshot.DBClusterSnapshotArn,
+    DBInstanceIdentifier: snapshot.DBClusterIdentifier,
+    DbiResourceId: snapshot.DbClusterResourceId,
+    Encrypted: snapshot.StorageEncrypted,
+  });

@@ -20,11 +20,11 @@ import {
 } from '../../../core/data/rds-replica/instance.ts';
 import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
+import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
 import { readSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import { toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
-import { getRdsClient, ignoreNotFound } from '../aurora-global/database.ts';
 import type { DatabaseClient, ObserveOptions } from '../database-client.ts';
 
 /** Each function below reads the instance on `app`'s standby side. This gives them the other one. */

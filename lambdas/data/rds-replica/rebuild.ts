@@ -6,16 +6,16 @@ import {
   ModifyDBInstanceCommand,
 } from '@aws-sdk/client-rds';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
-import { findRecreateBlocker } from '../../../core/data/aurora-global/region-capabilities.ts';
 import type { Regions } from '../../../core/data/database-rules.ts';
 import { isInstanceOf, type Replica } from '../../../core/data/rds-replica/config.ts';
 import { findSourceArn, toPart } from '../../../core/data/rds-replica/instance.ts';
 import { isFailedStatus } from '../../../core/data/rebuild.ts';
+import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
+import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
-import { readRegionCapabilities } from '../aurora-global/capabilities.ts';
-import { getRdsClient, ignoreNotFound } from '../aurora-global/database.ts';
-import { snapshotClient } from '../aurora-global/snapshots.ts';
+import { readRegionCapabilities } from '../capabilities.ts';
 import type { RebuildClient } from '../database-client.ts';
+import { readSnapshotKeyState, toSnapshotObservation } from '../snapshots.ts';
 import { describeInstance, readMetric, reverse } from './client.ts';
 import { toInstanceShape, toReplicaInput } from './shape.ts';
 
@@ -58,20 +58,9 @@ export function createReplicaRebuild(database: Replica, regions: Regions, option
         'DBSnapshot',
         rds.send(new DescribeDBSnapshotsCommand({ DBSnapshotIdentifier: id })),
       );
-      return answer?.DBSnapshots?.map((snapshot) => ({
-        id: snapshot.DBSnapshotIdentifier ?? '',
-        arn: snapshot.DBSnapshotArn ?? '',
-        cluster: snapshot.DBInstanceIdentifier ?? '',
-        status: snapshot.Status ?? 'unknown',
-        at: snapshot.SnapshotCreateTime?.toISOString(),
-        clusterId: snapshot.DbiResourceId,
-        encrypted: snapshot.Encrypted === true,
-        key: snapshot.KmsKeyId,
-        operation: snapshot.TagList?.find(({ Key }) => Key === OPERATION_TAG)?.Value,
-      }))[0];
+      return answer?.DBSnapshots?.map(toSnapshotObservation)[0];
     },
-    observeKey: async (snapshot) =>
-      snapshot?.encrypted && snapshot.key ? snapshotClient(app.home, options).keyState(snapshot.key) : undefined,
+    observeKey: (snapshot) => readSnapshotKeyState(app.home, options, snapshot),
     takeSnapshot: async (DBSnapshotIdentifier, operation) => {
       const Tags = [{ Key: OPERATION_TAG, Value: operation }];
       await rds.send(new CreateDBSnapshotCommand({ DBInstanceIdentifier, DBSnapshotIdentifier, Tags }));

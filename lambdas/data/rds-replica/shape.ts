@@ -1,7 +1,7 @@
 import type { CreateDBInstanceReadReplicaMessage, DBInstance } from '@aws-sdk/client-rds';
 import { SUCCESSOR_TAG } from '../../../core/data/rds-replica/instance.ts';
 import { type DatabaseShape, omitDefaultGroups } from '../../../core/data/shape.ts';
-import { type Nullable, withoutAwsTags, withoutEmptyValues } from '../aurora-global/shape.ts';
+import { listSecurityGroupIds, type Nullable, withoutAwsTags, withoutEmptyValues } from '../shape.ts';
 
 /** Returns the settings of an instance. Its size and its engine's version are left out: they come from the writer. */
 export function toInstanceShape(described: DBInstance): DatabaseShape {
@@ -14,7 +14,7 @@ export function toInstanceShape(described: DBInstance): DatabaseShape {
     DBInstanceClass: described.DBInstanceClass,
     MultiAZ: described.MultiAZ,
     Port: described.Endpoint?.Port,
-    VpcSecurityGroupIds: described.VpcSecurityGroups?.flatMap(({ VpcSecurityGroupId }) => VpcSecurityGroupId ?? []),
+    VpcSecurityGroupIds: listSecurityGroupIds(described.VpcSecurityGroups),
     DBParameterGroupName: takesParameterGroup ? parameterGroup : undefined,
     OptionGroupName: optionGroup.startsWith('default:') ? undefined : optionGroup,
     PubliclyAccessible: described.PubliclyAccessible,

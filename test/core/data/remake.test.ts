@@ -4,7 +4,7 @@ import {
   listInstanceClasses,
   listRequiredGroups,
   type RegionCapabilities,
-} from '../../../core/data/aurora-global/region-capabilities.ts';
+} from '../../../core/data/region-capabilities.ts';
 import { omitDefaultGroups } from '../../../core/data/shape.ts';
 
 const shape = {

@@ -11,14 +11,14 @@ import {
   listInstanceClasses,
   listRequiredGroups,
   type RegionCapabilities,
-} from '../../../core/data/aurora-global/region-capabilities.ts';
-import type { DatabaseShape } from '../../../core/data/shape.ts';
-import type { ClientOptions } from '../../base/clients.ts';
-import { isNotFoundError } from '../../base/errors.ts';
-import { getRdsClient } from './database.ts';
-import { snapshotClient } from './snapshots.ts';
+} from '../../core/data/region-capabilities.ts';
+import type { DatabaseShape } from '../../core/data/shape.ts';
+import { readKeyState } from '../aws/key-state.ts';
+import { getRdsClient } from '../aws/rds.ts';
+import type { ClientOptions } from '../base/clients.ts';
+import { isNotFoundError } from '../base/errors.ts';
 
-/** Reads everything that making a cluster of this shape needs. Changes nothing. */
+/** Reads everything that making a database of this shape needs. Changes nothing. */
 export async function readRegionCapabilities(
   region: string,
   clientOptions: ClientOptions,
@@ -34,7 +34,7 @@ export async function readRegionCapabilities(
       listInstanceClasses(shape).map((instanceClass) => listIfOrderable(rds, Engine, version, instanceClass)),
     ),
     Promise.all(listRequiredGroups(shape).map((group) => emptyIfNotFound(describeGroup(rds, group)))),
-    typeof key === 'string' ? snapshotClient(region, clientOptions).keyState(key) : undefined,
+    typeof key === 'string' ? readKeyState(region, clientOptions, key) : undefined,
   ]);
   return {
     family: versions.DBEngineVersions?.[0]?.DBParameterGroupFamily,

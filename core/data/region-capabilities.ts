@@ -1,6 +1,6 @@
-import { type DatabaseShape, omitDefaultGroups } from '../shape.ts';
+import { type DatabaseShape, omitDefaultGroups } from './shape.ts';
 
-/** What a region offers for a new cluster. Muster reads this before it deletes the old one. */
+/** What a region offers for a new database. Muster reads this before it deletes the old one. */
 export interface RegionCapabilities {
   /** The family of parameter groups for this engine version. Undefined if the region does not have the version. */
   readonly family: string | undefined;
@@ -8,7 +8,7 @@ export interface RegionCapabilities {
   readonly classes: readonly string[];
   /** The required groups that exist. */
   readonly groups: readonly DatabaseGroup[];
-  /** The state of the encryption key. Undefined if the cluster is not encrypted. */
+  /** The state of the encryption key. Undefined if the database is not encrypted. */
   readonly keyState: string | undefined;
 }
 
@@ -21,7 +21,7 @@ export interface DatabaseGroup {
 
 const toStringList = (value: unknown): readonly string[] => (typeof value === 'string' ? [value] : []);
 
-/** Returns the subnet and parameter groups that a cluster and its instances name. */
+/** Returns the subnet and parameter groups that a database names. */
 export function listRequiredGroups({ cluster, instances }: DatabaseShape): readonly DatabaseGroup[] {
   const found: readonly DatabaseGroup[] = [
     ...toStringList(cluster['DBSubnetGroupName']).map((name) => ({ kind: 'subnet', name }) as const),
@@ -43,7 +43,7 @@ export const listInstanceClasses = ({ instances }: DatabaseShape): readonly stri
   ...new Set(instances.flatMap((instance) => toStringList(instance['DBInstanceClass']))),
 ];
 
-/** Returns why AWS would refuse to make the cluster again, with the next action, or undefined. */
+/** Returns why AWS would refuse to make the database again, with the next action, or undefined. */
 export function findRecreateBlocker(
   shape: DatabaseShape,
   version: string,
@@ -63,7 +63,7 @@ export function findRecreateBlocker(
     const label = `${kind === 'subnet' ? 'subnet' : 'parameter'} group ${name}`;
     if (found === undefined) return `the ${label} does not exist in ${region}. Create it`;
     if (found.family !== undefined && found.family !== capabilities.family) {
-      return `the ${label} is for ${found.family}, and ${engine} needs ${capabilities.family}. Give the cluster another group`;
+      return `the ${label} is for ${found.family}, and ${engine} needs ${capabilities.family}. Give the database another group`;
     }
   }
   const key = shape.cluster['KmsKeyId'];

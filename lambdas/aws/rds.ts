@@ -1,0 +1,15 @@
+import { RDSClient } from '@aws-sdk/client-rds';
+import { type ClientOptions, cachePerRegion, createClientConfig } from '../base/clients.ts';
+import { toCallFailure } from '../base/errors.ts';
+
+export const getRdsClient = cachePerRegion(
+  (region, clientOptions: ClientOptions) => new RDSClient(createClientConfig(region, clientOptions)),
+);
+
+/** Returns undefined if RDS refuses the call because there is no such resource. Any other failure is thrown. */
+export const ignoreNotFound = <T>(resource: string, call: Promise<T>): Promise<T | undefined> =>
+  call.catch((error: unknown) => {
+    const failure = toCallFailure(error);
+    if (failure.kind === 'refused' && failure.code.startsWith(`${resource}NotFound`)) return undefined;
+    throw error;
+  });

@@ -1,0 +1,27 @@
+import type { DBSnapshot } from '@aws-sdk/client-rds';
+import { OPERATION_TAG, type SnapshotObserved } from '../../core/aws/snapshots.ts';
+import { readKeyState } from '../aws/key-state.ts';
+import type { ClientOptions } from '../base/clients.ts';
+
+/** A cluster's snapshot has the same members as an instance's, five of them under other names. */
+export const toSnapshotObservation = (snapshot: DBSnapshot): SnapshotObserved => ({
+  id: snapshot.DBSnapshotIdentifier ?? '',
+  arn: snapshot.DBSnapshotArn ?? '',
+  cluster: snapshot.DBInstanceIdentifier ?? '',
+  status: snapshot.Status ?? 'unknown',
+  at: snapshot.SnapshotCreateTime?.toISOString(),
+  clusterId: snapshot.DbiResourceId,
+  encrypted: snapshot.Encrypted === true,
+  key: snapshot.KmsKeyId,
+  operation: snapshot.TagList?.find(({ Key }) => Key === OPERATION_TAG)?.Value,
+});
+
+/** Returns undefined if the snapshot has no key. */
+export const readSnapshotKeyState = async (
+  region: string,
+  clientOptions: ClientOptions,
+  snapshot: SnapshotObserved | undefined,
+): Promise<string | undefined> =>
+  snapshot?.encrypted === true && snapshot.key !== undefined
+    ? readKeyState(region, clientOptions, snapshot.key)
+    : undefined;
