@@ -30,7 +30,7 @@ export const allowPromote = (apps: Apps): readonly Grant[] => [
   { sid: 'PromoteReplica', actions: ['rds:PromoteReadReplica'], resources: instanceArns(apps, SIDES) },
   {
     sid: 'MarkStale',
-    actions: ['rds:AddTagsToResource'],
+    actions: ['rds:AddTagsToResource', 'rds:RemoveTagsFromResource'],
     resources: instanceArns(apps, SIDES),
     conditions: { 'ForAllValues:StringEquals': { 'aws:TagKeys': [SUCCESSOR_TAG] } },
   },

@@ -31,6 +31,9 @@ export const INSTANCE_RIGHTS: Readonly<Record<string, Rights>> = {
   // With a filter, IAM is asked about all of them.
   'rds:DescribeDBInstances': (input, { region }) => [ask('rds:DescribeDBInstances', dbInstance(input, region))],
   'rds:PromoteReadReplica': (input, { region }) => [ask('rds:PromoteReadReplica', dbInstance(input, region))],
+  'rds:RemoveTagsFromResource': (input) => [
+    ask('rds:RemoveTagsFromResource', text(input['ResourceName']), { 'aws:TagKeys': input['TagKeys'] as string[] }),
+  ],
   'rds:ModifyDBInstance': (input, { region }) => [ask('rds:ModifyDBInstance', dbInstance(input, region))],
   'rds:DescribeDBSnapshots': (input, { region }) => [ask('rds:DescribeDBSnapshots', dbSnapshot(input, region))],
   'rds:CreateDBSnapshot': (input, { region }) => [

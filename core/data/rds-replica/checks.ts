@@ -1,12 +1,12 @@
 import * as v from 'valibot';
 import { isSmaller } from '../../aws/instance-sizes.ts';
-import { RdsInstanceSchema } from '../../aws/rds-instance.ts';
+import { type RdsInstance, RdsInstanceSchema } from '../../aws/rds-instance.ts';
 import type { MetricPoint } from '../../aws/stores.ts';
 import type { Side } from '../../base/side.ts';
 import { type CheckContext, fail, pass, type ReadinessCheck, unlessAbsent, warn } from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
-import type { ReplicaApp } from './config.ts';
-import { findReplicaFault, findSourceArn } from './instance.ts';
+import { type ReplicaApp, reverse } from './config.ts';
+import { findReplicaFault, findSourceArn, findSuccessorArn, formatUntagCommand, isStillFollowing } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
 
 const readInstance = ({ read }: CheckContext, app: ReplicaApp, side: Side) =>
@@ -44,6 +44,18 @@ async function readLags({ read, now }: CheckContext, app: ReplicaApp, side: Side
   return Values.map((value, index) => ({ value, age_s: (now_ms - (Timestamps[index]?.getTime() ?? 0)) / 1000 }));
 }
 
+/** Warns if the instance on `app`'s standby side has the tag of a move that did not happen. */
+const checkTag = (app: ReplicaApp, writer: RdsInstance | undefined, replica: RdsInstance | undefined) =>
+  writer && replica && findSuccessorArn(app, writer) !== undefined && isStillFollowing(replica)
+    ? [
+        warn(
+          'tagged-as-stale',
+          `${app.database.standby} is the writer, but an unfinished move has tagged it as stale. If ${app.database.home} stops being its replica, Muster believes the tag`,
+          formatUntagCommand(writer),
+        ),
+      ]
+    : [];
+
 const readReplica: ReadinessCheck = {
   id: 'read-replica',
   title: 'The read replica',
@@ -58,11 +70,13 @@ const readReplica: ReadinessCheck = {
     ]);
     const fault = findReplicaFault(app, standby, home);
     if (fault !== undefined) return [fail('unsupported', fault.why, fault.next)];
+    const tagWarnings = [...checkTag(app, standby, home), ...checkTag(reverse(app), home, standby)];
     // While the standby serves, its instance is the writer on purpose.
-    if (context.isAway && findSourceArn(standby) === undefined) return [pass(`${database.standby} is the writer`)];
+    if (context.isAway && findSourceArn(standby) === undefined)
+      return [pass(`${database.standby} is the writer`), ...tagWarnings];
     const problem = findReplicationProblem(standby, await readLags(context, app, 'standby'), database.maxLoss_s);
     const instance = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
-    const fix = `aws rds describe-db-instances ${instance} shows why. To replace it: docs/operate.md, section "A stale standby"`;
+    const fix = `see why with aws rds describe-db-instances ${instance}. To replace it: docs/operate.md, section "A stale standby"`;
     const [wanted = '', has = ''] = [home?.DBInstanceClass, standby.DBInstanceClass];
     const resize = `aws rds modify-db-instance ${instance} --db-instance-class ${wanted}`;
     return [
@@ -72,6 +86,7 @@ const readReplica: ReadinessCheck = {
       ...(isSmaller({ class: has }, { class: wanted }) !== true
         ? []
         : [warn(`smaller ${has} ${wanted}`, `${database.standby} is a ${has}, and home has a ${wanted}`, resize)]),
+      ...tagWarnings,
     ];
   },
 };

@@ -1,9 +1,16 @@
 import type { DatabaseConfig } from '../../base/config/schema.ts';
-import type { Side } from '../../base/side.ts';
+import { type Side, swapSides } from '../../base/side.ts';
 import type { Regions } from '../database-rules.ts';
 
 export type Replica = Extract<DatabaseConfig, { kind: 'rds-replica' }>;
 export type ReplicaApp = Regions & { readonly database: Replica };
+
+/** This kind's functions read the instance on `app`'s standby side. This gives them the other one. */
+export const reverse = ({ database, home, standby }: ReplicaApp): ReplicaApp => ({
+  database: swapSides(database),
+  home: standby,
+  standby: home,
+});
 
 /** Returns whether an ARN is that of one side's instance. RDS stores identifiers in lower case. */
 export const isInstanceOf = (app: ReplicaApp, side: Side, arn: string): boolean =>

@@ -47,8 +47,20 @@ export function toMembership(app: ReplicaApp, instance: RdsInstance): Membership
   return { status, members: successor === undefined ? [] : [toMember(successor, true)] };
 }
 
-const findSuccessorArn = (app: ReplicaApp, { TagList = [] }: RdsInstance): string | undefined =>
+export const findSuccessorArn = (app: ReplicaApp, { TagList = [] }: RdsInstance): string | undefined =>
   TagList.find(({ Key, Value = '' }) => Key === SUCCESSOR_TAG && isInstanceOf(app, 'home', Value))?.Value;
+
+export const formatUntagCommand = ({ DBInstanceArn: arn = '' }: RdsInstance): string =>
+  `aws rds remove-tags-from-resource --region ${arn.split(':')[3]} --resource-name ${arn} --tag-keys ${SUCCESSOR_TAG}`;
+
+/** RDS has no status of its own for a promotion. */
+export const PROMOTION_STATUSES = ['modifying', 'rebooting'];
+
+/** Returns whether an instance is a replica that works, and shows no sign of a promotion. */
+export const isStillFollowing = (instance: RdsInstance): boolean =>
+  findSourceArn(instance) !== undefined &&
+  getReplicationStatus(instance) === 'replicating' &&
+  !PROMOTION_STATUSES.includes(instance.DBInstanceStatus ?? '');
 
 /** Returns the instance on `app`'s standby side. A stale one counts as a member, so that it is no writer of its own. */
 export function toPart(app: ReplicaApp, instance: RdsInstance): ClusterObserved {

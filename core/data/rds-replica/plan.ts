@@ -5,7 +5,13 @@ import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabaseDecision, DatabasePlan, MethodChoice, PromoteFacts } from '../database-plan.ts';
 import { getWriterKind, isUnpromotable } from '../database-state.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
-import { findReplicaFault, findSourceArn, getReplicationStatus } from './instance.ts';
+import {
+  findReplicaFault,
+  findSourceArn,
+  findSuccessorArn,
+  formatUntagCommand,
+  getReplicationStatus,
+} from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
 import { formatStaleNotice, listStandbyCommands } from './moves.ts';
 
@@ -41,7 +47,7 @@ export function planReplicaPromote(
     const plan: DatabasePlan = { ...base, method: 'adopt', fallback: null, writerArn: targetArn };
     return getWriterKind(observed, targetArn) !== undefined && isPromotedByPeople(facts, observed, replica)
       ? ok(adopt(app, plan))
-      : err(refuseStale(app, replica));
+      : err(refuseStale(app, facts, replica));
   }
   if (isUnpromotable(status) || status === 'creating') {
     const next = `Wait until it is available (/dr status ${facts.application} shows it), or see ${STALE_STANDBY_DOC}.`;
@@ -115,11 +121,22 @@ const adopt = ({ database, home }: ReplicaApp, plan: DatabasePlan): DatabaseDeci
   notices: [formatStaleNotice(home)],
 });
 
-function refuseStale(app: ReplicaApp, { instance }: ReplicaObserved): Refusal {
+function refuseStale(app: ReplicaApp, { application, traffic }: PromoteFacts, { instance }: ReplicaObserved): Refusal {
   const { database, home } = app;
+  const isTagged = findSuccessorArn(app, instance) !== undefined;
+  // Never advise deleting a database that users may write to.
+  if (isTagged && traffic.known && traffic.value.answer === 'standby') {
+    return refuse('database-not-ready', {
+      why: `users are sent to ${app.standby}, but a failback has tagged ${database.standby} as stale`,
+      next: `Delete nothing. If ${database.home} was promoted, type \`/dr failback ${application}\`. If it was not, remove the tag: \`${formatUntagCommand(instance)}\`.`,
+    });
+  }
   const commands = listStandbyCommands(instance, toInstanceArn(instance.DBInstanceArn ?? '', home, database.home));
+  const advice = isTagged
+    ? 'Replace it'
+    : 'If you promoted it to leave home, type `bash promote-dr.sh detach`. If it is stale, replace it';
   return refuse('database-not-ready', {
     why: `there is NO STANDBY, because ${database.standby} is not a replica of ${database.home}, and its data may be old`,
-    next: `If you promoted it to leave home, type \`bash promote-dr.sh detach\`. If it is stale, replace it (${STALE_STANDBY_DOC}): ${commands.map((command) => `\`${command}\``).join(', then ')}.`,
+    next: `${advice} (${STALE_STANDBY_DOC}): ${commands.map((command) => `\`${command}\``).join(', then ')}.`,
   });
 }

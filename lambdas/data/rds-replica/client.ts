@@ -1,45 +1,26 @@
-import {
-  AddTagsToResourceCommand,
-  type DBInstance,
-  DescribeDBInstancesCommand,
-  PromoteReadReplicaCommand,
-} from '@aws-sdk/client-rds';
 import type { MetricPoint } from '../../../core/aws/stores.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
-import { swapSides } from '../../../core/base/side.ts';
 import type { Regions } from '../../../core/data/database-rules.ts';
 import { NO_GLOBAL_CLUSTER } from '../../../core/data/database-state.ts';
-import type { Replica, ReplicaApp } from '../../../core/data/rds-replica/config.ts';
+import { type Replica, type ReplicaApp, reverse } from '../../../core/data/rds-replica/config.ts';
 import {
   findSourceArn,
-  SUCCESSOR_TAG,
+  PROMOTION_STATUSES,
   toFollower,
   toMembership,
   toPart,
 } from '../../../core/data/rds-replica/instance.ts';
 import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
-import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
+import { ignoreNotFound } from '../../aws/rds.ts';
 import { readSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import { toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
 import type { DatabaseClient, ObserveOptions } from '../database-client.ts';
-
-/** Each function below reads the instance on `app`'s standby side. This gives them the other one. */
-export const reverse = ({ database, home, standby }: ReplicaApp): ReplicaApp => ({
-  database: swapSides(database),
-  home: standby,
-  standby: home,
-});
-
-export async function describeInstance({ database, standby }: ReplicaApp, options: ClientOptions): Promise<DBInstance> {
-  const command = new DescribeDBInstancesCommand({ DBInstanceIdentifier: database.standby });
-  const [instance] = (await getRdsClient(standby, options).send(command)).DBInstances ?? [];
-  if (instance?.DBInstanceArn === undefined) throw new Error(`RDS in ${standby} answered without ${database.standby}`);
-  return instance;
-}
+import { describeInstance } from './instance.ts';
+import { promoteReplica } from './promote.ts';
 
 /** Returns the data points of the last minutes, newest first. */
 export async function readMetric(
@@ -70,8 +51,6 @@ async function readLags(app: ReplicaApp, options: ClientOptions, now_ms: number)
 
 /** CloudWatch only measures. Users do not wait longer for it. */
 const LAG_TIMEOUT_MS = 1_500;
-/** RDS has no status of its own for a promotion. */
-const PROMOTION_STATUSES = ['modifying', 'rebooting'];
 
 async function observeReplica(
   app: ReplicaApp,
@@ -148,44 +127,7 @@ export function createReplicaClient(database: Replica, { home, standby }: Region
     observePart: async ({ region }, options) =>
       toPart(seenFrom(region), await describeInstance(seenFrom(region), options)),
     observeLag: async (options, now_ms) => toLossLag(await readLags(app, options, now_ms)),
-    promote: async ({ callRegion, method, targetArn, writerArn }, options, readShape) => {
-      const view = seenFrom(callRegion);
-      const isPlanned = method === 'switchover' && writerArn !== null;
-      const [replica, homeSettings] = await Promise.all([
-        describeInstance(view, options),
-        isPlanned
-          ? describeInstance(reverse(view), options)
-          : readShape?.().then(
-              (shape) => shape?.cluster,
-              () => undefined,
-            ),
-      ]);
-      const markStale = async (): Promise<void> => {
-        if (!isPlanned) return;
-        const Tags = [{ Key: SUCCESSOR_TAG, Value: targetArn }];
-        await getRdsClient(view.home, options).send(new AddTagsToResourceCommand({ ResourceName: writerArn, Tags }));
-      };
-      // The tag comes first, because the call's answer may get lost. A call that AWS is going to refuse leaves none.
-      const isAvailable = replica.DBInstanceStatus === 'available';
-      if (isAvailable) await markStale();
-      // A source without backups can have no replica, and the failback needs one.
-      const BackupRetentionPeriod = Math.max(
-        1,
-        Number(homeSettings?.BackupRetentionPeriod ?? replica.BackupRetentionPeriod ?? 0),
-      );
-      const command = new PromoteReadReplicaCommand({
-        DBInstanceIdentifier: view.database.standby,
-        BackupRetentionPeriod,
-      });
-      await getRdsClient(callRegion, options)
-        .send(command)
-        .catch((error: Error) => {
-          // AWS's refusal does not name the status.
-          if (!isAvailable) error.message = `The replica is ${replica.DBInstanceStatus}. ${error.message}`;
-          throw error;
-        });
-      if (!isAvailable) await tryCall(markStale());
-    },
+    promote: (plan, options, readShape) => promoteReplica(seenFrom(plan.callRegion), plan, options, readShape),
     readBack: ({ resource, region }, options) =>
       resource.kind === 'database'
         ? describeInstance(seenFrom(region), options).then((instance) => ({

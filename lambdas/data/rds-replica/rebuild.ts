@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-rds';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
 import type { Regions } from '../../../core/data/database-rules.ts';
-import { isInstanceOf, type Replica } from '../../../core/data/rds-replica/config.ts';
+import { isInstanceOf, type Replica, reverse } from '../../../core/data/rds-replica/config.ts';
 import { findSourceArn, toPart } from '../../../core/data/rds-replica/instance.ts';
 import { isFailedStatus } from '../../../core/data/rebuild.ts';
 import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
@@ -16,7 +16,8 @@ import type { ClientOptions } from '../../base/clients.ts';
 import { readRegionCapabilities } from '../capabilities.ts';
 import type { RebuildClient } from '../database-client.ts';
 import { readSnapshotKeyState, toSnapshotObservation } from '../snapshots.ts';
-import { describeInstance, readMetric, reverse } from './client.ts';
+import { readMetric } from './client.ts';
+import { describeInstance } from './instance.ts';
 import { toInstanceShape, toReplicaInput } from './shape.ts';
 
 export function createReplicaRebuild(database: Replica, regions: Regions, options: ClientOptions): RebuildClient {

@@ -149,6 +149,30 @@ test.each<[string, HomeVerdict, DatabaseObserved, string]>([
   });
 });
 
+const TAGGED = { ...PROMOTED, TagList: [{ Key: SUCCESSOR_TAG, Value: HOME_ARN }] };
+
+test('a promote never advises deleting a tagged instance while users are sent to it', () => {
+  const { traffic } = topology('healthy');
+  const inStandby = traffic.known ? known({ ...traffic.value, answer: 'standby' as const }) : traffic;
+  const result = plan('healthy', observed(TAGGED), { traffic: inStandby });
+  expect(result).toMatchObject({ refusal: { next: expect.stringContaining('remove-tags-from-resource') } });
+  expect(JSON.stringify(result)).not.toContain('delete-db-instance');
+});
+
+test.each([
+  ['available', ['pass', 'warn: tagged-as-stale']],
+  ['modifying', ['pass']],
+])('readiness finds the tag on a writer whose replica is %s', async (DBInstanceStatus, expected) => {
+  const home = { DBInstanceArn: HOME_ARN, TagList: [{ Key: SUCCESSOR_TAG, Value: STANDBY_ARN }] };
+  const answers = {
+    'rds:DescribeDBInstances': ({ region }: ReadRequest<unknown>) => ({
+      DBInstances: [region === STANDBY ? { ...REPLICA, DBInstanceStatus } : home],
+    }),
+    'cloudwatch:GetMetricData': { MetricDataResults: [{ Values: [1], Timestamps: [new Date(NOW)] }] },
+  };
+  expect(await verdicts(getCheck('read-replica'), answers, APP)).toEqual(expected);
+});
+
 test('a replica that a person has promoted is adopted', () => {
   expect(plan('lost', observed(PROMOTED))).toMatchObject({
     value: { plan: { forced: true, database: { method: 'adopt' } } },

@@ -6,6 +6,7 @@ import type {
   DescribeDBClusterSnapshotsMessage,
   DescribeEventsMessage,
   EventsMessage,
+  RemoveTagsFromResourceMessage,
 } from '@aws-sdk/client-rds';
 import { AwsError, type Call, type Operation } from '../../service.ts';
 import { parseArn, required } from '../regional/input.ts';
@@ -31,6 +32,11 @@ export function recordOperations(state: RdsState): Record<string, Operation> {
       const added = toTags(input.Tags);
       const kept = holder.tags.filter((tag) => !added.some((other) => other.Key === tag.Key));
       holder.tags = [...kept, ...added];
+      return {};
+    },
+    RemoveTagsFromResource: (input: RemoveTagsFromResourceMessage, call) => {
+      const holder = taggable(state, required(input.ResourceName, 'ResourceName'), call);
+      holder.tags = holder.tags.filter(({ Key }) => !input.TagKeys?.includes(Key));
       return {};
     },
     ListTagsForResource: (input: { ResourceName: string | undefined }, call) => ({

@@ -156,11 +156,13 @@ describe('snapshots', () => {
   });
 });
 
-it('tags are added over those of the same key', async () => {
+it('tags are added over those of the same key, and removed by their key', async () => {
   const { ask, refusal } = shop();
   const tag = (Key: string, Value: string): object => ({ ResourceName: HOME_ARN, Tags: [{ Key, Value }] });
   await ask('AddTagsToResource', HOME, tag('owner', 'ana'));
   await ask('AddTagsToResource', HOME, tag('owner', 'ben'));
+  await ask('AddTagsToResource', HOME, tag('team', 'web'));
+  await ask('RemoveTagsFromResource', HOME, { ResourceName: HOME_ARN, TagKeys: ['team'] });
   const { TagList } = await ask<{ TagList: Tag[] }>('ListTagsForResource', HOME, { ResourceName: HOME_ARN });
   expect(TagList).toEqual([{ Key: 'owner', Value: 'ben' }]);
   expect(await refusal('ListTagsForResource', HOME, { ResourceName: 'shop-home' })).toBe('InvalidParameterValue');

@@ -1,0 +1,63 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { DatabasePlan } from '../../../core/data/database-plan.ts';
+import { SUCCESSOR_TAG } from '../../../core/data/rds-replica/instance.ts';
+import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
+import { getDatabaseClient } from '../../../lambdas/data/kinds.ts';
+import { withReplica } from '../../../sandbox/world/databases.ts';
+import { HOME, STANDBY, shop } from '../../core/fixture.ts';
+import { fakeAws, inTurn, no, silence } from '../aws.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const HOME_ARN = `arn:aws:rds:${HOME}:111122223333:db:shop-use1`;
+const STANDBY_ARN = `arn:aws:rds:${STANDBY}:111122223333:db:shop-usw2`;
+const FAILBACK: DatabasePlan = {
+  kind: 'rds-replica',
+  method: 'switchover',
+  fallback: null,
+  globalCluster: 'shop-usw2',
+  targetArn: HOME_ARN,
+  writerArn: STANDBY_ARN,
+  callRegion: HOME,
+};
+const BUSY = 'InvalidDBInstanceStateFault';
+
+const toReplica = (DBInstanceStatus: string) => ({
+  DBInstanceArn: HOME_ARN,
+  DBInstanceStatus,
+  ReadReplicaSourceDBInstanceIdentifier: STANDBY_ARN,
+  StatusInfos: [{ StatusType: 'read replication', Status: 'replicating' }],
+});
+
+/** Returns whether the old writer has the tag after a call that fails. `statuses` are the replica's, in turn. */
+async function isTaggedAfter(error: Error, statuses: readonly string[], wasTagged = false): Promise<boolean> {
+  const describeReplica = inTurn(...statuses.map(toReplica));
+  const writer = { DBInstanceArn: STANDBY_ARN, TagList: wasTagged ? [{ Key: SUCCESSOR_TAG, Value: HOME_ARN }] : [] };
+  const calls = fakeAws({
+    DescribeDBInstances: (_, { region }) => ({ DBInstances: [region === HOME ? describeReplica() : writer] }),
+    AddTagsToResource: {},
+    RemoveTagsFromResource: {},
+    PromoteReadReplica: error,
+  });
+  const client = getDatabaseClient(withReplica(shop()));
+  await expect(client.promote(FAILBACK, { ...STANDARD_RETRY, account: undefined })).rejects.toBe(error);
+  const last = calls.findLast(({ region, input }) => region === STANDBY && input['ResourceName'] === STANDBY_ARN);
+  return last === undefined ? wasTagged : last.name === 'AddTagsToResource';
+}
+
+test.each([
+  ['AWS denies the call', no('AccessDenied'), ['available'], false],
+  ['a backup began just before the call', no(BUSY), ['available', 'backing-up'], false],
+  ['an earlier call left it, and a backup runs', no(BUSY), ['backing-up'], true],
+])('the writer loses the tag of a stale instance if %s', async (_, error, statuses, wasTagged) => {
+  expect(await isTaggedAfter(error, statuses, wasTagged)).toBe(false);
+});
+
+test.each([
+  ['the answer is lost', silence(), ['available']],
+  ['only a second attempt is refused', no('AccessDenied', 2), ['available']],
+  ['another call has begun the promotion', no(BUSY), ['available', 'modifying']],
+  ['RDS does not show yet why it is busy', no(BUSY), ['available']],
+])('the tag stays if %s', async (_, error, statuses) => {
+  expect(await isTaggedAfter(error, statuses)).toBe(true);
+});
