@@ -144,6 +144,8 @@ export interface DatabaseRunbook {
   readonly forceHome: readonly string[];
   /** The methods that `promote-dr.sh` accepts beside switchover and failover, and what each means. */
   readonly methods: readonly (readonly [method: string, meaning: string])[];
+  /** The page's section on the way home, if no script makes a planned move or a failback. Otherwise null. */
+  readonly manualWayHome: string | null;
   /** Lines of bash that give tasks new connections after a move. */
   readonly reconnect: readonly string[];
   /** Returns the move as the page describes it. The commands themselves look up what exists. */

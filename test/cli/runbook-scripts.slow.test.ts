@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parseConfig } from '../../core/config/parse.ts';
+import { SUCCESSOR_TAG } from '../../core/data/rds-replica/instance.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
 import { ROOT } from '../contract/sources.ts';
 import { type RunningSandbox, startSandbox } from '../sandbox/ports/sandbox-process.ts';
@@ -85,6 +86,26 @@ const WITH_PAIR = EXAMPLE.replace('strategy: stop', 'strategy: record\n      rou
   '',
 );
 
+const WITH_REPLICA = EXAMPLE.replace('kind: aurora-global\n      globalCluster: shop', 'kind: rds-replica').replace(
+  /^ {6}writesThrough:.*\n/m,
+  '',
+);
+
+/** Starts a sandbox of this muster.yaml until the test ends, with a terminal in the folder of its scripts. */
+async function openShop(yaml: string): Promise<{ sandbox: RunningSandbox; terminal: Terminal }> {
+  const folder = mkdtempSync(join(tmpdir(), 'muster-scripts-'));
+  const parsed = parseConfig(yaml);
+  if (!parsed.ok) throw new Error('the configuration is not valid');
+  for (const { name, text } of [{ name: 'muster.yaml', text: yaml }, ...renderRunbook(parsed.value.config, 'shop')])
+    writeFileSync(join(folder, name), text);
+  const sandbox = await startSandbox(SPEED, '--config', join(folder, 'muster.yaml'));
+  onTestFinished(async () => {
+    await sandbox.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  return { sandbox, terminal: await openTerminal(folder, sandbox, SPEED, 'shop') };
+}
+
 /** Two people promote the shop in Slack. On a busy machine they miss Slack's 3 s, and try again. */
 async function promoteInSlack(sandbox: RunningSandbox): Promise<void> {
   const submitDialog = (user: string, open: object, fields: Readonly<Record<string, string>>) => async () => {
@@ -111,17 +132,7 @@ test.runIf(hasCli).each([
 ])(
   'force-home.sh brings the shop home with %s, and it stays there when the standby wakes up',
   async (_, yaml) => {
-    const folder = mkdtempSync(join(tmpdir(), 'muster-scripts-'));
-    const parsed = parseConfig(yaml);
-    if (!parsed.ok) throw new Error('the configuration is not valid');
-    for (const { name, text } of [{ name: 'muster.yaml', text: yaml }, ...renderRunbook(parsed.value.config, 'shop')])
-      writeFileSync(join(folder, name), text);
-    const sandbox = await startSandbox(SPEED, '--config', join(folder, 'muster.yaml'));
-    onTestFinished(async () => {
-      await sandbox.stop();
-      rmSync(folder, { recursive: true, force: true });
-    });
-    const terminal = await openTerminal(folder, sandbox, SPEED, 'shop');
+    const { sandbox, terminal } = await openShop(yaml);
     await promoteInSlack(sandbox);
     await sandbox.control('/faults', { lose: 'us-west-2' });
     const home = { writer: 'us-east-1', users: 'us-east-1', running: { web: { home: 6 }, orders: { home: 3 } } };
@@ -134,6 +145,48 @@ test.runIf(hasCli).each([
     const message = await sandbox.control('/people/U0BO', { waitForMessage: 'outside Muster', timeout_s: 600 });
     expect(message.body).toMatchObject({ text: expect.stringContaining('shop was moved to us-east-1') });
     expect(await readState(sandbox)).toMatchObject(home);
+  },
+  900_000,
+);
+
+test.runIf(hasCli)(
+  'the scripts promote a read replica by force, and stop before every other move',
+  async () => {
+    const { sandbox, terminal } = await openShop(WITH_REPLICA);
+    const expectStop = async (script: string, args: readonly string[], words: string): Promise<void> => {
+      const { code, said } = await terminal.run(script, args, ['shop', 'us-west-2']);
+      expect([code, said.split('STOPPED:')[1]]).toEqual([1, expect.stringContaining(words)]);
+    };
+    for (const args of [[], ['switchover']]) await expectStop('promote-dr.sh', args, '"By hand, planned"');
+    expect(await readState(sandbox)).toMatchObject({ writer: 'us-east-1', users: 'us-east-1' });
+
+    await sandbox.control('/faults', { lose: 'us-east-1' });
+    const { code, said } = await terminal.run('promote-dr.sh', [], ['us-west-2']);
+    expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
+    expect(said).toMatch(/replication lag in ms: \d+\n.*home stays writable.*A promotion of shop.*NO STANDBY/s);
+    const away = { writer: 'us-west-2', users: 'us-west-2', running: { web: { standby: 6 }, orders: { standby: 3 } } };
+    expect(await readState(sandbox)).toMatchObject(away);
+
+    await sandbox.control('/faults', { wake: 'us-east-1' });
+    // The first run could not pin the health check, and asked for a second one.
+    const again = await terminal.run('promote-dr.sh', [], ['us-west-2', 'us-east-1']);
+    expect([again.code, again.said]).toEqual([0, expect.not.stringContaining('NOT PINNED')]);
+    expect((await terminal.run('promote-dr.sh', ['fence'], [])).code).toBe(0);
+    const fenced = { ...away, running: { web: { home: 0, standby: 6 }, orders: { home: 0, standby: 3 } } };
+    await expect.poll(() => readState(sandbox), { timeout: 60_000, interval: 1_000 }).toMatchObject(fenced);
+    await expectStop('failback.sh', [], "section 'The way home'");
+
+    const toArn = (region: string, name: string): string => `arn:aws:rds:${region}:111122223333:db:${name}`;
+    const tag = `--resource-name ${toArn('us-west-2', 'shop-usw2')} --tags Key=${SUCCESSOR_TAG},Value=${toArn('us-east-1', 'shop-use1')}`;
+    await terminal.run(
+      '-c',
+      [`aws rds add-tags-to-resource --endpoint-url "$AWS_ENDPOINT_URL" --region us-west-2 ${tag}`],
+      [],
+    );
+    await expectStop('promote-dr.sh', ['detach'], 'shop-usw2 is STALE');
+
+    await sandbox.control('/faults', { lose: 'us-west-2' });
+    await expectStop('force-home.sh', [], 'DELETE NOTHING: the database in us-east-1');
   },
   900_000,
 );

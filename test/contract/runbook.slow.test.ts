@@ -7,6 +7,7 @@ import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts
 import { shellQuote } from '../../core/base/shell.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { withReplica } from '../../sandbox/world/databases.ts';
 import { commandsOf, commandsOfScript, complaint } from './aws-commands.ts';
 import { ROOT } from './sources.ts';
 
@@ -49,7 +50,7 @@ function scheduled(name: string) {
 
 const config: Config = {
   ...example,
-  applications: { shop, blog, full, none: { ...blog, database: { kind: 'none' } } },
+  applications: { shop, blog, full, replica: withReplica(blog), none: { ...blog, database: { kind: 'none' } } },
 };
 const files = Object.keys(config.applications).flatMap((name) =>
   renderRunbook(config, name).map((file) => ({ path: `${name}/${file.name}`, ...file })),
@@ -65,7 +66,7 @@ describe('the exported scripts', () => {
 
   const hasShellcheck = spawnSync('shellcheck', ['--version']).status === 0;
   // Between them these have every part that a script can have.
-  const varied = scripts.filter(({ path }) => /^full|^(blog|none).(promote|force)/.test(path));
+  const varied = scripts.filter(({ path }) => /^full|^(blog|none|replica).(promote|force)/.test(path));
   test.runIf(hasShellcheck).each(varied)(
     '$path: shellcheck has nothing to say (runs only where it is installed)',
     ({ text }) => {

@@ -19,6 +19,7 @@ export const createAuroraRunbook = (database: Aurora, app: Regions): DatabaseRun
   failback: [renderDatabaseCallsBash(), renderAwaitSyncBash()],
   forceHome: [renderDatabaseCallsBash(), renderForceHomeBash()],
   methods: [['detach', 'where AWS refuses a failover or it hangs: the database endpoint changes']],
+  manualWayHome: null,
   reconnect: ['  each_to_service restart_service || true'],
   planMove: (isForced) => ({
     method: isForced ? 'failover' : 'switchover',

@@ -7,6 +7,7 @@ export const createEmptyRunbook = (): DatabaseRunbook => ({
   failback: [renderSharedBash(), 'prepare_move() { log "the application has no database: capacity and users move"; }'],
   forceHome: [renderSharedBash(), 'prepare_move() { ALREADY_MOVED=yes; }'],
   methods: [],
+  manualWayHome: null,
   reconnect: [],
   planMove: () => ({ method: 'none' }),
   listCommands: () => ({ lines: [], expect: '', otherwise: '' }),

@@ -14,6 +14,7 @@ export function createReplicaRunbook(database: Replica, { home, standby }: Regio
         FROM_CLUSTER: database[from],
         TO_CLUSTER: database[to],
         STUCK_S: database.stuckAfter_minutes * 60,
+        SUCCESSOR_TAG,
       }),
     ],
     promote: [renderReadBash(), renderPromoteBash()],
@@ -22,6 +23,7 @@ export function createReplicaRunbook(database: Replica, { home, standby }: Regio
       'DELETE NOTHING: the database in $TO may be the only copy that is left. If it is a read replica, promote it (aws rds promote-read-replica). If it is stale, wait for $FROM, or accept the loss of all writes since you left $TO. Then start capacity and move users by hand: runbook.md.',
     ),
     methods: [['detach', 'the same as failover, and goes on if the replica is promoted already']],
+    manualWayHome: WAY_HOME_TITLE,
     reconnect: ['  each_to_service restart_service || true'],
     planMove: (isForced) => ({
       kind: database.kind,
@@ -72,11 +74,12 @@ function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
     `aws rds create-db-snapshot ${atHome} ${snapshot}`,
     formatQuery(app, 'home', '[DBInstanceClass,DBSubnetGroup.DBSubnetGroupName,KmsKeyId,VpcSecurityGroups]'),
     '# 2. Delete it when its snapshot is available, and create it as a replica. The copy can take hours',
+    `aws rds modify-db-instance ${atHome} --no-deletion-protection --query DBInstance.DBInstanceIdentifier`,
     `aws rds wait db-snapshot-available --region ${app.home} ${snapshot} && aws rds delete-db-instance ${atHome} --skip-final-snapshot --no-delete-automated-backups`,
     `aws rds wait db-instance-deleted ${atHome} && aws rds create-db-instance-read-replica ${atHome} --source-db-instance-identifier "${arnOf('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
     `# 3. Follow "By hand, planned" with the regions exchanged, and these commands for the database`,
     ...listLastWritesCommands(app, 'home'),
-    '# The tag tells Muster which of the two databases is stale',
+    '# The tag tells Muster which of the two databases is stale. If you give up before the promotion, remove it (aws rds remove-tags-from-resource)',
     `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${arnOf('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${arnOf('home')}"`,
     ...listPromoteCommands(app, 'home'),
   ];
@@ -85,7 +88,7 @@ function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
     `After a promotion ${app.home} keeps its own database, which is out of date. **This can wait for daylight, and for Muster:**
 \`/dr failback ${name}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${app.standby}: **never delete that.**`,
     ['```sh', ...commands, '```'].join('\n'),
-    `Afterwards there is no standby. Do 1 and 2 with the regions exchanged.`,
+    `Afterwards users write to the database in ${app.home}, and there is no standby. Do 1 and 2 with the regions and the instances exchanged.`,
   ];
 }
 
@@ -96,7 +99,7 @@ const renderReadBash = (): string => bash`
 read_instance() {
   local answer
   answer=$(aws rds describe-db-instances --region "$TO" --db-instance-identifier "$TO_CLUSTER" --query "DBInstances[0].[
-    DBInstanceStatus, ReadReplicaSourceDBInstanceIdentifier, Engine, BackupRetentionPeriod, TagList[?starts_with(Key, 'muster:succeeded')]|[0].Value,
+    DBInstanceStatus, ReadReplicaSourceDBInstanceIdentifier, Engine, BackupRetentionPeriod, TagList[?Key=='$SUCCESSOR_TAG']|[0].Value,
     StatusInfos[0].Status]") || return 1
   read -r TO_STATUS SOURCE ENGINE RETENTION SUCCESSOR REPLICATION <<<"$answer"
   PROGRESS="$TO_CLUSTER is $TO_STATUS, its source is $SOURCE"
@@ -104,12 +107,15 @@ read_instance() {
 is_standalone() { read_instance && [ "$SOURCE" = None ]; }
 # A stale instance has no source either. Users are led to the one that is in use.
 has_moved() { is_standalone && [ "$SUCCESSOR" = None ] && is_dns_switched; }
-read_source_status() {
-  read_status aws rds describe-db-instances --region "$FROM" --db-instance-identifier "$FROM_CLUSTER" --query "DBInstances[0].$\{1:-DBInstanceStatus}"
+read_source() {
+  read_status aws rds describe-db-instances --region "$FROM" --db-instance-identifier "$FROM_CLUSTER" --query "DBInstances[0].$1"
 }
+read_source_status() { read_source DBInstanceStatus; }
 `;
 
 const renderPromoteBash = (): string => bash`
+MOVE_NOUN=promotion
+WAY_HOME='runbook.md, "The way home"'
 DETACH_EFFECT='it keeps its address, and home stays writable'
 # The largest lag of the last so many minutes. MySQL and MariaDB may show 0 after home is lost. -1000: the replication is broken.
 read_lag_ms() {
@@ -131,12 +137,14 @@ prepare_move() {
   case $(echo "$SOURCE" | cut -d: -f4,7) in
     None)
       [ "$SUCCESSOR" = None ] || die "$TO_CLUSTER is STALE since the failback: there is no standby."
-      [ "$ACTION" = detach ] || die "$TO_CLUSTER is no replica: it may be an old copy. If you promoted it just now in order to leave $FROM: bash $SCRIPT detach"
+      [ "$ACTION" = detach ] || is_dns_switched ||
+        die "$TO_CLUSTER is no replica: it may be an old copy. If you promoted it just now in order to leave $FROM: bash $SCRIPT detach"
+      return 0
       ;;
     "$FROM:$(echo "$FROM_CLUSTER" | tr '[:upper:]' '[:lower:]')") ;;
     *) die "$TO_CLUSTER is a replica of $SOURCE, not of $FROM_CLUSTER. Correct muster.yaml." ;;
   esac
-  if [ "$SOURCE" != None ] && [ "$REPLICATION" != replicating ]; then
+  if [ "$REPLICATION" != replicating ]; then
     log "THE REPLICATION IS BROKEN ($REPLICATION): the loss is UNKNOWN, whatever lag is printed below, and may be days."
   fi
   [ -z "$ACTION" ] || return 0
@@ -158,7 +166,7 @@ call_promotion() {
     --backup-retention-period "$(max 1 "$RETENTION")" --query DBInstance.DBInstanceStatus
 }
 start_database_move() {
-  HOME_RETENTION=$(read_source_status BackupRetentionPeriod)
+  HOME_RETENTION=$(read_source BackupRetentionPeriod)
   wait_for "$STUCK_S" "AWS to accept the promotion" call_promotion || die "AWS refuses the promotion: $PROGRESS. Run this script again."
 }
 is_promoted() { is_standalone && case $TO_STATUS in modifying | rebooting) false ;; esac; }

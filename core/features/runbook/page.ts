@@ -14,6 +14,11 @@ import { FAILBACK_SCRIPT, FORCE_HOME_SCRIPT, PROMOTE_SCRIPT } from './scripts.ts
  */
 export function renderRunbookPage(name: string, app: ApplicationConfig): string {
   const { home, standby } = app;
+  const { manualWayHome } = getDatabaseRunbook(app);
+  const [plannedMove, wayHome] =
+    manualWayHome === null
+      ? [`\`bash ${PROMOTE_SCRIPT} switchover\``, `\`bash ${FAILBACK_SCRIPT}\``]
+      : ['no script: "By hand, planned" below', `no script: "${manualWayHome}" below`];
   return `${[
     `# ${name}: moving it without Muster`,
     `From ${home} to ${standby}, and back. For when Muster does not answer: bash and the AWS command line are enough.
@@ -26,9 +31,9 @@ Does Muster answer? Then use it: \`/dr promote ${name}\`, or \`npx muster promot
     `| what you see | run |
 |---|---|
 | ${home} is gone, or its database is | \`bash ${PROMOTE_SCRIPT}\` |
-| ${home} works, and you want to leave it | \`bash ${PROMOTE_SCRIPT} switchover\` |
+| ${home} works, and you want to leave it | ${plannedMove} |
 | users are served, and only AWS's consoles and APIs fail | nothing: a move would cut users off |
-| ${home} is back, and ${name} runs in ${standby} | \`bash ${FAILBACK_SCRIPT}\` |
+| ${home} is back, and ${name} runs in ${standby} | ${wayHome} |
 | ${name} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT}\` |`,
     `It stopped? Its last lines say why and what to do. Run it again at any time: it does only what remains. When ${home} wakes up
 after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT} fence\`.`,

@@ -23,11 +23,6 @@ export const FORCE_HOME_SCRIPT = 'force-home.sh';
 
 type Usage = readonly (readonly [argument: string, help: string])[];
 
-const PROMOTE_ARGUMENTS = [
-  ['', 'looks at both regions, and proposes what loses least'],
-  ['switchover', 'planned: nothing is lost, home must answer'],
-  ['failover', 'forced: what was not copied is lost'],
-] as const;
 const FENCE_ARGUMENT = ['fence', 'stops what runs in the region that was left, when it wakes up'] as const;
 const IDLE_ARGUMENT = ['idle', 'later: gives the region that was left its idle capacity'] as const;
 
@@ -35,6 +30,13 @@ const IDLE_ARGUMENT = ['idle', 'later: gives the region that was left its idle c
 export function renderScripts(config: Config, name: string, app: ApplicationConfig) {
   const { home, standby } = app;
   const database = getDatabaseRunbook(app);
+  const unlessManual = (help: string): string =>
+    database.manualWayHome === null ? help : 'stops and points to runbook.md: this move needs people';
+  const promoteArguments: Usage = [
+    ['', 'looks at both regions, and proposes what loses least'],
+    ['switchover', unlessManual('planned: nothing is lost, home must answer')],
+    ['failover', 'forced: what was not copied is lost'],
+  ];
   const render = (file: string, to: Side, purpose: string, usage: Usage, ownParts: readonly string[]) => ({
     name: file,
     text: `${[
@@ -50,14 +52,14 @@ export function renderScripts(config: Config, name: string, app: ApplicationConf
       PROMOTE_SCRIPT,
       'standby',
       `Moves ${name} from ${home} to ${standby}`,
-      [...PROMOTE_ARGUMENTS, ...database.methods, FENCE_ARGUMENT, IDLE_ARGUMENT],
+      [...promoteArguments, ...database.methods, FENCE_ARGUMENT, IDLE_ARGUMENT],
       [...database.promote, PROMOTE_MAIN_BASH],
     ),
     render(
       FAILBACK_SCRIPT,
       'home',
       `Brings ${name} from ${standby} home to ${home}`,
-      [['', 'waits until home has everything, asks, and brings writer and users home'], IDLE_ARGUMENT],
+      [['', unlessManual('waits until home has everything, asks, and brings writer and users home')], IDLE_ARGUMENT],
       [...database.failback, FAILBACK_MAIN_BASH],
     ),
     render(

@@ -96,7 +96,7 @@ function renderIterator(name: string, items: readonly IteratorItem[], region?: s
     `  "$@"${call === undefined ? '' : ` ${call}`} || failed=1`,
   ]);
   const localsLine = region === undefined ? '  local failed=0' : `  local failed=0 REGION=$${region}`;
-  return [`${name}() {`, localsLine, ...calls, '  return $failed', '}'].join('\n');
+  return [`${name}() {`, localsLine, ...calls, '  return "$failed"', '}'].join('\n');
 }
 
 function toServiceItem(service: ServiceConfig, side: Side, enough_percent: number): IteratorItem {

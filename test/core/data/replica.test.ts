@@ -9,6 +9,7 @@ import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { SUCCESSOR_TAG, toMembership, toPart } from '../../../core/data/rds-replica/instance.ts';
 import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
 import { getCheck } from '../../../core/features/readiness/checks.ts';
+import { renderRunbookPage } from '../../../core/features/runbook/page.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
 import { hasWriteAfter } from '../../../core/plan/loss.ts';
 import { planPromote } from '../../../core/plan/plan.ts';
@@ -193,4 +194,13 @@ test.each<[RdsInstance, number, readonly string[]]>([
     'cloudwatch:GetMetricData': { MetricDataResults: [{ Values: [lag_s], Timestamps: [new Date(NOW)] }] },
   };
   expect(await verdicts(getCheck('read-replica'), answers, APP)).toEqual(expected);
+});
+
+test('the runbook sends people to its own sections where no script makes the move', () => {
+  const page = renderRunbookPage('shop', APP);
+  expect(page).not.toMatch(/switchover|failback\.sh/);
+  for (const title of ['By hand, planned', 'The way home']) {
+    expect(page).toContain(`no script: "${title}" below`);
+    expect(page).toContain(`## ${title}\n`);
+  }
 });

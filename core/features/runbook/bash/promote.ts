@@ -21,11 +21,11 @@ move_forced() {
   if [ "$METHOD" = detach ]; then
     log "$TO_CLUSTER becomes a database of its own: $\{DETACH_EFFECT:-the application needs another address, and home keeps a writer}"
   fi
-  confirm "A $METHOD of $APP: $TO takes over BY FORCE. What was not copied from $FROM is lost." "$TO"
+  confirm "A $\{MOVE_NOUN:-$METHOD} of $APP: $TO takes over BY FORCE. What was not copied from $FROM is lost." "$TO"
   print_heading "Fence $FROM, as far as it answers"
   fence_source
   if [ "$METHOD" = detach ] && [ "$FENCED" = no ] && [ "$SOURCE_SILENT" = no ]; then
-    confirm "NOT CONFIRMED that nothing runs in $FROM: TWO REGIONS MAY WRITE after a detach. Stop it there first, unless you cannot." "$FROM"
+    confirm "NOT CONFIRMED that nothing runs in $FROM: TWO REGIONS MAY WRITE after a $\{MOVE_NOUN:-detach}. Stop it there first, unless you cannot." "$FROM"
   fi
   print_heading "Move the writer, and start the capacity in $TO meanwhile"
   start_database_move "$METHOD"
@@ -53,7 +53,7 @@ finish_promote() {
   else
     log "When all is well, give $FROM its idle capacity: bash $SCRIPT idle"
   fi
-  log "The way home, once $FROM is well: bash failback.sh"
+  log "The way home, once $FROM is well: $\{WAY_HOME:-bash failback.sh}"
 }
 
 check_caller
