@@ -63,7 +63,7 @@ export function findSnapshotProblem(
   operation: { readonly id: string; readonly request: { readonly draftedAt: string } },
 ): string | undefined {
   if (observed.clusterId === undefined || observed.clusterId !== cluster.id) {
-    return `the snapshot ${observed.id} is of another cluster (${observed.cluster}, ${observed.clusterId ?? 'unknown'})`;
+    return `the snapshot ${observed.id} is of another database (${observed.cluster}, ${observed.clusterId ?? 'unknown'})`;
   }
   if (observed.operation !== operation.id || (observed.at !== undefined && observed.at < operation.request.draftedAt)) {
     return `the snapshot ${observed.id} was not made by this operation`;

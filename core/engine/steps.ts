@@ -61,7 +61,7 @@ export const STEP_RULES = {
   'await-sync': {
     ...DEFAULT_RULES,
     title: 'Wait until home is in step',
-    noSkipReason: 'a switchover to a cluster that does not follow would be refused, or wait with users cut off',
+    noSkipReason: 'a planned move to a database that does not follow would be refused, or wait with users cut off',
   },
   'check-buckets': { ...DRILL_CHECK_RULES, title: 'Check S3 replication' },
   'check-database': { ...DRILL_CHECK_RULES, title: 'Check the database' },
@@ -72,7 +72,7 @@ export const STEP_RULES = {
   'delete-stale': {
     ...DEFAULT_RULES,
     title: 'Delete the old database',
-    noSkipReason: 'AWS makes a cluster follow the writer only by creating it, and the old one has its name',
+    noSkipReason: 'AWS makes a database follow the writer only by creating it, and the old one has its name',
   },
   'early-traffic': { ...DEFAULT_RULES, title: 'Lead users early', skipNeedsSecondPerson: false, isRolledBack: true },
   fence: { ...DEFAULT_RULES, title: 'Fence the old region', isRolledBack: true },

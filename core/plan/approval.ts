@@ -87,7 +87,7 @@ function findTargetChange(plan: DatabasePlan, observed: DatabaseObserved): strin
   }
   if (writer !== writerArn) return `the writer was ${writerArn ?? 'unknown'} and is now ${writer ?? 'unknown'}`;
   const member = findMember(observed, targetArn);
-  if (member === undefined) return `${targetArn} is no longer in the global cluster ${plan.globalCluster}`;
+  if (member === undefined) return `${targetArn} no longer follows the writer of ${plan.globalCluster}`;
   return method === 'switchover' && member.synchronization === 'pending-resync'
     ? 'the standby is resynchronising now (pending-resync)'
     : undefined;

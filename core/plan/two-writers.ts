@@ -28,11 +28,12 @@ export function findTwoWriterRisk(home: string, database: Topology['database']):
   if (!database.known) return `the writer cannot be seen (${database.why})`;
   const { members, status } = database.value;
   const writer = findWriter(database.value)?.region;
-  if (writer !== home) return writer == null ? 'Aurora names no writer' : `the writer is in ${writer}`;
-  if (isStandalone(database.value) || members.every(({ region }) => region === home)) {
-    return `${home} is the writer of the old global cluster only, and the standby has a database of its own`;
+  if (writer != null && writer !== home) return `the writer is in ${writer}`;
+  if (isStandalone(database.value) || (writer === home && members.every(({ region }) => region === home))) {
+    return `the standby has a database of its own, which does not follow ${home}`;
   }
-  return status === 'available' ? undefined : `the global cluster is ${status}`;
+  if (writer == null) return 'RDS names no writer';
+  return status === 'available' ? undefined : `the database is ${status}`;
 }
 
 /** Returns why a plan that one person approved now needs more approvals, or undefined if it does not. */

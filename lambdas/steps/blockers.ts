@@ -101,5 +101,8 @@ async function findTableBlocker(context: StepContext): Promise<Blocker | undefin
   if (plan.oneRegion === undefined || plan.database.method !== 'switchover') return undefined;
   const laggingTables = listTablesBehind(await observeTables(context), plan);
   if (laggingTables.length === 0) return undefined;
-  return { why: `Users would wait for a table after the switchover. ${laggingTables.join('; ')}`, isTransient: true };
+  return {
+    why: `Users would wait for a table after the writer has moved. ${laggingTables.join('; ')}`,
+    isTransient: true,
+  };
 }

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
-import { REPLICA_SCENARIOS } from '../../sandbox/rehearsal/scenarios/replica.ts';
-import { play, type Run } from './runs.ts';
+import { CHEN } from '../../sandbox/rehearsal/actions.ts';
+import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
+import { REPLICA_SCENARIOS, REPLICA_WAYS_HOME } from '../../sandbox/rehearsal/scenarios/replica.ts';
+import { renderMessage } from '../../simulator/slack/render.ts';
+import { play, playScenario, type Run } from './runs.ts';
 import { expectWay, REPLICA_WAYS } from './ways-home.ts';
 
 const listCalls = ({ result }: Run, action: string) => result.calls.filter((call) => call.action === action);
@@ -50,4 +53,23 @@ test.each(REPLICA_WAYS)('$scenario deletes only what a snapshot keeps, and says 
   expect(readChannel(run)).toMatch(
     /NO STANDBY.*create-db-snapshot.*delete-db-instance.*create-db-instance-read-replica/,
   );
+});
+
+test('the messages and the status of a move out and home use no word of Aurora', async () => {
+  const comesHome = REPLICA_WAYS_HOME[0] as Scenario;
+  const people: Scenario['people'] = async (world, script) => {
+    const readStatus = async (): Promise<void> => {
+      await world.person(CHEN).type('/dr status shop details');
+      await script.pause(20, 30);
+    };
+    await readStatus();
+    await comesHome.people(world, script);
+    await readStatus();
+  };
+  const { world } = await playScenario({ ...comesHome, people }, '1');
+  const words = world.person(CHEN).messages().map(renderMessage).join('\n');
+  expect(words.match(/.*(switchover|detach|cluster|aurora).*/gi)).toBeNull();
+  expect(words).toContain('ready to promote to us-west-2 (Promote the replica by force');
+  expect(words).toContain('Standby us-west-2 is fenced');
+  expect(words).toMatch(/Set up the parameter group \S+ again by hand/);
 });

@@ -27,7 +27,9 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
   const next = `Decide on it by itself: \`/dr promote ${plan.application}\`.`;
   if (isAwaitingRecheck({ plan, facts })) return `Its checks of ${plan.from} did not finish. ${next}`;
   if (facts.stay !== undefined) return `Muster proposes not to move it: ${plan.from} serves its users. ${next}`;
-  return plan.database.method === 'detach' ? `It needs a detach. ${next}` : undefined;
+  return plan.database.method === 'detach'
+    ? `Its database in ${plan.from} stays writable after this move. ${next}`
+    : undefined;
 }
 
 /** An unknown loss of a database is the worst. Where nothing is measured, that ranks just above no loss. */

@@ -163,7 +163,7 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
           factsSection('result', 'Where things were at the end', [
             ['Writer', result.writer],
             ['Traffic', result.traffic],
-            ['Home fenced', result.fence],
+            ['Old region fenced', result.fence],
             ['Standby', result.standby],
           ]),
         ]),

@@ -242,6 +242,7 @@ function buildFenceStatus(holder: Operation | undefined): FenceStatus | null {
   const verdict = getLatestFenceVerdict(holder);
   return {
     operation: holder.id,
+    region: holder.plan.from,
     seen: verdict?.fence ?? null,
     seenAt: verdict?.at ?? null,
     detail: verdict?.detail ?? '',

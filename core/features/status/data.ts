@@ -153,6 +153,8 @@ export type PromoteStatus = ({ readonly ready: true } & MoveCost) | ({ readonly 
 /** The estimated cost of a move, from its plan. */
 export interface MoveCost {
   readonly method: DatabaseMethod;
+  /** The method in the words of its kind of database. */
+  readonly methodTitle: string;
   readonly methodWhy: string;
   /** Why Muster proposes to stay. Null if it does not. */
   readonly stay: string | null;
@@ -177,7 +179,7 @@ export interface RefusalData {
 
 export interface DatabaseStatus {
   readonly globalCluster: string;
-  /** The region of the writer. Null if Aurora names none, or did not answer. */
+  /** The region of the writer. Null if RDS names none, or did not answer. */
   readonly writer: string | null;
   /** The global cluster's, in AWS's words. */
   readonly status: string | null;
@@ -227,6 +229,8 @@ export interface HealthCheckStatus {
 export interface FenceStatus {
   /** The operation whose fence it is. */
   readonly operation: string;
+  /** Home, or the standby if a failback has left its database stale. */
+  readonly region: string;
   /** `fenced`, `closed`, `draining`, `unreachable` or `unknown`. Null if there was no check yet. */
   readonly seen: string | null;
   readonly seenAt: string | null;

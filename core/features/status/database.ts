@@ -47,7 +47,7 @@ function formatStandbyCluster(
 function getFollowerLag(state: DatabaseObserved): DatabaseObserved['lag'] {
   const { standbyCluster, homeLag, lag } = state;
   const writerKind = standbyCluster.known ? getWriterKind(state, standbyCluster.value.arn) : undefined;
-  if (writerKind === 'standalone') return unknown('no cluster follows the writer');
+  if (writerKind === 'standalone') return unknown('no database follows the writer');
   return homeLag ?? (writerKind === undefined ? lag : unknown('home was not asked'));
 }
 

@@ -1,13 +1,15 @@
 import type { Refusal } from '../../base/refusals.ts';
 import { largestLoss_s } from '../../data/stores.ts';
+import { formatMethodTitle } from '../../engine/format/text.ts';
 import type { Plan, PlanFacts } from '../../plan/plan.ts';
 import type { MoveCost, RefusalData } from './data.ts';
 
-export const toMoveCost = ({ database: { method } }: Plan, facts: PlanFacts): MoveCost => {
+export const toMoveCost = (plan: Plan, facts: PlanFacts): MoveCost => {
   const { data, expectedDowntime_s, isDowntimeOpen, notices, stay = null, why } = facts;
   const loss = largestLoss_s(facts.expectedLoss_s, data);
   return {
-    method,
+    method: plan.database.method,
+    methodTitle: formatMethodTitle(plan),
     methodWhy: why,
     stay,
     loss_s: loss.known ? loss.value : null,

@@ -1,6 +1,6 @@
 import { known, unknown } from '../../base/observed.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
-import { formatDuration, formatUtc, methodTitle, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, formatUtc, secondsBetween } from '../../engine/format/text.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { isOutage } from '../../plan/users.ts';
 import type { ApplicationStatus, PromoteStatus } from './data.ts';
@@ -17,7 +17,9 @@ const PLAIN_FORMATTERS: TextFormatters = { time: formatUtc, text: (raw) => raw }
 /** Returns the status in one sentence, with faults first. Pure. */
 export function formatStatusSentence(status: StatusFacts, formatters: TextFormatters = PLAIN_FORMATTERS): string {
   const { fence, home, operation, promote } = status;
-  const unfencedWarning = fence !== null && !fence.isConfirmed ? `HOME ${home.region} IS NOT FENCED` : undefined;
+  const fencedSide = fence?.region === home.region ? 'HOME' : 'STANDBY';
+  const unfencedWarning =
+    fence !== null && !fence.isConfirmed ? `${fencedSide} ${fence.region} IS NOT FENCED` : undefined;
   // A home that the application has left need not work.
   const isHomeFailing = !isAway(status) && fence === null && (home.verdict === 'lost' || home.verdict === 'impaired');
   const checkedOnceNote = home.lookedAt.length === 1 ? ' (checked once)' : '';
@@ -89,9 +91,15 @@ function formatPlacement(
 const LONG_DETAIL = / \((?:[^()]|\([^()]*\)){60,}\)/;
 
 /** `Switchover (planned), no data lost`. */
-function formatMoveCost({ method, loss_s, lossWhy, data }: Extract<PromoteStatus, { ready: true }>): string {
+function formatMoveCost({
+  method,
+  methodTitle,
+  loss_s,
+  lossWhy,
+  data,
+}: Extract<PromoteStatus, { ready: true }>): string {
   const expectedLoss_s = loss_s === null ? unknown(lossWhy ?? '') : known(loss_s);
-  return `${methodTitle(method)}, ${formatLossShort({ database: { method } }, { expectedLoss_s, data: data ?? [] })}`;
+  return `${methodTitle}, ${formatLossShort({ database: { method } }, { expectedLoss_s, data: data ?? [] })}`;
 }
 
 /** Returns where the users are, or undefined if the sentence already says it. */

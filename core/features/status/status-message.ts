@@ -61,16 +61,18 @@ function formatSummaryLines(status: ApplicationStatus): readonly string[] {
   ];
 }
 
-/** A home that may start again and work beside the standby; a quiet one is said too. */
-function formatFence(fence: FenceStatus, { application, home: { region } }: ApplicationStatus): string {
-  const { seen, seenAt, canEnd, detail, isConfirmed } = fence;
+/** A region that may start again and work beside the active one; a quiet one is said too. */
+function formatFence(fence: FenceStatus, { application, home }: ApplicationStatus): string {
+  const { region, seen, seenAt, canEnd, detail, isConfirmed } = fence;
   const state = isConfirmed ? 'checked' : `${seen}, checked`;
   const lastCheck = seen === null || seenAt === null ? 'not checked yet' : `${state} ${formatSlackDateTime(seenAt)}`;
   const what = `${lastCheck}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
-  const unfenceHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
+  const homeHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
+  const [side, unfenceHint] =
+    region === home.region ? ['Home', homeHint] : ['Standby', ' The fence ends when its database follows again.'];
   return isConfirmed
-    ? `• *Home ${region} is fenced:* ${what}. Muster checks it every minute.${unfenceHint}`
-    : `• *Home ${region} is not fenced:* ${what}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${unfenceHint}`;
+    ? `• *${side} ${region} is fenced:* ${what}. Muster checks it every minute.${unfenceHint}`
+    : `• *${side} ${region} is not fenced:* ${what}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${unfenceHint}`;
 }
 
 function formatPromote({ home, measured, operation, promote }: ApplicationStatus): readonly string[] {
@@ -101,7 +103,7 @@ function formatDatabase({ database, standby }: ApplicationStatus): readonly stri
   return [
     status === null
       ? `• *Database:* unknown: ${quoteText(why ?? '')}.`
-      : `• *Database:* writer in ${writer ?? 'an unknown region (Aurora names none)'}; ${quoteText(globalCluster, 80)} is ${quoteText(status, 120)}; standby cluster: ${cluster}.`,
+      : `• *Database:* writer in ${writer ?? 'an unknown region (RDS names none)'}; ${quoteText(globalCluster, 80)} is ${quoteText(status, 120)}; the standby’s: ${cluster}.`,
     lag_ms === null || lagAge_s === null
       ? `• *Replication:* lag unknown: ${quoteText(lagWhy ?? '')}.`
       : `• *Replication:* ${formatDuration(lag_ms / 1000)} behind, in a data point that was ${formatDuration(lagAge_s)} old.`,

@@ -50,7 +50,7 @@ export function formatSnapshotNotes(
 ): readonly string[] {
   const { to } = plan;
   if (snapshotData?.snapshot == null) return [];
-  const since = snapshotData.since === null ? 'since the standby was detached' : `from ${snapshotData.since}`;
+  const since = snapshotData.since === null ? 'since the standby took over' : `from ${snapshotData.since}`;
   const engine = String(snapshotData.shape?.cluster['Engine'] ?? 'ENGINE');
   return [
     `keep the snapshot ${snapshotData.snapshot} in ${to} while you need the writes that only home's old database had. It took them ${since} until ${snapshotData.at ?? 'its deletion'}. To compare, restore it beside the live one: ${getMoveRules(plan).formatRestore(snapshotData.snapshot, to, engine)}. Delete the snapshot when you no longer need its rows`,
@@ -75,7 +75,7 @@ export function findDeletionBlocker(observation: DeletionObservation, operation:
   const stale = getRebuild(operation.plan)?.stale;
   const { home } = observation;
   if (stale == null || home.id === '' || home.id !== stale.id || home.arn !== stale.arn) {
-    return `${home.arn} is not the cluster of the plan: it was created again meanwhile`;
+    return `${home.arn} is not the database of the plan: it was created again meanwhile`;
   }
   return findActiveClusterProblem(observation, operation) ?? findSnapshotBlocker(observation, operation);
 }
@@ -83,15 +83,15 @@ export function findDeletionBlocker(observation: DeletionObservation, operation:
 /** The cluster that serves users must be a different one and healthy, because it is the only other copy. */
 function findActiveClusterProblem({ home, active }: DeletionObservation, { plan }: Operation): string | undefined {
   const writerArn = plan.database.writerArn ?? null;
-  if (home.arn === writerArn) return `${home.arn} is the active cluster`;
-  if (!active.known) return `the active cluster cannot be seen: ${active.why}`;
+  if (home.arn === writerArn) return `${home.arn} is the active database`;
+  if (!active.known) return `the active database cannot be seen: ${active.why}`;
   const { standbyCluster: cluster } = active.value;
-  if (!cluster.known) return `the active cluster cannot be seen: ${cluster.why}`;
+  if (!cluster.known) return `the active database cannot be seen: ${cluster.why}`;
   const { arn, status } = cluster.value;
-  if (arn !== writerArn) return `the active cluster was ${writerArn ?? 'unknown'} and is now ${arn}`;
+  if (arn !== writerArn) return `the active database was ${writerArn ?? 'unknown'} and is now ${arn}`;
   if (getWriterKind(active.value, arn) === undefined) return `${arn} is not the writer`;
   if (isUnpromotable(status) || isHeadless(cluster.value))
-    return `the active cluster ${parseClusterName(arn)} is not well`;
+    return `the active database ${parseClusterName(arn)} is not well`;
   return undefined;
 }
 

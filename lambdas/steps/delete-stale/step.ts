@@ -151,7 +151,7 @@ function decideCleanUp(observation: DeleteStaleObservation, context: Context): D
   const next = client.planCleanUp(active.value);
   if (next !== undefined) return next;
   return getRebuild(context.operation.plan)?.stale == null
-    ? { do: 'done', outcome: 'not-needed', detail: 'there is no old cluster' }
+    ? { do: 'done', outcome: 'not-needed', detail: 'there is no old database' }
     : { do: 'done', outcome: 'done', detail: `${client.name} is deleted` };
 }
 

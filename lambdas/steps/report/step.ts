@@ -174,7 +174,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   const { instanceToDos = [] } = observation;
   const toDo = [
     ...formatSnapshotNotes(getStepData(operation, snapshotStale), operation.plan),
-    ...(getStepData(operation, recreateHome)?.left ?? []).map((item) => `set up again by hand: ${item}`),
+    ...(getStepData(operation, recreateHome)?.left ?? []).map((item) => `set up ${item} again by hand`),
     ...listCapacityFollowUps(operation),
     ...listWorkerFollowUps(operation),
     ...instanceToDos,

@@ -66,7 +66,7 @@ function decideSnapshot(
   const nextSteps = `Abort, and type /dr failback ${operation.application} for a plan that fits`;
   if (home === undefined) return { do: 'pause', why: `${stale.arn} is not there any more. ${nextSteps}` };
   if (home.id !== stale.id)
-    return { do: 'pause', why: `${stale.arn} was created again, so it is another cluster. ${nextSteps}` };
+    return { do: 'pause', why: `${stale.arn} was created again, so it is another database. ${nextSteps}` };
   const name = getSnapshotName(context);
   if (obstacle !== undefined) {
     return {
@@ -111,5 +111,5 @@ function adoptEarlierSnapshot(keptSnapshot: SnapshotData | undefined): Decision<
     };
   }
   const data = { snapshot: null, at: null, since: null, shape: null };
-  return { do: 'done', outcome: 'not-needed', detail: 'there is no old cluster to keep anything of', data };
+  return { do: 'done', outcome: 'not-needed', detail: 'there is no old database to keep anything of', data };
 }

@@ -211,7 +211,7 @@ describe('an unfence', () => {
   });
   test.each([
     ['the writer is in the standby', planned('standby'), `the writer is in ${STANDBY}`],
-    ['the standby was detached', planned('home', { members: members('home').slice(0, 1) }), 'old global cluster only'],
+    ['the standby was detached', planned('home', { members: members('home').slice(0, 1) }), 'a database of its own'],
     ['the database moves', planned('home', { status: 'failing-over' }), 'failing-over'],
     [
       'it is not known who writes',

@@ -59,7 +59,7 @@ test('a plan that detaches is left out, and one that Muster would not carry out'
   const [{ plan, facts } = asked().operation()] = choicesOf();
   const detach = { ...plan, database: { ...plan.database, method: 'detach' } } as Plan;
   expect(findLeftOutReason({ plan, facts })).toBeUndefined();
-  expect(findLeftOutReason({ plan: detach, facts })).toMatch(/needs a detach.*`\/dr promote shop`/);
+  expect(findLeftOutReason({ plan: detach, facts })).toMatch(/stays writable.*`\/dr promote shop`/);
   expect(findLeftOutReason({ plan, facts: { ...facts, stay: 'users are served' } })).toMatch(/proposes not to move/);
 });
 

@@ -175,7 +175,7 @@ describe('nothing is deleted', () => {
     [
       'whose snapshot is of another cluster',
       { snapshot: { ...snapshot, clusterId: 'cluster-NEW' } },
-      /is of another cluster/,
+      /is of another database/,
     ],
     ['whose snapshot an earlier operation made', { snapshot: { ...snapshot, operation: 'x' } }, /not made by this/],
     ['whose snapshot is older than this failback', { snapshot: { ...snapshot, at: later(-60) } }, /not made by this/],
