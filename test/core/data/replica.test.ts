@@ -156,7 +156,7 @@ test('a promote never advises deleting a tagged instance while users are sent to
   const { traffic } = topology('healthy');
   const inStandby = traffic.known ? known({ ...traffic.value, answer: 'standby' as const }) : traffic;
   const result = plan('healthy', observed(TAGGED), { traffic: inStandby });
-  expect(result).toMatchObject({ refusal: { next: expect.stringContaining('remove-tags-from-resource') } });
+  expect(result).toMatchObject({ failure: { next: expect.stringContaining('remove-tags-from-resource') } });
   expect(JSON.stringify(result)).not.toContain('delete-db-instance');
 });
 
