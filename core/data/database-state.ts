@@ -95,8 +95,13 @@ export function getWriterKind(
   return isStandalone(database) ? 'standalone' : undefined;
 }
 
-/** Returns the region that takes writes according to AWS, or null if AWS names no writer. */
+/** Returns whether the cluster in `to` is no member and was not seen. It may then be a writer of its own. */
+export const mayBeStandalone = ({ members, standbyCluster }: DatabaseObserved, to: string): boolean =>
+  !standbyCluster.known && !members.some(({ region }) => region === to);
+
+/** Returns the region that takes writes according to AWS, or null if AWS's answers do not tell. */
 export function findWriterRegion(database: DatabaseObserved, to: string): string | null {
+  if (mayBeStandalone(database, to)) return null;
   return isStandalone(database) ? to : (findWriter(database)?.region ?? null);
 }
 

@@ -1,7 +1,13 @@
 import { type DatabaseObserved, findWriter } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
-import { findWriterRegion, getMovement, getWriterKind, isInstanceServing } from '../../../core/data/database-state.ts';
+import {
+  findWriterRegion,
+  getMovement,
+  getWriterKind,
+  isInstanceServing,
+  mayBeStandalone,
+} from '../../../core/data/database-state.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { isApprovedByMuster } from '../../../core/engine/armed.ts';
 import type { FenceAction } from '../../../core/engine/fence/decide.ts';
@@ -151,7 +157,7 @@ export function databaseEvents(
   { operation }: Pick<StepContext, 'operation'>,
   step: StepId = 'promote-database',
 ): readonly NewEvent[] {
-  if (observation?.known !== true) return [];
+  if (observation?.known !== true || mayBeStandalone(observation.value, operation.plan.to)) return [];
   const writer = findWriterRegion(observation.value, operation.plan.to);
   const movement = getMovement(observation.value);
   const { from, database } = operation.plan;
