@@ -41,23 +41,24 @@ export function streamReader(table: LedgerTable, cache: StreamCache): StreamRead
 
   /** Returns the known streams with their new records. Leaves out a stream if DynamoDB did not return all of it. */
   const readTails = async (streams: readonly Stream[]): Promise<StreamCache> => {
-    const positions = streams.flatMap((stream) => {
-      const next = nextSeq(cache.get(stream) ?? []);
+    // Another read may fill the cache meanwhile. The answer says nothing about the places after those records.
+    const knownBefore = new Map(streams.map((stream) => [stream, cache.get(stream) ?? []]));
+    const positions = [...knownBefore].flatMap(([stream, records]) => {
+      const next = nextSeq(records);
       return Array.from({ length: READ_AHEAD }, (_, ahead) => ({ stream, seq: next + ahead }));
     });
     const { items, unread } = await table.at(positions);
     const complete = new Map<Stream, Records>();
-    for (const stream of streams) {
-      const records = [...(cache.get(stream) ?? [])];
+    for (const [stream, known] of knownBefore) {
+      const records = [...known];
       const streamItems = items.filter((item) => item['stream']?.S === stream);
       // DynamoDB does not read the places at one instant. A record behind an empty place came later, and the next read
       // finds it.
       for (const item of streamItems.toSorted((a, b) => Number(a['seq']?.N) - Number(b['seq']?.N))) {
         if (Number(item['seq']?.N) === nextSeq(records)) records.push(parseRecord(stream, item));
       }
-      const isComplete = records.length < (cache.get(stream)?.length ?? 0) + READ_AHEAD;
-      remember(stream, records);
-      if (isComplete && !unread.has(stream)) complete.set(stream, records);
+      const longest = remember(stream, records);
+      if (records.length < known.length + READ_AHEAD && !unread.has(stream)) complete.set(stream, longest);
     }
     return complete;
   };

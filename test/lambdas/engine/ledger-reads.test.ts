@@ -95,6 +95,14 @@ describe('a stream that was read before', () => {
     expect(notes(await createLedger(ENVIRONMENT).read(ledger.op(ID)))).toEqual(notes(op));
   });
 
+  test('is whole for each of two reads that run at once', async () => {
+    const [ledger, other] = [createLedger(ENVIRONMENT), createLedger(ENVIRONMENT)];
+    await ledger.readAll(three(ledger));
+    for (const note of ['one', 'two', 'three', 'four', 'five']) await say(other, note);
+    const both = await Promise.all([ledger.readAll(three(ledger)), ledger.readAll(three(ledger))]);
+    expect(both.map(([op = []]) => op.length)).toEqual([5, 5]);
+  });
+
   test('is kept if the caller keeps it, and read again otherwise', async () => {
     const known: StreamCache = new Map();
     const ledger = createLedger(ENVIRONMENT, known);
