@@ -252,6 +252,10 @@ const REFUSALS = {
     'Let it continue. If a step is paused, press Retry or Skip; docs/steps.md explains each step.',
   ],
   'skip-not-allowed': ['"{step}" cannot be skipped: {why}.', 'Press Retry or Abort.'],
+  'standby-fenced': [
+    'Muster fences the standby of {application}, not its home. The database there is stale, and what its tasks wrote would be lost.',
+    'The fence ends by itself when the standby has a replica again. `/dr status {application}` shows the commands.',
+  ],
   'not-fenced': [
     'Muster does not fence the home of {application}, so there is no fence to end.',
     '`/dr status {application}` shows its state.',

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { CHEN } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { REPLICA_SCENARIOS, REPLICA_WAYS_HOME } from '../../sandbox/rehearsal/scenarios/replica.ts';
+import { isRefusal } from '../../sandbox/rehearsal/seen.ts';
 import { renderMessage } from '../../simulator/slack/render.ts';
 import { play, playScenario, type Run } from './runs.ts';
 import { expectWay, REPLICA_WAYS } from './ways-home.ts';
@@ -57,6 +58,7 @@ test.each(REPLICA_WAYS)('$scenario deletes only what a snapshot keeps, and says 
 
 test('the messages and the status of a move out and home use no word of Aurora', async () => {
   const comesHome = REPLICA_WAYS_HOME[0] as Scenario;
+  let unfence: unknown;
   const people: Scenario['people'] = async (world, script) => {
     const readStatus = async (): Promise<void> => {
       await world.person(CHEN).type('/dr status shop details');
@@ -65,11 +67,14 @@ test('the messages and the status of a move out and home use no word of Aurora',
     await readStatus();
     await comesHome.people(world, script);
     await readStatus();
+    await world.person(CHEN).type('/dr unfence shop');
+    unfence = await world.person(CHEN).waitForModal(isRefusal, { timeout_s: 30 });
   };
   const { world } = await playScenario({ ...comesHome, people }, '1');
   const words = world.person(CHEN).messages().map(renderMessage).join('\n');
   expect(words.match(/.*(switchover|detach|cluster|aurora).*/gi)).toBeNull();
   expect(words).toContain('ready to promote to us-west-2 (Promote the replica by force');
   expect(words).toContain('Standby us-west-2 is fenced');
+  expect(JSON.stringify(unfence)).toContain('Muster fences the standby of shop');
   expect(words).toMatch(/Set up the parameter group \S+ again by hand/);
 });

@@ -1,5 +1,6 @@
 import { refuse } from '../../../core/base/refusals.ts';
 import { findFenceHolder } from '../../../core/engine/intent.ts';
+import { leavesHome } from '../../../core/plan/plan.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { findLockHolder } from '../../operations/operation-lock.ts';
 import type { CommandHandler } from './handler.ts';
@@ -11,8 +12,13 @@ export const handleUnfence: CommandHandler<'unfence'> = async (context, command,
   const { application } = command;
   const isRunning = (await findLockHolder(context, application)) !== undefined;
   const { recent } = await loadOperationsBackTo(context.ledger, application);
-  if (!isRunning && findFenceHolder(recent) === undefined) {
-    return showRefusal(context, request, refuse('not-fenced', { application }));
+  const holder = findFenceHolder(recent);
+  if (!isRunning && (holder === undefined || !leavesHome(holder.plan))) {
+    return showRefusal(
+      context,
+      request,
+      refuse(holder === undefined ? 'not-fenced' : 'standby-fenced', { application }),
+    );
   }
   return showPlan(context, command, request);
 };

@@ -23,7 +23,8 @@ const endFence: Step<Operation | undefined, Operation> = {
     findFenceHolder((await loadOperationsBackTo(ledger, operation.application)).recent),
   decide: (holder, { operation, state }) => {
     const region = operation.plan.to;
-    if (holder === undefined) {
+    // People have approved the end of this region's fence, and of no other.
+    if (holder?.plan.from !== region) {
       const outcome = (state?.acted.length ?? 0) > 0 ? 'done' : 'adopted';
       return { do: 'done', outcome, detail: `Muster no longer fences ${region}` };
     }
