@@ -40,8 +40,15 @@ const getInterval_ms = ({ outage }: RecordedPlacement): number => (outage === un
 export const isPlacementCurrent = (recorded: RecordedPlacement, at: string): boolean =>
   Date.parse(at) - Date.parse(recorded.placement.at) <= getInterval_ms(recorded) + GRACE_MS;
 
-/** Returns the record of a new placement, continuing the last one. */
-export function continueHistory(last: RecordedPlacement | undefined, placement: Placement): RecordedPlacement {
+/**
+ * Returns the record of a new placement, continuing the last one. `lastObservedAt` is the watch's last observation, which may
+ * be newer than its last record.
+ */
+export function continueHistory(
+  last: RecordedPlacement | undefined,
+  placement: Placement,
+  lastObservedAt = '',
+): RecordedPlacement {
   const { at } = placement;
   const previous = last !== undefined && isPlacementCurrent(last, at) ? last : undefined;
   const lostRegions = Object.keys(placement.regions).filter((region) => isRegionLost(placement, region));
@@ -50,7 +57,10 @@ export function continueHistory(last: RecordedPlacement | undefined, placement: 
   // An observation that tells nothing neither begins an outage nor ends one.
   if (!access.known) return { placement, lostSince, ...(previous?.outage && { outage: previous.outage }) };
   if (access.value.canWrite === 'all') return { placement, lostSince };
-  const wasObserved = previous !== undefined && getUserAccess(previous.placement).known;
+  const hasNoGap = [last?.placement.at ?? '', lastObservedAt].some(
+    (before) => Date.parse(at) - Date.parse(before) <= GRACE_MS,
+  );
+  const wasObserved = previous !== undefined && hasNoGap && getUserAccess(previous.placement).known;
   const outage = previous?.outage ?? { since: at, ...(wasObserved ? {} : { isUnobservedBefore: true as const }) };
   return { placement, lostSince, outage };
 }

@@ -35,6 +35,12 @@ export async function readOutageStart(ledger: Ledger, application: string, home:
 }
 
 /**
+ * When this execution environment last observed each application. The ledger shows no gap between two heartbeats. Losing
+ * it makes the downtime of an outage that begins in the same minute a lower bound.
+ */
+const lastObservedAt = new Map<string, string>();
+
+/**
  * Records a placement unless it says nothing new, and returns it with its history. Of an armed application it records
  * every check that finds a region lost, also while users are served.
  */
@@ -49,7 +55,7 @@ export async function recordPlacement(
     ledger.placement(application),
     (records) => {
       const previous = listPlacements(toEvents(records)).at(-1);
-      data = continueHistory(previous, placement);
+      data = continueHistory(previous, placement, lastObservedAt.get(application));
       if (isArmed) data = { ...data, routedWhileUp: listRoutedWhileUp(previous, placement) };
       const isEvidence =
         isArmed && Object.keys(data.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
@@ -59,5 +65,6 @@ export async function recordPlacement(
     },
     'newest-only',
   );
+  lastObservedAt.set(application, placement.at);
   return data;
 }

@@ -129,7 +129,10 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
     };
   },
 
-  /** "At most" is within 20 s of the outage that the move ended, and any other figure is within 5 minutes. */
+  /**
+   * "At most" is within 20 s of the outage that the move ended, and any other figure is within 5 minutes. "At least" may
+   * leave out a time in which Muster could not observe.
+   */
   'downtime-is-true': (scene) =>
     judgeMoves(scene, (move, _, all) => {
       // A failback goes on after `verify`. An outage that begins then is not the move's.
@@ -138,8 +141,12 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
       const last = samples.findLastIndex(({ isDown }) => isDown);
       const first = samples.findLastIndex(({ isDown }, nth) => !isDown && nth < last);
       const down_s = (samples[last]?.at_ms ?? 0) < (findApproval_ms(move) ?? 0) ? 0 : (last - first) * SAMPLE_S;
+      const unobserved = samples
+        .slice(first + 1, last + 1)
+        .filter(({ at_ms }) => scene.stage.wasHindered('observing', at_ms, at_ms));
+      const allowed_s = { 'at-most': 20, seen: 300, 'at-least': 300 + unobserved.length * SAMPLE_S };
       return (source, { downtime }) => {
-        if (downtime === undefined || down_s <= downtime.seconds + (downtime.bound === 'at-most' ? 20 : 300)) return;
+        if (downtime === undefined || down_s <= downtime.seconds + allowed_s[downtime.bound]) return;
         scene.fail(`${source} says ${downtime.bound} ${downtime.seconds} s, and users could not write for ${down_s} s`);
       };
     }),
