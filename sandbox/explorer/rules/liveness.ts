@@ -10,7 +10,7 @@ import { isApprovedMove, isWaitingForPeople, type Rule, requestedAt_ms, SAMPLE_E
 export const LIVENESS: Readonly<Record<string, Rule>> = {
   /**
    * While users cannot write and an API could move them, an open operation asks people within 12 minutes. A question
-   * would only hold up a move that has just finished a step.
+   * would only hold up a move that has just finished a step, or whose writer AWS has been moving for less than 11 minutes.
    */
   'acts-or-asks': ({ stage, app, fail, countMinutes }) => ({
     onSample: ({ at_ms, isDown, users }, operation) => {
@@ -26,7 +26,11 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const isJustReleased = at_ms - Date.parse(released || '') <= SAMPLE_EVERY_MS;
       if (countMinutes(isSilent && !isJustReleased) <= 12) return;
       const ends_ms = [...(operation?.steps.values() ?? [])].map(({ endedAt }) => Date.parse(endedAt ?? '') || 0);
-      if (at_ms - Math.max(...ends_ms) > 3 * MINUTE_MS)
+      const promotion = operation?.steps.get('promote-database');
+      const call = promotion?.acted.findLast(({ act }) => act.kind === 'move-writer');
+      const isWriterMoving =
+        promotion?.status === 'running' && at_ms - Date.parse(call?.acceptedAt ?? '') <= 11 * MINUTE_MS;
+      if (at_ms - Math.max(...ends_ms) > 3 * MINUTE_MS && !isWriterMoving)
         fail(`for 12 minutes Muster has asked no one, and users meet ${users}`);
     },
   }),
