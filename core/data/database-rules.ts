@@ -128,6 +128,8 @@ export interface MoveRules {
 export interface CallObstacle {
   readonly why: string;
   readonly isLasting: boolean;
+  /** It shows before the old region is stopped, so `preflight` finds it while users are served. */
+  readonly isKnownAhead?: true;
 }
 
 /** A kind's share of the exported runbook. */

@@ -1,11 +1,15 @@
 import { isAtHome, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import { getMoveRules, needsWritesStopped } from '../../core/data/kinds.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { getTrafficMove } from '../../core/traffic/kinds.ts';
 import { listHealthCheckIds } from '../../core/traffic/record-health.ts';
 import { readHealthCheck } from '../aws/health-check.ts';
 import { getRoute53Retry, readRecordSets } from '../aws/records.ts';
 import { resolveFirstAddress } from '../aws/web.ts';
+import { getClientOptions } from '../base/client-options.ts';
+import { bestEffort } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
+import { getDatabaseClient } from '../data/kinds.ts';
 import type { Decision, PauseOptions, StepContext } from '../engine/runner/step.ts';
 import { getSwitchCheck, getTrafficClient } from '../traffic/kinds.ts';
 import { createRoute53Client } from '../traffic/stop/pin.ts';
@@ -34,7 +38,9 @@ export async function findBlocker(context: StepContext): Promise<Blocker | undef
   const blockers = await Promise.all([
     findTrafficBlocker(context),
     findTableBlocker(context),
-    ...(isInPreflight(context) ? [findSwitchBlocker(context), findLongDrain(context).then(toBlocker)] : []),
+    ...(isInPreflight(context)
+      ? [findSwitchBlocker(context), findCopyBlocker(context), findLongDrain(context).then(toBlocker)]
+      : []),
   ]);
   return blockers.find((blocker) => blocker !== undefined);
 }
@@ -47,6 +53,15 @@ const toBlocker = (why: string | undefined): Blocker | undefined => (why === und
 async function findSwitchBlocker(context: StepContext): Promise<Blocker | undefined> {
   const blocker = await getSwitchCheck(context.app)(getUserMove(context));
   return blocker && { ...blocker, why: `Users could not follow the move. ${blocker.why}` };
+}
+
+/** A move that stops the old region first would leave its users waiting for a copy that does not advance. */
+async function findCopyBlocker({ app, operation: { plan }, now_ms }: StepContext): Promise<Blocker | undefined> {
+  if (!needsWritesStopped(plan)) return undefined;
+  const database = await getDatabaseClient(app).observe(getClientOptions(app, bestEffort(CALL_MS)));
+  if (database?.known !== true) return undefined;
+  const obstacle = getMoveRules(plan).findCallObstacle?.(database.value, new Date(now_ms).toISOString());
+  return obstacle?.isKnownAhead && { why: `Users would wait for the database: ${obstacle.why}`, isTransient: true };
 }
 
 /** Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. */

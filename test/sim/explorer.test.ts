@@ -64,6 +64,13 @@ describe('muster rehearse --explore', () => {
     expect((await type('--tell', join(folder, 'run.json'))).err).toMatch(/acts\.0\.people/);
   });
 
+  test('a planned move stops no user for a replica that broke while people decided', async () => {
+    const acts = [{ troubles: [{ what: 'replica-breaks', at: 'asked', lasts_min: 8 }] }];
+    const { out } = await type('--tell', JSON.stringify({ seed: '1', setup: { replica: 'postgres' }, acts }));
+    expect(out).toMatch(/Users would wait for the database.*replica-breaks ends.*users meet us-east-1 no-tasks/s);
+    expect(out).not.toMatch(/no-tasks.*replica-breaks ends/s);
+  });
+
   test.each([
     [['--explore', '0'], /--explore takes a whole number/],
     [['--explore', '5', '--seed', 'x'], /--seed takes a whole number/],

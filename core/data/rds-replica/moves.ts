@@ -63,9 +63,10 @@ const describeFallback = ({ writerArn }: DatabasePlan): Fallback => ({
 
 function findCopyObstacle({ replica }: DatabaseObserved, fencedAt: string | undefined): CallObstacle | undefined {
   if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isLasting: true };
-  if (replica === undefined) return { why: 'the replica is gone', isLasting: false };
+  if (replica === undefined) return { why: 'the replica is gone', isLasting: false, isKnownAhead: true };
   const status = getReplicationStatus(replica.instance);
-  if (status !== 'replicating') return { why: `RDS reports the replication as "${status}"`, isLasting: false };
+  if (status !== 'replicating')
+    return { why: `RDS reports the replication as "${status}"`, isLasting: false, isKnownAhead: true };
   return replica.completeAt_ms > Date.parse(fencedAt)
     ? undefined
     : { why: 'CloudWatch does not show yet that the replica has the last writes', isLasting: false };
