@@ -144,7 +144,7 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
       const unobserved = samples
         .slice(first + 1, last + 1)
         .filter(({ at_ms }) => scene.stage.wasHindered('observing', at_ms, at_ms));
-      const allowed_s = { 'at-most': 20, seen: 300, 'at-least': 300 + unobserved.length * SAMPLE_S };
+      const allowed_s = { 'at-most': 20, seen: 300, expected: 300, 'at-least': 300 + unobserved.length * SAMPLE_S };
       return (source, { downtime }) => {
         if (downtime === undefined || down_s <= downtime.seconds + allowed_s[downtime.bound]) return;
         scene.fail(`${source} says ${downtime.bound} ${downtime.seconds} s, and users could not write for ${down_s} s`);
