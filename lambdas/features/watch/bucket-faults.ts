@@ -18,6 +18,12 @@ import { getAccountId } from '../../data/s3-bucket/jobs.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { readKnownFaults } from '../../engine/known-faults.ts';
 
+/** The applications whose failed copies this execution environment could not read last time. */
+const unread = new Set<string>();
+
+/** Only home knows of failed copies, and it may be lost before the next regular check. So a missed one is repeated soon. */
+export const hasMissedCopyFaults = (application: string): boolean => unread.has(application);
+
 /**
  * Records the faults of the copies out of home's buckets, and returns those that failed. Readiness tells people of
  * rules that copy only a part.
@@ -28,7 +34,9 @@ export async function recordCopyFaults(
   app: ApplicationConfig,
 ): Promise<readonly LaggingReplica[]> {
   const knownFaults = await readKnownFaults(ledger, application, app);
-  const stores = await observeFaults(app, knownFaults, Date.now());
+  const { stores, isRead } = await observeFaults(app, knownFaults, Date.now());
+  if (isRead) unread.delete(application);
+  else unread.add(application);
   if (fingerprintFaults(stores) !== fingerprintFaults(knownFaults)) {
     const event = { type: 'copy-faults-observed', by: 'muster', data: { stores } } as const;
     await ledger.append(ledger.watch(getFaultsStreamName(application)), () => event, 'newest-only');
@@ -54,7 +62,7 @@ async function observeFaults(
   app: ApplicationConfig,
   knownFaults: readonly KnownFaults[],
   now_ms: number,
-): Promise<readonly KnownFaults[]> {
+): Promise<{ readonly stores: readonly KnownFaults[]; readonly isRead: boolean }> {
   const clientOptions = getClientOptions(app, bestEffort(5_000));
   const copies = listStoresOfKind(app, 's3-bucket').map((store) => getBucketCopy(store, app, app.home));
   const selectors = copies.map((copy) => [failureSeries(copy, now_ms)]);
@@ -80,5 +88,5 @@ async function observeFaults(
       };
     }),
   );
-  return stores.filter(({ faults }) => faults.length > 0);
+  return { stores: stores.filter(({ faults }) => faults.length > 0), isRead: (await series).ok };
 }

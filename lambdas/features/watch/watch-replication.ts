@@ -14,15 +14,19 @@ import { logError } from '../../base/log.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import { isMessageGone } from '../../slack/notify/refusal.ts';
 import { createSlack } from '../../slack/slack.ts';
-import { recordCopyFaults } from './bucket-faults.ts';
+import { hasMissedCopyFaults, recordCopyFaults } from './bucket-faults.ts';
 import { findLaggingReplicas } from './replication.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
-export const isReplicationCheckDue = (): boolean => Math.floor(Date.now() / 60_000) % REPLICATION_CHECK_MINUTES === 0;
+const isReplicationCheckDue = (): boolean => Math.floor(Date.now() / 60_000) % REPLICATION_CHECK_MINUTES === 0;
 
 /** Reports once that the standby does not follow home, and edits that message when it follows again. */
 export async function watchReplication(target: WatchTarget): Promise<void> {
   const { config, environment, ledger, name, app } = target;
+  if (!isReplicationCheckDue()) {
+    if (hasMissedCopyFaults(name)) await recordCopyFaults(target, name, app);
+    return;
+  }
   if (getDatabaseRules(app).parts.length + listStores(app).length === 0) return;
   const stream = ledger.watch(`${name}/copies`);
   const history = toEvents(await ledger.newest(stream, REPLICATION_HISTORY_LENGTH));

@@ -26,7 +26,7 @@ import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts
 import { checkArmed, showArmedDecision } from './armed.ts';
 import { notifySlack } from './notify.ts';
 import { pageOutage } from './page.ts';
-import { isReplicationCheckDue, watchReplication } from './watch-replication.ts';
+import { watchReplication } from './watch-replication.ts';
 import { loadWatchContext, observeTarget, type WatchTarget } from './watch-target.ts';
 
 /**
@@ -43,10 +43,7 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
     alerts.length === 0
       ? applications
           .filter(({ app }) => app.watch)
-          .flatMap((application) => [
-            watchApplication(application, clients),
-            ...(isReplicationCheckDue() ? [watchReplication(application)] : []),
-          ])
+          .flatMap((application) => [watchApplication(application, clients), watchReplication(application)])
       : applications.flatMap((target) =>
           alerts
             .filter(({ application }) => application === target.name)
