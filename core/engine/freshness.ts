@@ -21,5 +21,5 @@ export function findApprovalStaleness(operation: Operation, valid_minutes: numbe
   const minutes = Math.floor((now_ms - Date.parse(oldestAt)) / 60_000);
   return minutes < valid_minutes
     ? undefined
-    : `${eventText} ${formatCount(minutes, 'minute')} ago, and what cannot be undone may be called for ${formatCount(valid_minutes, 'minute')} only`;
+    : `${eventText} ${formatCount(minutes, 'minute')} ago, and an approval lasts ${formatCount(valid_minutes, 'minute')}`;
 }

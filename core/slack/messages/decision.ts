@@ -51,7 +51,7 @@ export const countPhoneRows = (lines: readonly string[]): number =>
 /** Returns the fullest lines that fit into so many rows of a phone. No one approves without the dialog, which has all. */
 export function fitDecisionLines(operation: Operation, config: Config, rows: number): readonly string[] {
   const { warnings = operation.facts.notices } = operation.facts;
-  const variants = Array.from({ length: warnings.length + 2 }, (_, shortenLevel) =>
+  const variants = Array.from({ length: warnings.length + 3 }, (_, shortenLevel) =>
     formatDecisionLines(operation, config, shortenLevel),
   );
   const maxRows = Math.max(rows, Math.min(...variants.map(countPhoneRows)));
@@ -70,12 +70,14 @@ export function formatWarnings(operation: Operation, config: Config, shortenLeve
     facts.verdict === 'healthy' || getHomeRegion(plan) !== plan.from ? undefined : formatSourceDependencies(plan);
   const fails = readiness?.fails ?? [];
   const warnings = isMove(plan) ? (facts.warnings ?? facts.notices) : [];
-  const hiddenCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
+  const hiddenOfPlan = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
+  const hidesDependencies = sourceDependencies !== undefined && shortenLevel > warnings.length + 1;
+  const hiddenCount = hiddenOfPlan + (hidesDependencies ? 1 : 0);
   const notReadyDetail =
     shortenLevel > 0 ? '' : `: ${firstSentence(fails[0] ?? '', 80)}${formatMore(readiness?.counts.fail ?? 1)}`;
   const warningTexts = [
-    ...warnings.slice(0, warnings.length - hiddenCount).map((warning) => `${firstSentence(warning, 110)}.`),
-    ...(sourceDependencies === undefined
+    ...warnings.slice(0, warnings.length - hiddenOfPlan).map((warning) => `${firstSentence(warning, 110)}.`),
+    ...(sourceDependencies === undefined || hidesDependencies
       ? []
       : [`The move needs ${plan.from}: ${firstSentence(sourceDependencies, 60)}.`]),
     ...(fails.length === 0 ? [] : [`The standby is NOT ready${notReadyDetail}.`]),
