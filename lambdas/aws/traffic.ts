@@ -14,37 +14,39 @@ export async function observeTraffic(app: ApplicationConfig): Promise<Observed<T
   const perResolver = await Promise.all(verify.resolvers.map((resolver) => observeResolver(resolver, app)));
   const answers = perResolver.filter((answer) => answer !== undefined);
   if (answers.length === 0) return unknown(`none of the resolvers ${verify.resolvers.join(', ')} answered`);
-  const kinds = new Set(answers.map((answer) => answer.kind));
-  const addresses = [...new Set(answers.flatMap((answer) => answer.addresses))].sort();
+  const merged = mergeViews(answers);
+  const kinds = new Set(merged.kinds);
   const [soleKind] = kinds;
   const hasSilentResolver = answers.length < perResolver.length;
   const isIncomplete = hasSilentResolver && isRoutedByLocation(app.traffic);
-  if (kinds.size === 1 && soleKind !== undefined)
-    return known({
-      answer: soleKind,
-      addresses,
-      ...(isIncomplete && { isIncomplete }),
-      ...(hasSilentResolver && { hasSilentResolver }),
-    });
-  return known({ answer: 'mixed', addresses, ...(kinds.has('neither') && { isPartlyElsewhere: true }) });
+  return known({
+    answer: kinds.size === 1 && soleKind !== undefined ? soleKind : 'mixed',
+    addresses: [...new Set(merged.addresses)].sort(),
+    ...(kinds.size > 1 && kinds.has('neither') && { isPartlyElsewhere: true }),
+    ...(isIncomplete && { isIncomplete }),
+    ...(hasSilentResolver && { hasSilentResolver }),
+  });
 }
 
 const isRoutedByLocation = (traffic: ApplicationConfig['traffic']): boolean =>
   'routing' in traffic && (traffic.routing === 'latency' || traffic.routing === 'geolocation');
 
 interface ResolverView {
-  readonly kind: Answer;
+  /** Where each name and address type leads. They are kept apart, because one of them may lead to neither region. */
+  readonly kinds: readonly Answer[];
   readonly addresses: readonly string[];
 }
+
+const mergeViews = (views: readonly ResolverView[]): ResolverView => ({
+  kinds: views.flatMap(({ kinds }) => kinds),
+  addresses: views.flatMap(({ addresses }) => addresses),
+});
 
 /** Returns one resolver's answer for all names. If one name leads elsewhere, the users are not all on one side. */
 async function observeResolver(resolver: string, app: ApplicationConfig): Promise<ResolverView | undefined> {
   const views = await Promise.all(listRecordNames(app.traffic).map((name) => observeName(resolver, app, name)));
   const answered = views.filter((view) => view !== undefined);
-  const [first] = answered;
-  if (first === undefined || answered.length < views.length) return undefined;
-  const kind = answered.every((view) => view.kind === first.kind) ? first.kind : 'mixed';
-  return { kind, addresses: answered.flatMap((view) => view.addresses) };
+  return answered.length < views.length ? undefined : mergeViews(answered);
 }
 
 async function observeName(resolver: string, app: ApplicationConfig, name: string): Promise<ResolverView | undefined> {
@@ -61,18 +63,13 @@ async function observeName(resolver: string, app: ApplicationConfig, name: strin
       if (addresses === undefined) return undefined;
       // A Lambda function outside a VPC has no access to IPv6. So IPv6 addresses are matched only by overlap.
       const reportedSide = type === 'A' ? await probeServingSide(app, name, addresses) : undefined;
-      return { kind: reportedSide ?? classifyAddresses(addresses, { home, standby }), addresses };
+      return { kinds: [reportedSide ?? classifyAddresses(addresses, { home, standby })], addresses };
     }),
   );
   const answered = families.filter((family) => family !== undefined);
   if (answered.length < families.length) return undefined;
   const nonEmpty = answered.filter((view) => view.addresses.length > 0);
-  const [first] = nonEmpty;
-  const isUnanimous = first !== undefined && nonEmpty.every(({ kind }) => kind === first.kind);
-  return {
-    kind: isUnanimous ? first.kind : nonEmpty.length === 0 ? 'neither' : 'mixed',
-    addresses: answered.flatMap((view) => view.addresses),
-  };
+  return nonEmpty.length === 0 ? { kinds: ['neither'], addresses: [] } : mergeViews(nonEmpty);
 }
 
 /**
