@@ -61,12 +61,18 @@ const describeFallback = ({ writerArn }: DatabasePlan): Fallback => ({
   formatQuestion: (cause) => `${cause}. The move is not planned any more: a promotion by force may lose data`,
 });
 
-function findCopyObstacle({ replica }: DatabaseObserved, fencedAt: string | undefined): CallObstacle | undefined {
+function findCopyObstacle(
+  { replica, status: instanceStatus }: DatabaseObserved,
+  fencedAt: string | undefined,
+): CallObstacle | undefined {
   if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isLasting: true };
   if (replica === undefined) return { why: 'the replica is gone', isLasting: false, isKnownAhead: true };
   const status = getReplicationStatus(replica.instance);
   if (status !== 'replicating')
     return { why: `RDS reports the replication as "${status}"`, isLasting: false, isKnownAhead: true };
+  // AWS refuses to promote it then.
+  if (instanceStatus === 'backing-up')
+    return { why: 'RDS is backing up the replica', isLasting: false, isKnownAhead: true };
   return replica.completeAt_ms > Date.parse(fencedAt)
     ? undefined
     : { why: 'CloudWatch does not show yet that the replica has the last writes', isLasting: false };

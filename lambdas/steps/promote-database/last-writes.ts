@@ -57,7 +57,8 @@ export function decideIfObstructed(
   const unseen = { why: `Muster cannot see whether the tasks in ${plan.from} are still stopped`, isLasting: false };
   const obstacle =
     getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ?? (oldRegion === 'unseen' ? unseen : undefined);
-  if (obstacle === undefined) return undefined;
+  if (obstacle === undefined)
+    return called?.refusedAt ? escalateIfOutageLasts(context, 'AWS refuses the call') : undefined;
   const { why, isLasting } = obstacle;
   if (!isLasting) {
     const escalation = escalateIfStuck(context, called, why) ?? escalateIfOutageLasts(context, why);

@@ -87,7 +87,7 @@ export function decideStopWrites(
       ? { do: 'pause', why: `not finished after ${formatDuration(MAX_WAIT_S)}: ${why}` }
       : { do: 'wait', why };
   if (!hasWriterMoved(operation)) {
-    return { do: 'wait', why: `${plan.from} serves users until the writer has moved`, forStep: true };
+    return { do: 'wait', why: 'the writer has not moved yet', forStep: true };
   }
   const ownStepBlocker = findOwnCapacityBlocker(operation);
   if (ownStepBlocker !== undefined) return { do: 'wait', why: ownStepBlocker, forStep: true };
