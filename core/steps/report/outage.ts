@@ -118,7 +118,9 @@ export function findOutageStart(
   const recorded = covering !== undefined && covering.since <= since ? covering : undefined;
   if (recorded !== undefined)
     return { since: recorded.since, bound: recorded.isUnobservedBefore ? 'at-least' : 'seen' };
-  return { since, bound: lastServedIndex < 0 ? 'at-least' : 'seen' };
+  // The plan may have found the outage before a watch that had not run for a while.
+  const hadWatchGap = placements.find(({ placement }) => placement.at >= since)?.outage?.isUnobservedBefore === true;
+  return { since, bound: lastServedIndex < 0 || hadWatchGap ? 'at-least' : 'seen' };
 }
 
 /** Returns whether Muster could not see the users for a time before they were found in the new region. */
