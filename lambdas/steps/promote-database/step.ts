@@ -43,6 +43,7 @@ import {
   observeOldRegion,
   restartEvents,
 } from './last-writes.ts';
+import { hasLostTarget, observeOldWriter } from './lost-target.ts';
 import { findLateAcceptance, handlePromotionRefusal, isFailoverRetryDue, lateAcceptanceEvents } from './refused.ts';
 import { renewPromotion } from './renew.ts';
 import { escalateIfStuck, escalateIfUnobserved, isAwaitingApproval, secondsSince, stuckAfter_s } from './stuck.ts';
@@ -140,7 +141,8 @@ function observeWriter(context: StepContext): Promise<DatabaseObservation> {
   const { answers, app, now_ms } = context;
   const [client, clientOptions] = [getDatabaseClient(app), getClientOptions(app, STANDARD_RETRY)];
   // After the call nothing more is called, so an answer of the last polls is good enough.
-  if (isAccepted(context)) return client.pollMove(clientOptions, answers);
+  if (isAccepted(context))
+    return hasLostTarget(context) ? observeOldWriter(context) : client.pollMove(clientOptions, answers);
   const oldWriter = isAwaitingLastWrites(context) ? getClientOptions(app, bestEffort(OLD_REGION_CALL_MS)) : undefined;
   return client.observe(clientOptions, { now_ms: canStillCall(context) ? now_ms : undefined, oldWriter });
 }
