@@ -1,6 +1,7 @@
 import { getSide } from '../../../core/base/side.ts';
 import { getAddedInstance } from '../../../core/data/aurora-global/instances.ts';
 import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
 import { findOwnStep } from '../../../core/plan/own-steps.ts';
 import { LAST_LOOK_MS } from '../../rehearsal/invariants/armed-vote.ts';
 import { MINUTE_MS } from '../stage.ts';
@@ -9,6 +10,13 @@ import { countRunning, isWorker, listResources, readDesiredCount, readTruth } fr
 import { isApprovedMove, type Rule, requestedAt_ms } from './rule.ts';
 
 const CAPACITY_APIS = ['ecs', 'auto-scaling', 'application-auto-scaling', 'elastic-load-balancing-v2'];
+
+/** A team's function that fails or overruns its limit is a trouble too. */
+const hasFailedOwnFunction = ({ steps }: Operation): boolean =>
+  [...steps.values()].some(
+    ({ step, pause, retries }) =>
+      step.startsWith('own-') && (retries > 0 || (pause !== undefined && !pause.isQuestion)),
+  );
 
 /** What must never happen. */
 export const SAFETY: Readonly<Record<string, Rule>> = {
@@ -171,7 +179,8 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         isApprovedMove(operation) &&
         !operation.plan.forced &&
         stage.faults.size === 0 &&
-        !stage.hasTroubleSince(requestedAt_ms(operation));
+        !stage.hasTroubleSince(requestedAt_ms(operation)) &&
+        !hasFailedOwnFunction(operation);
       const promised_min = Math.ceil((operation?.facts.expectedDowntime_s[1] ?? 0) / 60);
       if (countMinutes(isCalm) > promised_min + 3) {
         fail(`${promised_min} minutes were promised, nothing broke since, and users meet ${users}`);
