@@ -39,8 +39,8 @@ export const oneLineOnce: Rule = {
         const last = before.at(-1);
         // A call to decide, and a command in it, come with each pause and each question.
         const asked = TIME.test(line) ? 0 : eventsOf(operations.get(key), scene).filter(asksPeople).length;
-        // A thread that begins late gets the plans of two rounds at once. Their figures may differ.
-        const isOfLaterRound = before.length < asked && !before.includes(line);
+        // A thread that begins late gets the plans of several rounds at once.
+        const isOfLaterRound = before.length < asked;
         const isAskedAgain = isOfLaterRound || asked > (askedThen.get(`${key}/${words}`) ?? 0);
         askedThen.set(`${key}/${words}`, asked);
         return words === '' ||
