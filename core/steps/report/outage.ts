@@ -1,4 +1,5 @@
 import { byTime } from '../../base/order.ts';
+import { needsWritesStopped } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Outage } from '../../engine/report.ts';
@@ -106,8 +107,9 @@ export function findOutageStart(
     const earlierOutage = observed.find(
       (observation, index) => index > draftIndex && observation.at < interruptedAt && isOutage(observation),
     );
-    const since = earlierOutage && new Date(Date.parse(earlierOutage.at) - OBSERVATION_INTERVAL_MS).toISOString();
-    return { since: since ?? interruptedAt, bound: 'at-most' };
+    const failedAt = earlierOutage?.at ?? findOwnFailure(operation, placements, interruptedAt);
+    const since = failedAt && new Date(Date.parse(failedAt) - OBSERVATION_INTERVAL_MS).toISOString();
+    return { since: since !== undefined && since < interruptedAt ? since : interruptedAt, bound: 'at-most' };
   }
   const lastServedIndex = observed.findLastIndex((observation, index) => index < outageIndex && !isOutage(observation));
   const since = observed[lastServedIndex + 1]?.at ?? '';
@@ -121,6 +123,22 @@ export function findOutageStart(
   // The plan may have found the outage before a watch that had not run for a while.
   const hadWatchGap = placements.find(({ placement }) => placement.at >= since)?.outage?.isUnobservedBefore === true;
   return { since, bound: lastServedIndex < 0 || hadWatchGap ? 'at-least' : 'seen' };
+}
+
+/**
+ * Returns when the watch first looked after Muster's first change, if the old region failed then although Muster had not
+ * stopped it. That failure may have begun before the change.
+ */
+function findOwnFailure(
+  { plan, steps }: Operation,
+  placements: readonly RecordedPlacement[],
+  interruptedAt: string,
+): string | undefined {
+  const next = placements.find(({ placement }) => placement.at >= interruptedAt)?.placement;
+  const frontDoor = next?.regions[plan.from]?.frontDoor;
+  if (next === undefined || frontDoor?.known !== true || frontDoor.value.result === 'ok') return undefined;
+  const stoppedAt = steps.get(needsWritesStopped(plan) || plan.forced ? 'fence' : 'stop-writes')?.acted[0]?.at;
+  return stoppedAt !== undefined && stoppedAt <= frontDoor.at ? undefined : next.at;
 }
 
 /** Returns whether Muster could not see the users for a time before they were found in the new region. */
