@@ -13,7 +13,7 @@ import { UsageError, withUsage } from './usage.ts';
 /** `annualRevenue` -> `annual-revenue`. */
 const toFlagName = (name: FigureName): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-const FLAGS = FIGURE_NAMES.map((name) => `  --${toFlagName(name).padEnd(24)}${FIGURES[name].says}`);
+const FLAGS = FIGURE_NAMES.map((name) => `  --${toFlagName(name).padEnd(24)}${FIGURES[name].description}`);
 
 const USAGE = `usage: muster cost --annual-revenue N --incident-hours N [further figures] [--json]
 

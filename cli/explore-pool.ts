@@ -5,7 +5,7 @@ import type { Failure } from '../sandbox/explorer/rules/judge.ts';
 import type { Run } from '../sandbox/explorer/run.ts';
 import { loadScenario } from './artifacts.ts';
 
-export const loadDirect: LoadScenario = (base, scenario) => loadScenario(base, scenario, 'direct');
+export const loadScenarioDirectly: LoadScenario = (base, scenario) => loadScenario(base, scenario, 'direct');
 
 /** Plays one run at a time, and returns its broken rules. */
 export interface Player {
@@ -14,14 +14,14 @@ export interface Player {
 }
 
 /** The rule that a run breaks if the simulation itself fails. */
-export const NOT_PLAYED = 'not-played';
+export const NOT_PLAYED_RULE = 'not-played';
 
-const createNotPlayedFailure = (detail: string): readonly Failure[] => [{ at_ms: 0, rule: NOT_PLAYED, detail }];
+const createNotPlayedFailure = (detail: string): readonly Failure[] => [{ at_ms: 0, rule: NOT_PLAYED_RULE, detail }];
 
 /** Plays in this process. */
 export const createPlayer = (target: Target): Player => ({
   play: (run) =>
-    playRun(target, run, loadDirect).then(
+    playRun(target, run, loadScenarioDirectly).then(
       ({ failures }) => failures,
       (error: unknown) => createNotPlayedFailure(String(error)),
     ),
@@ -73,7 +73,7 @@ export function serveParent(target: Target): Promise<void> {
 }
 
 /** Gives each item to the next player that is free. The results are in the order of the items. */
-export async function distribute<T, R>(
+export async function distributeToPlayers<T, R>(
   players: readonly Player[],
   items: readonly T[],
   work: (player: Player, item: T) => Promise<R>,

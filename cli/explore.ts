@@ -15,11 +15,11 @@ import { loadConfig } from './artifacts.ts';
 import { loadBundles } from './built.ts';
 import {
   createPlayer,
-  distribute,
+  distributeToPlayers,
   forkPlayer,
   isForkedPlayer,
-  loadDirect,
-  NOT_PLAYED,
+  loadScenarioDirectly,
+  NOT_PLAYED_RULE,
   type Player,
   serveParent,
 } from './explore-pool.ts';
@@ -124,7 +124,7 @@ function drawWanted(target: Target, seed: string, count: number, features: reado
 
 /** A misspelt rule would count nothing, and every run would pass. */
 function checkRule(input: string | undefined): void {
-  const names = [...Object.keys(RULES), ...INVARIANTS.map(({ name }) => name), NOT_PLAYED];
+  const names = [...Object.keys(RULES), ...INVARIANTS.map(({ name }) => name), NOT_PLAYED_RULE];
   if (input === undefined || names.includes(input)) return;
   const suggestion = findNearest(input, names);
   throw new UsageError(
@@ -164,7 +164,7 @@ async function readText(file: string): Promise<string> {
 }
 
 async function printRun(target: Target, run: Run): Promise<number> {
-  const played = await playRun(target, run, loadDirect);
+  const played = await playRun(target, run, loadScenarioDirectly);
   const brokenRules = [...new Set(played.failures.map(({ rule }) => rule))];
   const verdict = brokenRules.length === 0 ? 'Every rule held.' : `Broken: ${brokenRules.join(', ')}`;
   console.log(`${JSON.stringify(compactRun(run))}\n${formatTimeline(played)}\n${verdict}`);
@@ -181,7 +181,7 @@ const formatFailure = ({ seed }: Run, { rule, detail }: Failure): string => `${s
 
 async function explore(players: readonly Player[], runs: readonly Run[], options: Options): Promise<number> {
   const print = (line: string): void => void (options.isJson || console.log(line));
-  const results = await distribute(players, runs, async (player, run) => {
+  const results = await distributeToPlayers(players, runs, async (player, run) => {
     const failures = (await player.play(run)).filter(({ rule }) => (options.rule ?? rule) === rule);
     const rules = [...new Set(failures.map(({ rule }) => rule))];
     for (const rule of rules) print(formatFailure(run, failures.find((failure) => failure.rule === rule) as Failure));
@@ -192,7 +192,7 @@ async function explore(players: readonly Player[], runs: readonly Run[], options
   const firstFailurePerRule = failed.filter(
     (failedRun) => options.shrinks && failed.find(({ rule }) => rule === failedRun.rule) === failedRun,
   );
-  const shrunk = await distribute(players, firstFailurePerRule, async (player, { run, rule }) => {
+  const shrunk = await distributeToPlayers(players, firstFailurePerRule, async (player, { run, rule }) => {
     const stillFails = async (smaller: Run) => (await player.play(smaller)).some((failure) => failure.rule === rule);
     const smallest = compactRun(await shrinkRun(run, stillFails));
     print(`\n${run.seed} breaks ${rule}. To read the smallest such run, add:\n--tell '${JSON.stringify(smallest)}'`);

@@ -103,7 +103,7 @@ async function promptAndWrite(args: readonly string[], terminal: Interface | und
   const cdkFileNote = await writeCdkFile(out);
   if (cdkFileNote !== undefined) console.log(cdkFileNote);
   for (const note of listNotes(answers, result)) console.log(note);
-  return result.problems.length === 0 && result.unread === 0 ? 0 : 1;
+  return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
 
 /** A file that is there is overwritten when a person says so, and never otherwise. */
@@ -181,11 +181,14 @@ function findApprover(text: string, people: readonly ApproverAnswer[]): string {
 }
 
 /** Returns what the written file cannot do yet. */
-function listNotes({ team, app, channel, people, init }: InitAnswers, { caller }: DiscoveryResult): readonly string[] {
+function listNotes(
+  { team, app, channel, people, init }: InitAnswers,
+  { callerArn }: DiscoveryResult,
+): readonly string[] {
   const hasPlaceholder = [team, app, channel, ...people.flatMap(({ slack }) => slack)].some((id = '') =>
     isPlaceholder(id),
   );
-  const identityProblem = init?.me ? findIdentityProblem(caller) : undefined;
+  const identityProblem = init?.me ? findIdentityProblem(callerArn) : undefined;
   return [
     ...(hasPlaceholder
       ? ["Slack's ids with the word PLACEHOLDER stay until the Slack app exists: npx muster setup fills them in."]

@@ -20,59 +20,59 @@ function ignoreClosedPipe(): void {
 /** One line a subcommand; the help text and the dispatch come from this table. */
 const LOCAL_COMMANDS = {
   rehearse: {
-    says: 'simulate a disaster on this machine, and watch Muster handle it',
+    description: 'simulate a disaster on this machine, and watch Muster handle it',
     run: async (args: readonly string[]) => (await import('./rehearse.ts')).rehearseCommand(args),
   },
   sandbox: {
-    says: 'open the simulated AWS, Slack, DNS and application on local ports',
+    description: 'open the simulated AWS, Slack, DNS and application on local ports',
     run: async (args: readonly string[]) => (await import('./sandbox.ts')).runSandbox([...args]),
   },
   init: {
-    says: 'ask a few questions, read the rest from the account, and write muster.yaml',
+    description: 'ask a few questions, read the rest from the account, and write muster.yaml',
     run: async (args: readonly string[]) => (await import('./init.ts')).initCommand(args),
   },
   setup: {
-    says: 'deploy Muster, connect it to Slack, and run its self-test',
+    description: 'deploy Muster, connect it to Slack, and run its self-test',
     run: async (args: readonly string[]) => (await import('./setup/setup.ts')).setupCommand(args),
   },
   discover: {
-    says: 'read an AWS account, without questions, and write a commented muster.yaml',
+    description: 'read an AWS account, without questions, and write a commented muster.yaml',
     run: async (args: readonly string[]) => (await import('./discover/discover.ts')).discoverCommand(args),
   },
   manifest: {
-    says: "print the Slack app's manifest",
+    description: "print the Slack app's manifest",
     run: async (args: readonly string[]) => (await import('./manifest.ts')).manifestCommand(args),
   },
   'adopt-record': {
-    says: 'replace a live record by the failover pair of the strategy stop, without an outage',
+    description: 'replace a live record by the failover pair of the strategy stop, without an outage',
     run: async (args: readonly string[]) => (await import('./adopt-record/command.ts')).adoptRecordCommand(args),
   },
   ledger: {
-    says: 'verify the ledger of operations, or export it',
+    description: 'verify the ledger of operations, or export it',
     run: async (args: readonly string[]) => (await import('./ledger/ledger.ts')).ledgerCommand(args),
   },
   drift: {
-    says: 'print a patch that corrects the infrastructure code for the active region',
+    description: 'print a patch that corrects the infrastructure code for the active region',
     run: async (args: readonly string[]) => (await import('./drift/drift.ts')).driftCommand(args),
   },
   runbook: {
-    says: 'write a runbook and scripts that move an application without Muster',
+    description: 'write a runbook and scripts that move an application without Muster',
     run: async (args: readonly string[]) => (await import('./runbook.ts')).runbookCommand(args),
   },
   package: {
-    says: 'write templates, code and a Terraform module, to deploy without CDK',
+    description: 'write templates, code and a Terraform module, to deploy without CDK',
     run: async (args: readonly string[]) => (await withCdk(() => import('./package.ts'))).packageCommand(args),
   },
   app: {
-    says: 'describe the stacks of muster.yaml to CDK, which calls it',
+    description: 'describe the stacks of muster.yaml to CDK, which calls it',
     run: async (args: readonly string[]) => (await withCdk(() => import('./app.ts'))).appCommand(args),
   },
   cost: {
-    says: 'calculate the cost of an outage, and whether a standby region pays off',
+    description: 'calculate the cost of an outage, and whether a standby region pays off',
     run: async (args: readonly string[]) => (await import('./cost.ts')).costCommand(args),
   },
   doctor: {
-    says: 'check configuration, AWS, secrets and Slack, and name the next step',
+    description: 'check configuration, AWS, secrets and Slack, and name the next step',
     run: async (args: readonly string[]) => (await import('./doctor/doctor.ts')).doctorCommand(args),
   },
 } as const;
@@ -107,10 +107,10 @@ function print(text: string): number {
 const USAGE = [
   'usage: muster <command> [options]',
   '',
-  ...Object.entries(LOCAL_COMMANDS).map(([name, { says }]) => `  ${name.padEnd(14)} ${says}`),
+  ...Object.entries(LOCAL_COMMANDS).map(([name, { description }]) => `  ${name.padEnd(14)} ${description}`),
   '',
   'The same as in Slack, and without it:',
-  ...REMOTE_COMMANDS.map(({ name, says }) => `  ${name.padEnd(14)} ${says}`),
+  ...REMOTE_COMMANDS.map(({ name, description }) => `  ${name.padEnd(14)} ${description}`),
   '',
   "'npx muster help <command>' shows its options, and 'npx muster --version' the version.",
   'Every command accepts --profile NAME for the AWS credentials of that profile.',
@@ -138,8 +138,8 @@ async function main(args: readonly string[]): Promise<number> {
   const isHelp = commandArgs.length === 1 && commandArgs.every(isHelpWord);
   if (Object.hasOwn(LOCAL_COMMANDS, name))
     return LOCAL_COMMANDS[name as keyof typeof LOCAL_COMMANDS].run(isHelp ? ['--help'] : commandArgs);
-  const { typed, meant } = suggestCommands(listCommandNames(), args);
-  const suggestion = meant.length === 0 ? undefined : meant.join("' or '");
+  const { typed, suggestions } = suggestCommands(listCommandNames(), args);
+  const suggestion = suggestions.length === 0 ? undefined : suggestions.join("' or '");
   console.error(
     `muster: there is no command '${typed}'${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}`,
   );

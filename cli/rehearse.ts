@@ -103,7 +103,7 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const seed = parseSeed(values.seed);
     const failed: string[] = [];
     for (const scenario of scenarios)
-      if ((await playScenario(config, scenario, seed, { way: transport, json, isPaced })) !== 0)
+      if ((await playScenario(config, scenario, seed, { transport, json, isPaced })) !== 0)
         failed.push(scenario.application);
     const played = scenarios.map(({ application }) => application);
     // A scenario of the example chooses its own application.
@@ -151,9 +151,9 @@ async function playScenario(
   base: Config,
   scenario: Scenario,
   seed: string,
-  { way, json, isPaced }: { readonly way: SdkTransport; readonly json: boolean; readonly isPaced: boolean },
+  { transport, json, isPaced }: { readonly transport: SdkTransport; readonly json: boolean; readonly isPaced: boolean },
 ): Promise<number> {
-  const { config, artifacts } = await loadScenario(base, scenario, way);
+  const { config, artifacts } = await loadScenario(base, scenario, transport);
   const view = isPaced ? new LiveView(scenario, seed) : undefined;
   const played = await rehearse({
     scenario,

@@ -26,7 +26,7 @@ exit status: 0 done, 1 refused, not answered, or the operation did not succeed, 
 
 /** `muster status shop`: what `/dr status shop` is in Slack. */
 export async function remoteCommand(name: string, args: readonly string[]): Promise<number> {
-  const form = findCommand(name)?.form.replace('/dr', 'muster') ?? `muster ${name}`;
+  const form = findCommand(name)?.usage.replace('/dr', 'muster') ?? `muster ${name}`;
   const usage = `usage: ${form} [options]\n\n${getDocumentHelp(name)}${OPTIONS_HELP}`;
   return withUsage(name, usage, async () => {
     if (args.some((arg) => /^--dry-?run\b/.test(arg)))

@@ -29,7 +29,7 @@ interface Options {
   readonly speed: number;
   readonly portBase: number;
   readonly seed: string;
-  readonly talks: boolean;
+  readonly isInteractive: boolean;
   readonly json: boolean;
 }
 
@@ -48,13 +48,13 @@ export const runSandbox = (args: readonly string[]): Promise<number> =>
     const { world, open } = await openSandbox(options).catch(exitIfPortTaken);
     const ended = waitForSignal();
     process.on('uncaughtException', reportDefect);
-    const { speed, json, talks } = options;
+    const { speed, json, isInteractive } = options;
     console.log(
       json
         ? JSON.stringify(open.ports)
         : withSlashCommand(formatSandboxHelp(world, open.ports, speed), world.config.slack.command),
     );
-    await (talks ? Promise.race([ended, runRepl(world)]) : ended);
+    await (isInteractive ? Promise.race([ended, runRepl(world)]) : ended);
     await open.close();
     if (!json) console.log('\nThe sandbox is closed.');
     // The world's own clock would keep the process alive.
@@ -125,7 +125,7 @@ function parseSandboxArgs(args: readonly string[]): Options | undefined {
     speed,
     portBase,
     seed: parseSeed(values.seed),
-    talks: values.talk,
+    isInteractive: values.talk,
     json: values.json,
   };
 }

@@ -41,8 +41,8 @@ const pathOf = (section: string, key: string): string => (section === '' ? key :
 
 /** Each key with its text. */
 const TEXTS: ReadonlyMap<string, string> = new Map(
-  Object.entries(SECTIONS).flatMap(([section, { keys, holders }]) =>
-    Object.entries({ ...holders, ...keys }).flatMap(([key, says]) =>
+  Object.entries(SECTIONS).flatMap(([section, { keys, containerKeys }]) =>
+    Object.entries({ ...containerKeys, ...keys }).flatMap(([key, says]) =>
       unfolded(key).map((one) => [pathOf(section, one), says] as const),
     ),
   ),
@@ -50,7 +50,7 @@ const TEXTS: ReadonlyMap<string, string> = new Map(
 
 /** A section of entries (`services[]`, `people.<name>`) also explains the key that holds them. */
 const sectionAt = (path: string): string | undefined =>
-  [path, `${path}[]`, `${path}.<name>`].flatMap((one) => SECTIONS[one]?.says ?? [])[0];
+  [path, `${path}[]`, `${path}.<name>`].flatMap((one) => SECTIONS[one]?.description ?? [])[0];
 
 /** Returns the schema with a description for each key. Throws if a key has no text, or a text no key. */
 export function described<Schema extends Node>(schema: Schema): Schema {
@@ -138,12 +138,12 @@ const KEYS = '\n## Keys\n';
 /** Returns the page with the keys of today behind the part that people write. */
 export function configurationPage(page: string, schema: Node): string {
   const places = placesOf(schema);
-  const sections = Object.entries(SECTIONS).map(([section, { says, keys }]) => {
+  const sections = Object.entries(SECTIONS).map(([section, { description, keys }]) => {
     const rows = Object.entries(keys).map(([key, text]) => {
       const [one = key] = unfolded(key);
       return `| \`${key}\` | ${defaultOf(pathOf(section, one), places)} | ${linked(text)} |`;
     });
-    const heading = section === '' ? [] : [`### \`${section}\``, linked(says), ''];
+    const heading = section === '' ? [] : [`### \`${section}\``, linked(description), ''];
     return [...heading, '| key | default | meaning |', '|---|---|---|', ...rows].join('\n');
   });
   return `${page.split(KEYS)[0]}${KEYS}${sections.join('\n\n')}\n`;

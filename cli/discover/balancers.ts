@@ -1,7 +1,7 @@
 import type { EcsService, LoadBalancer, RegionInventory, ScalingGroup, TargetGroup } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { findCounterpart, searchCounterpart } from './names.ts';
-import { foundValue, type SearchResult, toSearchResult } from './search-result.ts';
+import { type SearchResult, toKnownResult, toSearchResult } from './search-result.ts';
 
 export const findTargetGroups = createLookup<TargetGroup>((group) => group.arn);
 export const findServicesBehind = createLookup<EcsService>((service) => service.targetGroupArns);
@@ -65,8 +65,8 @@ export function findCounterpartBalancer(
     ...findServicesBehind(sourceRegion.services.items, targetGroupsBehind).map((service) =>
       findCounterpart(service, otherRegion.services.items, getServiceName, regions),
     ),
-    ...findScalingGroupsBehind(sourceRegion.groups.items, targetGroupsBehind).map((group) =>
-      findCounterpart(group, otherRegion.groups.items, getName, regions),
+    ...findScalingGroupsBehind(sourceRegion.scalingGroups.items, targetGroupsBehind).map((group) =>
+      findCounterpart(group, otherRegion.scalingGroups.items, getName, regions),
     ),
   ];
   const counterpartBalancer = findOnlyPublicBalancer(
@@ -75,10 +75,10 @@ export function findCounterpartBalancer(
       otherRegion,
     ),
   );
-  if (counterpartBalancer !== undefined) return foundValue(counterpartBalancer);
+  if (counterpartBalancer !== undefined) return toKnownResult(counterpartBalancer);
   return searchCounterpart(balancer, sourceRegion.loadBalancers.items, otherRegion.loadBalancers, {
-    nameOf: getName,
-    shownAs: (balancer) => balancer.host,
+    getName,
+    formatCandidate: (balancer) => balancer.host,
     regions,
   });
 }

@@ -37,16 +37,17 @@ export function readCaches(pair: RegionPair, reader: AccountReader): Promise<Lis
 /** The secondary names its Global Datastore, and the Global Datastore its primary. */
 export function listTerraformCaches(resources: readonly TerraformResource[], pair: RegionPair): readonly CacheConfig[] {
   const groups = resources.filter(({ type }) => type === 'aws_elasticache_replication_group');
-  const idOf = ({ of }: TerraformResource): string => asString(of['replication_group_id']) || asString(of['id']);
+  const idOf = ({ attributes }: TerraformResource): string =>
+    asString(attributes['replication_group_id']) || asString(attributes['id']);
   const findGroups = indexBy(groups, (resource) => [
-    `in ${asString(resource.of['global_replication_group_id'])}`,
+    `in ${asString(resource.attributes['global_replication_group_id'])}`,
     idOf(resource),
   ]);
   const members = resources
     .filter(({ type }) => type === 'aws_elasticache_global_replication_group')
-    .flatMap(({ of }) => {
-      const globalDatastore = asString(of['global_replication_group_id']) || asString(of['id']);
-      const memberGroups = findGroups([`in ${globalDatastore}`, asString(of['primary_replication_group_id'])]);
+    .flatMap(({ attributes }) => {
+      const globalDatastore = asString(attributes['global_replication_group_id']) || asString(attributes['id']);
+      const memberGroups = findGroups([`in ${globalDatastore}`, asString(attributes['primary_replication_group_id'])]);
       return memberGroups.map((resource) => ({ globalDatastore, region: resource.region, id: idOf(resource) }));
     });
   return pairMembers(members, pair);

@@ -14,7 +14,7 @@ export async function withCertificates(
   records: readonly AliasRecord[],
   reader: AccountReader,
 ): Promise<RegionInventory> {
-  const usedGroupArns = [...inventory.services.items, ...inventory.groups.items].flatMap(
+  const usedGroupArns = [...inventory.services.items, ...inventory.scalingGroups.items].flatMap(
     (each) => each.targetGroupArns,
   );
   const balancersWithoutRecord = findBalancersForGroups(usedGroupArns, inventory).filter(
@@ -26,7 +26,7 @@ export async function withCertificates(
     namesByBalancer.set(balancer, await readCertificateNames(balancer.arn, inventory.region, reader));
   const items = inventory.loadBalancers.items.map((item) => {
     const names = namesByBalancer.get(item);
-    return names === undefined ? item : { ...item, certified: { names, hostedZoneId: undefined } };
+    return names === undefined ? item : { ...item, certificates: { names, hostedZoneId: undefined } };
   });
   return { ...inventory, loadBalancers: { ...inventory.loadBalancers, items } };
 }

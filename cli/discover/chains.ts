@@ -96,7 +96,7 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
   const origins = (inventory.edges ?? [])
     .filter((edge) => new Set(edge.origins.flatMap((host) => sideOf(host) ?? [])).size > 1)
     .flatMap((edge) => edge.origins);
-  const routedTargets = records.filter((record) => record.set !== undefined).map((record) => record.target);
+  const routedTargets = records.filter((record) => record.setIdentifier !== undefined).map((record) => record.target);
   const isSingleRegionName = (name: string): boolean =>
     resolveSets(inventory, name).length > 0 && sideOf(name) !== undefined;
   const regional = new Set([

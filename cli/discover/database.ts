@@ -3,10 +3,10 @@ import type { DatabaseCluster, GlobalCluster, Inventory, RegionInventory } from 
 import { createLookup, indexBy, memoize } from './lookup.ts';
 import { listPrefixes, listWordRuns, toNameStem } from './names.ts';
 import {
-  foundValue,
   type Listing,
   partialListing,
   type SearchResult,
+  toKnownResult,
   toSearchResult,
   undetermined,
 } from './search-result.ts';
@@ -24,19 +24,22 @@ export interface DatabaseDraft {
 
 interface DatabaseHints {
   /** The words in the names of the application and its ECS clusters. */
-  readonly words: readonly string[];
+  readonly nameWords: readonly string[];
   /** There is no other application that the database could belong to. */
-  readonly only: boolean;
+  readonly isOnlyApplication: boolean;
 }
 
-export function findDatabase(inventory: Inventory, { words, only }: DatabaseHints): SearchResult<DatabaseDraft> {
+export function findDatabase(
+  inventory: Inventory,
+  { nameWords, isOnlyApplication }: DatabaseHints,
+): SearchResult<DatabaseDraft> {
   const globals = listGlobalClusters(inventory);
   const usable = listUsableDatabases(inventory);
-  const nameMatches = findDatabasesNamedAfter(words, inventory);
-  const [draft, ...others] = nameMatches.length === 0 && only ? usable : nameMatches;
+  const nameMatches = findDatabasesNamedAfter(nameWords, inventory);
+  const [draft, ...others] = nameMatches.length === 0 && isOnlyApplication ? usable : nameMatches;
   if (draft !== undefined && others.length === 0) {
     const homeCluster = findCluster(draft.home, inventory.home);
-    return foundValue(homeCluster?.instances === undefined ? draft : { ...draft, instances: homeCluster.instances });
+    return toKnownResult(homeCluster?.instances === undefined ? draft : { ...draft, instances: homeCluster.instances });
   }
   return toSearchResult<DatabaseDraft>(undefined, globals, listUsableNames(inventory));
 }
@@ -51,7 +54,7 @@ const findById = createLookup<DatabaseCluster>((cluster) => cluster.id);
 const findByGlobal = createLookup<DatabaseCluster>((cluster) => cluster.globalCluster ?? []);
 const findGlobals = createLookup<GlobalCluster>((cluster) => cluster.id);
 const findCluster = (id: SearchResult<string>, { clusters }: RegionInventory): DatabaseCluster | undefined =>
-  id.is === 'known' ? findById(clusters.items, id.value)[0] : undefined;
+  id.kind === 'known' ? findById(clusters.items, id.value)[0] : undefined;
 
 export const listUsableDatabases = memoize((inventory: Inventory): readonly DatabaseDraft[] => [
   ...listUsableGlobalClusters(inventory),
@@ -68,7 +71,9 @@ function listReplicaPairs({ home, standby }: Inventory): readonly DatabaseDraft[
     const isSupported = [engine, homeCluster?.engine].every((named) => !named || REPLICA_ENGINES.includes(named));
     if (getArnRegion(source) !== home.region || !source.includes(':db:') || homeCluster?.source || !isSupported)
       return [];
-    return [{ isReplica: true, globalCluster: id, home: foundValue(id), standby: foundValue(name.toLowerCase()) }];
+    return [
+      { isReplica: true, globalCluster: id, home: toKnownResult(id), standby: toKnownResult(name.toLowerCase()) },
+    ];
   });
 }
 
@@ -79,7 +84,7 @@ const listUsableGlobalClusters = memoize((inventory: Inventory): readonly Databa
     .flatMap((cluster) => {
       const home = findMember(cluster, inventory.home, inventory);
       const standby = findMember(cluster, inventory.standby, inventory);
-      return home.is === 'absent' || standby.is === 'absent' ? [] : [{ globalCluster: cluster.id, home, standby }];
+      return home.kind === 'absent' || standby.kind === 'absent' ? [] : [{ globalCluster: cluster.id, home, standby }];
     }),
 );
 
@@ -110,20 +115,20 @@ export function findDatabasesNamedAfter(nameStems: readonly string[], inventory:
  * Global clusters with all members that are known. Members also name their global cluster themselves. In Terraform that may be
  * all there is: after a first apply the global cluster lists no member, and it may be in another state file, or in none.
  */
-const listGlobalClusters = memoize(({ globals, home, standby }: Inventory): Listing<GlobalCluster> => {
+const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory): Listing<GlobalCluster> => {
   const clusters = [...home.clusters.items, ...standby.clusters.items];
-  const listedIds = new Set(globals.items.map((item) => item.id));
+  const listedIds = new Set(globalClusters.items.map((item) => item.id));
   const unlisted = [...new Map(clusters.map((cluster) => [cluster.globalCluster, cluster])).values()].flatMap(
     ({ globalCluster: id, engine, version }) =>
       id === undefined || listedIds.has(id)
         ? []
         : [{ id, engine, version, members: partialListing([]), writer: undefined }],
   );
-  const items = [...globals.items, ...unlisted].map((global) => {
+  const items = [...globalClusters.items, ...unlisted].map((global) => {
     const memberArns = findByGlobal(clusters, global.id).map((cluster) => cluster.arn);
     return { ...global, members: { ...global.members, items: [...new Set([...global.members.items, ...memberArns])] } };
   });
-  return { items, isComplete: globals.isComplete && unlisted.length === 0 };
+  return { items, isComplete: globalClusters.isComplete && unlisted.length === 0 };
 });
 
 /** DocumentDB and Neptune have global clusters too, which RDS lists with its own (API reference, DescribeGlobalClusters). */
@@ -135,8 +140,8 @@ function findMember(
   inventory: Inventory,
 ): SearchResult<string> {
   const member = cluster.members.items.find((arn) => getArnRegion(arn) === regionInventory.region);
-  if (member !== undefined) return foundValue(getArnClusterId(member));
-  if (cluster.members.isComplete) return { is: 'absent' };
+  if (member !== undefined) return toKnownResult(getArnClusterId(member));
+  if (cluster.members.isComplete) return { kind: 'absent' };
   return undetermined(listUnattachedClusters(inventory, regionInventory));
 }
 
@@ -155,9 +160,9 @@ const getArnRegion = (arn: string): string | undefined => arn.split(':')[3];
 const getArnClusterId = (arn: string): string => (arn.split(':')[6] ?? '').toLowerCase();
 
 export function listDatabaseNotes(database: SearchResult<DatabaseDraft>, inventory: Inventory): readonly string[] {
-  const { home, globals } = inventory;
-  if (database.is !== 'known' || database.value.isReplica) return [];
-  const writer = findGlobals(globals.items, database.value.globalCluster)[0]?.writer;
+  const { home, globalClusters } = inventory;
+  if (database.kind !== 'known' || database.value.isReplica) return [];
+  const writer = findGlobals(globalClusters.items, database.value.globalCluster)[0]?.writer;
   return [
     ...(writer === undefined || getArnRegion(writer) === home.region
       ? []

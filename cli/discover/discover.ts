@@ -56,7 +56,7 @@ async function discover(args: readonly string[]): Promise<number> {
   if (out === '-') process.stdout.write(result.text);
   else await writeDraftFile(out, result.text, values.force === true);
   console.error(formatDiscoverySummary(result, out));
-  return result.problems.length === 0 && result.unread === 0 ? 0 : 1;
+  return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
 
 /** A shell that expands `--tfstate *.tfstate` puts all files but the first behind the flag. Throws UsageError. */
@@ -77,10 +77,9 @@ export interface DiscoveryScope {
 }
 
 export interface DiscoveryResult extends RenderedConfig {
-  /** How many reads failed. */
-  readonly unread: number;
+  readonly failedReadCount: number;
   /** The ARN with which the account was read. */
-  readonly caller: string | undefined;
+  readonly callerArn: string | undefined;
 }
 
 /** Reads everything there is and writes the file's text, or tells why not and gives the exit status. */
@@ -90,19 +89,19 @@ export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers):
   const state = files.length === 0 ? undefined : await readTerraform(files, pair);
   const reader = new AccountReader();
   try {
-    const { account, caller } = offline
-      ? { account: createEmptyInventory(pair), caller: undefined }
+    const { account, callerArn } = offline
+      ? { account: createEmptyInventory(pair), callerArn: undefined }
       : await readSignedInAccount(pair, reader);
     const inventory = state === undefined ? account : mergeInventories(account, state);
     const rendered = renderConfig(draftApplications(inventory), answers, {
       pair,
       account: account.account,
-      caller,
-      found: inventory,
-      unread: listDistinctFailures(reader),
+      callerArn,
+      inventory,
+      failedReads: listDistinctFailures(reader),
       files,
     });
-    return { ...rendered, unread: reader.unread.length, caller };
+    return { ...rendered, failedReadCount: reader.failedReads.length, callerArn };
   } catch (error) {
     if (!(error instanceof NoCredentials)) throw error;
     console.error(`muster: ${error.message}\n  What to do: ${error.todo}`);
@@ -113,19 +112,19 @@ export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers):
 async function readSignedInAccount(
   pair: RegionPair,
   reader: AccountReader,
-): Promise<{ account: Inventory; caller: string }> {
+): Promise<{ account: Inventory; callerArn: string }> {
   const { account, arn } = await readCallerIdentity(pair.standby);
   console.error(`Reading account ${account} as ${arn}: ${pair.home} and ${pair.standby}.`);
-  return { account: await readAccount(pair, account, reader), caller: arn };
+  return { account: await readAccount(pair, account, reader), callerArn: arn };
 }
 
 /** One line an action and region, however many clusters it was asked about. */
-function listDistinctFailures({ unread }: AccountReader): AccountReader['unread'] {
-  return [...new Map(unread.map((read) => [`${read.action} ${read.region}`, read])).values()];
+function listDistinctFailures({ failedReads }: AccountReader): AccountReader['failedReads'] {
+  return [...new Map(failedReads.map((read) => [`${read.action} ${read.region}`, read])).values()];
 }
 
 export function formatDiscoverySummary(
-  { problems, warnings, notes, unread }: DiscoveryResult,
+  { problems, warnings, noteCount, failedReadCount }: DiscoveryResult,
   out: string,
   nextCommand = 'doctor',
 ): string {
@@ -136,14 +135,16 @@ export function formatDiscoverySummary(
       : `${file} is written; ${problems.length} ${problems.length === 1 ? 'key is' : 'keys are'} left to fill in:`,
     ...problems.map(({ key, fix }) => `  ${key}: ${fix}`),
     ...warnings.map(({ key, value, fix }) => `warning: ${key} is ${value}: ${fix}`),
-    ...(notes === 0
+    ...(noteCount === 0
       ? []
       : [
-          `Read ${notes === 1 ? 'the line' : `the ${notes} lines`} marked NOTE: what is not moved, or not as it seems.`,
+          `Read ${noteCount === 1 ? 'the line' : `the ${noteCount} lines`} marked NOTE: what is not moved, or not as it seems.`,
         ]),
-    ...(unread === 0
+    ...(failedReadCount === 0
       ? []
-      : [`${unread} ${unread === 1 ? 'read' : 'reads'} failed (AccessDenied or no answer): see the head of the file.`]),
+      : [
+          `${failedReadCount} ${failedReadCount === 1 ? 'read' : 'reads'} failed (AccessDenied or no answer): see the head of the file.`,
+        ]),
   ];
   return lines.join('\n');
 }

@@ -18,8 +18,7 @@ export interface ApplicationDraft {
   readonly name: string;
   readonly database: SearchResult<DatabaseDraft>;
   readonly services: Listing<ServiceDraft>;
-  /** ECS services in home that no application has. */
-  readonly free: readonly string[];
+  readonly unclaimedServices: readonly string[];
   readonly workers: readonly WorkerDraft[];
   /** What it stores beside its database. */
   readonly stores: readonly StoreConfig[];
@@ -46,7 +45,7 @@ interface DraftContext {
   /** Returns the workers whose names begin with one of the words. */
   readonly findWorkers: (nameStems: readonly string[]) => readonly WorkerPair[];
   readonly fronts: readonly Front[];
-  readonly only: boolean;
+  readonly isOnlyApplication: boolean;
 }
 
 export function draftApplications(inventory: Inventory): readonly ApplicationDraft[] {
@@ -62,21 +61,25 @@ export function draftApplications(inventory: Inventory): readonly ApplicationDra
     names: new Set(),
     claimed: new Set(),
     fronts,
-    only: fronts.length === 1,
+    isOnlyApplication: fronts.length === 1,
   };
   const drafts = fronts.map((front) => draftApplication(front, inventory, context));
   const unclaimedServices = inventory.home.services.items
     .map((item) => `${item.cluster}/${item.name}`)
     .filter((name) => !context.claimed.has(name));
-  return drafts.map((draft) => ({ ...draft, free: unclaimedServices }));
+  return drafts.map((draft) => ({ ...draft, unclaimedServices }));
 }
 
-function draftApplication(front: Front, inventory: Inventory, context: DraftContext): Omit<ApplicationDraft, 'free'> {
+function draftApplication(
+  front: Front,
+  inventory: Inventory,
+  context: DraftContext,
+): Omit<ApplicationDraft, 'unclaimedServices'> {
   const ownServices = claimServices(front, inventory.home, context);
   const { services, notes } = draftServices(front, ownServices, inventory);
   const name = claimUniqueName(toConfigKey(front.title), context.names);
   const nameStems = [name, ...ownServices.map((service) => toNameStem(service.cluster, context.regions))];
-  const database = findDatabase(inventory, { words: nameStems, only: context.only });
+  const database = findDatabase(inventory, { nameWords: nameStems, isOnlyApplication: context.isOnlyApplication });
   const { targetGroups } = inventory.home;
   const frontGroups = services.items.flatMap((service) => service.at.home.targetGroupArns);
   const [publicGroupArn = []] = sortPublicFirst(frontGroups, inventory.home, front.targetGroupArns);
@@ -102,7 +105,7 @@ function draftWorkers(
 ): readonly WorkerDraft[] {
   const names = new Set<string>();
   const keyOf = ({ home }: WorkerPair): string => `${home.kind} ${formatWorker(home)}`;
-  return (context.only ? pairWorkers(inventory).pairs : context.findWorkers(nameStems))
+  return (context.isOnlyApplication ? pairWorkers(inventory).pairs : context.findWorkers(nameStems))
     .filter((pair) => !context.claimed.has(keyOf(pair)))
     .map((pair) => {
       context.claimed.add(keyOf(pair));

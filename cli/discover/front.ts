@@ -2,7 +2,7 @@ import type { Routing } from '../../core/base/config/traffic.ts';
 import type { LoadBalancer } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { listWordRuns, toNameStem } from './names.ts';
-import { foundValue, type SearchResult } from './search-result.ts';
+import { type SearchResult, toKnownResult } from './search-result.ts';
 import type { StrategyDraft } from './strategy.ts';
 
 /** How users come to an application. */
@@ -13,7 +13,7 @@ export interface TrafficDraft {
   /** Further names that move with it. */
   readonly names: readonly string[];
   /** Names that lead to the record, and so need no move. */
-  readonly followers?: readonly string[];
+  readonly dependentNames?: readonly string[];
   /** The host of the health address, if it is not the record. */
   readonly healthHost?: string | undefined;
   readonly routing?: Routing | undefined;
@@ -23,7 +23,7 @@ export interface TrafficDraft {
   readonly ipv6: boolean;
   /** The TTL of a CNAME. Undefined for an alias. */
   readonly ttl_s?: number | undefined;
-  readonly mover: StrategyDraft;
+  readonly strategyDraft: StrategyDraft;
 }
 export interface DnsTarget {
   readonly target: string;
@@ -41,13 +41,13 @@ export interface Front {
   /** ECS clusters known to be the application's without looking at its load balancer. */
   readonly clusters: readonly string[];
   /** The region that its record points to now. */
-  readonly serves: 'home' | 'standby' | undefined;
+  readonly servingSide: 'home' | 'standby' | undefined;
   readonly notes: readonly string[];
 }
 
 const toDnsTarget = ({ host, zoneId }: LoadBalancer): DnsTarget => ({ target: host, zoneId });
 export const toTargetResult = (result: SearchResult<LoadBalancer>): SearchResult<DnsTarget> =>
-  result.is === 'known' ? foundValue(toDnsTarget(result.value)) : result;
+  result.kind === 'known' ? toKnownResult(toDnsTarget(result.value)) : result;
 
 const findByTitle = createLookup<Front>((front) => toNameStem(front.title, []));
 

@@ -8,7 +8,7 @@ import { findCounterpartGateway, findGateway } from './gateways.ts';
 import type { Inventory, Zone } from './inventory.ts';
 import { createLookup } from './lookup.ts';
 import { findRoutedName, type RoutedName } from './routed-names.ts';
-import { foundValue, undetermined } from './search-result.ts';
+import { toKnownResult, undetermined } from './search-result.ts';
 import { type NameGroup, splitByApplication } from './shared-balancer.ts';
 import { attachWorkloads, findUnrecordedFronts } from './unrecorded.ts';
 
@@ -25,9 +25,9 @@ export function findFronts(inventory: Inventory): readonly Front[] {
   const recorded = [...byHost].flatMap(([host, hostNames]) => {
     // Beside a name that leads to home, a simple one that leads to the standby is the standby's own.
     const isStandbyOnlyName = (name: RoutedName): boolean =>
-      name.serves === 'standby' &&
+      name.servingSide === 'standby' &&
       !name.isRouted &&
-      hostNames.some((other) => other.serves === 'home' || other.isRouted);
+      hostNames.some((other) => other.servingSide === 'home' || other.isRouted);
     const names = hostNames.filter((name) => !isStandbyOnlyName(name));
     const notes = hostNames
       .filter(isStandbyOnlyName)
@@ -65,12 +65,12 @@ function createFront(
 ): Front {
   const [mainName, ...others] = names.toSorted((a, b) => compareByLength(a.record, b.record));
   if (mainName === undefined) throw new Error('a load balancer without a name');
-  const { record, home, standby, mover } = mainName;
+  const { record, home, standby, strategyDraft } = mainName;
   const sameNameInOtherZones = others.filter((name) => name.record === record);
   const movedNames = others.filter(
     (name) =>
       name.zoneId === mainName.zoneId &&
-      name.moverKey === mainName.moverKey &&
+      name.strategyKey === mainName.strategyKey &&
       (!name.isRouted || name.home.target === home.target),
   );
   const unmovedNames = others.filter((name) => !movedNames.includes(name) && !sameNameInOtherZones.includes(name));
@@ -91,23 +91,23 @@ function createFront(
     loadBalancerArn: balancerArn,
     targetGroupArns,
     clusters: [],
-    serves: mainName.serves,
+    servingSide: mainName.servingSide,
     traffic: {
-      record: foundValue(record),
+      record: toKnownResult(record),
       isCertified: false,
       names: movedNames.map((name) => name.record),
-      followers: aliasNames,
+      dependentNames: aliasNames,
       healthHost: isWildcard(record) ? findCoveredHost(record, inventory) : host,
       zoneId:
         sameNameInOtherZones.length === 0
-          ? foundValue(mainName.zoneId)
+          ? toKnownResult(mainName.zoneId)
           : undetermined([mainName, ...sameNameInOtherZones].map((name) => name.zoneId)),
-      home: foundValue(home),
+      home: toKnownResult(home),
       standby,
       ipv6: [mainName, ...movedNames].every((name) => name.ipv6),
       ttl_s: mainName.ttl_s,
       routing: mainName.routing,
-      mover,
+      strategyDraft,
     },
     notes: [
       ...[mainName, ...movedNames].flatMap((name) => name.notes),
@@ -131,7 +131,7 @@ function listUnrecordedGateways(inventory: Inventory, recorded: ReadonlySet<stri
   const { home, standby, zones } = inventory;
   return home.gateways.items.flatMap(({ domain, host, zoneId, loadBalancerArns }): Front[] => {
     const standbyGateway = findCounterpartGateway(host, home, standby);
-    if (recorded.has(host) || standbyGateway.is !== 'known' || findSets(inventory, domain).length > 0) return [];
+    if (recorded.has(host) || standbyGateway.kind !== 'known' || findSets(inventory, domain).length > 0) return [];
     const matchingZones = zones.items.filter(({ name, isPrivate }) => !isPrivate && `.${domain}`.endsWith(`.${name}`));
     return [
       {
@@ -139,20 +139,20 @@ function listUnrecordedGateways(inventory: Inventory, recorded: ReadonlySet<stri
         loadBalancerArn: loadBalancerArns[0],
         targetGroupArns: loadBalancerArns.flatMap((arn) => listGroupsBehind(arn, home)),
         clusters: [],
-        serves: undefined,
+        servingSide: undefined,
         traffic: {
-          record: foundValue(domain),
+          record: toKnownResult(domain),
           isCertified: false,
           names: [],
           healthHost: isWildcard(domain) ? findCoveredHost(domain, inventory) : domain,
           zoneId:
             matchingZones.length === 1 && matchingZones[0]
-              ? foundValue(matchingZones[0].id)
+              ? toKnownResult(matchingZones[0].id)
               : undetermined(matchingZones.map((zone) => zone.id)),
-          home: foundValue({ target: host, zoneId }),
+          home: toKnownResult({ target: host, zoneId }),
           standby: standbyGateway,
           ipv6: false,
-          mover: { strategy: 'record' },
+          strategyDraft: { strategy: 'record' },
         },
         notes: [
           `${domain} is a domain of API Gateway, and no record of it was seen: Muster can move it only in Route 53`,

@@ -1,7 +1,7 @@
 import type { DnsTarget } from './front.ts';
 import type { Gateway, RegionInventory } from './inventory.ts';
 import { createLookup } from './lookup.ts';
-import { foundValue, type SearchResult, undetermined } from './search-result.ts';
+import { type SearchResult, toKnownResult, undetermined } from './search-result.ts';
 
 const findByHost = createLookup<Gateway>((gateway) => gateway.host);
 const findByDomain = createLookup<Gateway>((gateway) => gateway.domain);
@@ -16,5 +16,5 @@ export function findCounterpartGateway(
   otherRegion: RegionInventory,
 ): SearchResult<DnsTarget> {
   const [other] = findByDomain(otherRegion.gateways.items, findGateway(sourceRegion, host)?.domain ?? []);
-  return other === undefined ? undetermined() : foundValue({ target: other.host, zoneId: other.zoneId });
+  return other === undefined ? undetermined() : toKnownResult({ target: other.host, zoneId: other.zoneId });
 }

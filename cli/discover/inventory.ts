@@ -11,10 +11,10 @@ export interface Inventory {
   readonly account: string | undefined;
   readonly home: RegionInventory;
   readonly standby: RegionInventory;
-  readonly globals: Listing<GlobalCluster>;
+  readonly globalClusters: Listing<GlobalCluster>;
   readonly zones: Listing<Zone>;
   readonly records: Listing<AliasRecord>;
-  readonly checks: Listing<HealthCheck>;
+  readonly healthChecks: Listing<HealthCheck>;
   readonly controlClusters: Listing<ControlCluster>;
   readonly buckets: Listing<Bucket>;
   /** Tables and buckets that AWS copies from one of the two regions to the other. */
@@ -33,9 +33,9 @@ export interface RegionInventory {
   readonly region: string;
   readonly clusters: Listing<DatabaseCluster>;
   readonly services: Listing<EcsService>;
-  readonly scaling: Listing<ScalingTarget>;
-  readonly timed: Listing<ScheduledScaling>;
-  readonly groups: Listing<ScalingGroup>;
+  readonly scalingTargets: Listing<ScalingTarget>;
+  readonly scheduledActions: Listing<ScheduledScaling>;
+  readonly scalingGroups: Listing<ScalingGroup>;
   readonly targetGroups: Listing<TargetGroup>;
   readonly loadBalancers: Listing<LoadBalancer>;
   readonly schedules: Listing<Schedule>;
@@ -91,7 +91,7 @@ export interface ScalingTarget {
 export interface ScheduledScaling {
   readonly name: string;
   /** `<cluster>/<service>`, or an Auto Scaling group's name. */
-  readonly of: string;
+  readonly targetName: string;
 }
 /** An EC2 Auto Scaling group. */
 export interface ScalingGroup {
@@ -120,7 +120,7 @@ export interface LoadBalancer {
   readonly zoneId: string;
   readonly isInternal: boolean;
   /** The certificates on its listeners, or undefined if discover could not read them. */
-  readonly certified: CertificateNames | undefined;
+  readonly certificates: CertificateNames | undefined;
 }
 /** The names that users resolve, according to the certificates. */
 interface CertificateNames {
@@ -188,7 +188,7 @@ export interface AliasRecord {
   /** An AAAA alias of the same name stands beside it. */
   readonly ipv6: boolean;
   /** Its SetIdentifier, if it is one of several sets among which Route 53 chooses. */
-  readonly set: string | undefined;
+  readonly setIdentifier: string | undefined;
   readonly failover: string | undefined;
   /** Its policy, as `getRoutingPolicy` returns it. */
   readonly routing?: string | undefined;
@@ -225,9 +225,9 @@ export function createEmptyRegion(region: string): RegionInventory {
     region,
     clusters: partialListing([]),
     services: partialListing([]),
-    scaling: partialListing([]),
-    timed: partialListing([]),
-    groups: partialListing([]),
+    scalingTargets: partialListing([]),
+    scheduledActions: partialListing([]),
+    scalingGroups: partialListing([]),
     targetGroups: partialListing([]),
     loadBalancers: partialListing([]),
     schedules: partialListing([]),
@@ -244,10 +244,10 @@ export const createEmptyInventory = ({ home, standby }: RegionPair): Inventory =
   account: undefined,
   home: createEmptyRegion(home),
   standby: createEmptyRegion(standby),
-  globals: partialListing([]),
+  globalClusters: partialListing([]),
   zones: partialListing([]),
   records: partialListing([]),
-  checks: partialListing([]),
+  healthChecks: partialListing([]),
   controlClusters: partialListing([]),
   buckets: partialListing([]),
   stores: partialListing([]),
@@ -271,14 +271,14 @@ export function mergeInventories(account: Inventory, terraform: Inventory): Inve
     account: account.account ?? terraform.account,
     home: mergeRegions(account.home, terraform.home, merge),
     standby: mergeRegions(account.standby, terraform.standby, merge),
-    globals: merge(account.globals, terraform.globals, (cluster) => cluster.id),
+    globalClusters: merge(account.globalClusters, terraform.globalClusters, (cluster) => cluster.id),
     zones: merge(account.zones, terraform.zones, (zone) => zone.id),
     records: merge(
       account.records,
       terraform.records,
-      (record) => `${record.zoneId} ${record.name} ${record.set ?? ''}`,
+      (record) => `${record.zoneId} ${record.name} ${record.setIdentifier ?? ''}`,
     ),
-    checks: merge(account.checks, terraform.checks, (check) => check.id),
+    healthChecks: merge(account.healthChecks, terraform.healthChecks, (check) => check.id),
     controlClusters: merge(account.controlClusters, terraform.controlClusters, (cluster) => cluster.arn),
     buckets: merge(account.buckets, terraform.buckets, (bucket) => bucket.name),
     stores: merge(account.stores, terraform.stores, (each) => `${each.kind} ${storeName(each)}`),
@@ -295,9 +295,17 @@ function mergeRegions(account: RegionInventory, terraform: RegionInventory, merg
     region: account.region,
     clusters: merge(account.clusters, terraform.clusters, (cluster) => cluster.id),
     services: merge(account.services, terraform.services, (service) => `${service.cluster}/${service.name}`),
-    scaling: merge(account.scaling, terraform.scaling, (target) => `${target.cluster}/${target.service}`),
-    timed: merge(account.timed, terraform.timed, (scaling) => `${scaling.of} ${scaling.name}`),
-    groups: merge(account.groups, terraform.groups, (group) => group.name),
+    scalingTargets: merge(
+      account.scalingTargets,
+      terraform.scalingTargets,
+      (target) => `${target.cluster}/${target.service}`,
+    ),
+    scheduledActions: merge(
+      account.scheduledActions,
+      terraform.scheduledActions,
+      (scaling) => `${scaling.targetName} ${scaling.name}`,
+    ),
+    scalingGroups: merge(account.scalingGroups, terraform.scalingGroups, (group) => group.name),
     targetGroups: merge(account.targetGroups, terraform.targetGroups, (group) => group.arn),
     loadBalancers: merge(account.loadBalancers, terraform.loadBalancers, (balancer) => balancer.arn),
     schedules: merge(account.schedules, terraform.schedules, (schedule) => `${schedule.group}/${schedule.name}`),

@@ -40,7 +40,7 @@ export async function withHosts(
   const isShared = (host: string): boolean => new Set(findRecords(host).map((record) => record.name)).size > 1;
   const multiGroupServices = [
     ...inventory.services.items.filter((item) => !item.isSwapped),
-    ...inventory.groups.items,
+    ...inventory.scalingGroups.items,
   ].filter((each) => each.targetGroupArns.length > 1);
   const ambiguousBalancers = new Set(
     findBalancersForGroups(

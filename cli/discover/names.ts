@@ -72,7 +72,7 @@ export function findCounterpart<T>(
   return sameStem.length === 1 ? (sameStem[0] as T) : undefined;
 }
 
-/** Callers pass the same list and the same `nameOf` each time, so that the index is built once. */
+/** Callers pass the same list and the same `getName` each time, so that the index is built once. */
 const indexNames = memoize(
   (all: readonly unknown[], regions: readonly string[]) =>
     memoize((nameOf: (each: unknown) => string) => ({
@@ -98,16 +98,16 @@ export function searchCounterpart<T>(
   item: T,
   all: readonly T[],
   otherRegionItems: Listing<T>,
-  { nameOf, shownAs = nameOf, regions }: NamingOptions<T>,
+  { getName, formatCandidate = getName, regions }: NamingOptions<T>,
 ): SearchResult<T> {
-  const find = (each: T): T | undefined => findCounterpart(each, otherRegionItems.items, nameOf, regions);
+  const find = (each: T): T | undefined => findCounterpart(each, otherRegionItems.items, getName, regions);
   const claims = groupClaims(all, otherRegionItems.items, find as (each: unknown) => unknown);
   const counterpart = find(item);
   const isContested =
-    counterpart !== undefined && nameOf(counterpart) !== nameOf(item) && (claims.get(counterpart)?.length ?? 0) > 1;
+    counterpart !== undefined && getName(counterpart) !== getName(item) && (claims.get(counterpart)?.length ?? 0) > 1;
   if (counterpart !== undefined && !isContested) return toSearchResult(counterpart, otherRegionItems);
   const available = otherRegionItems.items.filter((item) => !claims.has(item) || (isContested && item === counterpart));
-  const lastSegmentStem = (each: T): string => toNameStem(nameOf(each).split('/').at(-1) ?? '', regions);
+  const lastSegmentStem = (each: T): string => toNameStem(getName(each).split('/').at(-1) ?? '', regions);
   // Among hundreds, ranking takes longer than it helps.
   const rankedCandidates =
     available.length > MAX_RANKED
@@ -116,13 +116,12 @@ export function searchCounterpart<T>(
           (a, b) =>
             Number(lastSegmentStem(b) === lastSegmentStem(item)) - Number(lastSegmentStem(a) === lastSegmentStem(item)),
         );
-  return toSearchResult<T>(undefined, otherRegionItems, rankedCandidates.map(shownAs));
+  return toSearchResult<T>(undefined, otherRegionItems, rankedCandidates.map(formatCandidate));
 }
 
 interface NamingOptions<T> {
-  readonly nameOf: (each: T) => string;
-  /** How a candidate is written, if not by its name. */
-  readonly shownAs?: (each: T) => string;
+  readonly getName: (each: T) => string;
+  readonly formatCandidate?: (each: T) => string;
   readonly regions: readonly string[];
 }
 

@@ -42,7 +42,7 @@ export async function readAccount(
   reader: AccountReader,
 ): Promise<Inventory> {
   const route53 = new Route53Client(createCliClientConfig(standby));
-  const [homeInventory, standbyInventory, globalClusters, zones, checks, buckets, caches] = await Promise.all([
+  const [homeInventory, standbyInventory, globalClusters, zones, healthChecks, buckets, caches] = await Promise.all([
     readRegion(home, reader),
     readRegion(standby, reader),
     reader.list(standby, 'rds:DescribeGlobalClusters', () =>
@@ -74,10 +74,10 @@ export async function readAccount(
     account,
     home: await withHosts(await withCertificates(homeWithRoles, records, reader), records, reader),
     standby: await withHosts(standbyWithRoles, [], reader),
-    globals: globalClusters,
+    globalClusters,
     zones: { ...zones, items: zones.items.map((zone) => ({ ...zone, ...testNames.get(zone.id) })) },
     records: { items: records, isComplete: areRecordsComplete },
-    checks,
+    healthChecks,
     // Only the recovery control configuration API has them.
     controlClusters: partialListing([]),
     buckets,
@@ -150,7 +150,7 @@ function readAliasRecords(found: readonly ResourceRecordSet[], zone: Zone): read
       targetZoneId: set.AliasTarget?.HostedZoneId ?? '',
       ttl_s: set.TTL,
       ipv6: withIpv6.has(set.Name),
-      set: set.SetIdentifier,
+      setIdentifier: set.SetIdentifier,
       failover: set.Failover,
       routing: getRoutingPolicy(set),
       weight: set.Weight,

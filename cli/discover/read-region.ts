@@ -53,26 +53,37 @@ export async function readRegion(region: string, reader: AccountReader): Promise
   const triggers = readTriggers(region, reader);
   const unmoved = read('rds:DescribeDBInstances', () => listInstances(new RDSClient(settings)));
   const scheduledScaling = readScheduledScaling(region, reader);
-  const [clusters, services, scaling, groups, targetGroups, loadBalancers, tables, secrets] = await Promise.all([
-    read('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(settings))),
-    readEcsServices(new ECSClient(settings), region, reader),
-    read('application-autoscaling:DescribeScalableTargets', () =>
-      readScalingTargets(new ApplicationAutoScalingClient(settings)),
-    ),
-    read('autoscaling:DescribeAutoScalingGroups', () => readScalingGroups(new AutoScalingClient(settings))),
-    read('elasticloadbalancing:DescribeTargetGroups', () =>
-      listTargetGroups(new ElasticLoadBalancingV2Client(settings)),
-    ),
-    read('elasticloadbalancing:DescribeLoadBalancers', () =>
-      listLoadBalancers(new ElasticLoadBalancingV2Client(settings)),
-    ),
-    read('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(settings))),
-    read('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(settings))),
-  ]);
-  const found = { region, clusters, services, scaling, groups, targetGroups, loadBalancers, tables, secrets };
+  const [clusters, services, scalingTargets, scalingGroups, targetGroups, loadBalancers, tables, secrets] =
+    await Promise.all([
+      read('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(settings))),
+      readEcsServices(new ECSClient(settings), region, reader),
+      read('application-autoscaling:DescribeScalableTargets', () =>
+        readScalingTargets(new ApplicationAutoScalingClient(settings)),
+      ),
+      read('autoscaling:DescribeAutoScalingGroups', () => readScalingGroups(new AutoScalingClient(settings))),
+      read('elasticloadbalancing:DescribeTargetGroups', () =>
+        listTargetGroups(new ElasticLoadBalancingV2Client(settings)),
+      ),
+      read('elasticloadbalancing:DescribeLoadBalancers', () =>
+        listLoadBalancers(new ElasticLoadBalancingV2Client(settings)),
+      ),
+      read('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(settings))),
+      read('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(settings))),
+    ]);
+  const found = {
+    region,
+    clusters,
+    services,
+    scalingTargets,
+    scalingGroups,
+    targetGroups,
+    loadBalancers,
+    tables,
+    secrets,
+  };
   return {
     ...found,
-    timed: await scheduledScaling,
+    scheduledActions: await scheduledScaling,
     schedules: await schedules,
     triggers: await triggers,
     unmoved: await unmoved,
@@ -203,11 +214,11 @@ async function readScheduledScaling(region: string, reader: AccountReader): Prom
   const items = [
     ...serviceActions.items.map((item) => ({
       name: item.ScheduledActionName ?? '',
-      of: (item.ResourceId ?? '').replace(/^service\//, ''),
+      targetName: (item.ResourceId ?? '').replace(/^service\//, ''),
     })),
     ...groupActions.items.map((item) => ({
       name: item.ScheduledActionName ?? '',
-      of: item.AutoScalingGroupName ?? '',
+      targetName: item.AutoScalingGroupName ?? '',
     })),
   ];
   return { items, isComplete: serviceActions.isComplete && groupActions.isComplete };
@@ -252,7 +263,7 @@ async function listLoadBalancers(elb: ElasticLoadBalancingV2Client): Promise<rea
     host: plainHost(balancer.DNSName ?? ''),
     zoneId: balancer.CanonicalHostedZoneId ?? '',
     isInternal: balancer.Scheme === 'internal',
-    certified: undefined,
+    certificates: undefined,
   }));
 }
 

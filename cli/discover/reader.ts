@@ -12,15 +12,15 @@ export interface FailedRead {
 
 /** Reads what can be read, and remembers what could not: a missing permission must not hide the rest. */
 export class AccountReader {
-  readonly unread: FailedRead[] = [];
+  readonly failedReads: FailedRead[] = [];
 
-  /** `read`'s answer, a whole list; on failure an empty one that is not, and a line in `unread`. */
+  /** `read`'s answer, a whole list; on failure an empty one that is not, and a line in `failedReads`. */
   async list<T>(region: string, action: string, read: () => Promise<readonly T[]>): Promise<Listing<T>> {
     try {
       return completeListing(await read());
     } catch (error) {
       const { denied, text } = describeAwsError(error);
-      this.unread.push({ action, region, denied, why: text });
+      this.failedReads.push({ action, region, denied, why: text });
       return partialListing([]);
     }
   }

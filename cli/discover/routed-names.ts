@@ -14,19 +14,19 @@ import {
 import { type DnsTarget, type TrafficDraft, toTargetResult } from './front.ts';
 import { findCounterpartGateway, findGateway } from './gateways.ts';
 import type { AliasRecord, Inventory } from './inventory.ts';
-import { foundValue, type SearchResult } from './search-result.ts';
+import { type SearchResult, toKnownResult } from './search-result.ts';
 import { detectStrategy, findUnreadCheck, type StrategyDraft } from './strategy.ts';
 
 /** A name whose record sets decide between the regions. It leads to home, or did so before the application was moved. */
-export interface RoutedName extends Pick<TrafficDraft, 'standby' | 'ipv6' | 'ttl_s' | 'mover' | 'routing'> {
+export interface RoutedName extends Pick<TrafficDraft, 'standby' | 'ipv6' | 'ttl_s' | 'strategyDraft' | 'routing'> {
   readonly record: string;
   readonly zoneId: string;
   readonly home: DnsTarget;
   /** The load balancer or API behind `home`. */
   readonly homeHost: string;
-  readonly serves: Side;
+  readonly servingSide: Side;
   /** Names with the same key move together. */
-  readonly moverKey: string;
+  readonly strategyKey: string;
   /** It has several record sets. */
   readonly isRouted: boolean;
   readonly notes: readonly string[];
@@ -53,11 +53,15 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
   const first = primary ?? secondary;
   if (first === undefined || listRegionalNames(inventory).has(first.name)) return undefined;
   const home =
-    primary === undefined ? findCounterpartTarget(first, 'home', inventory) : foundValue(getTarget(primary, inventory));
-  if (home.is !== 'known' || (primary === undefined && records.some((record) => record.set !== undefined)))
+    primary === undefined
+      ? findCounterpartTarget(first, 'home', inventory)
+      : toKnownResult(getTarget(primary, inventory));
+  if (home.kind !== 'known' || (primary === undefined && records.some((record) => record.setIdentifier !== undefined)))
     return undefined;
   const strategyDraft =
-    primary === undefined ? ({ strategy: 'record' } as const) : detectStrategy(primary, secondary, inventory.checks);
+    primary === undefined
+      ? ({ strategy: 'record' } as const)
+      : detectStrategy(primary, secondary, inventory.healthChecks);
   const { key, notes } = bindKind(STRATEGY_DETAILS, 'strategy', strategyDraft, first, inventory);
   const isServedByStandby =
     primary === undefined || (secondary !== undefined && rank(primary) <= 0 && rank(secondary) > rank(primary));
@@ -77,14 +81,14 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
     standby:
       secondary === undefined
         ? findCounterpartTarget(first, 'standby', inventory)
-        : foundValue(getTarget(secondary, inventory)),
+        : toKnownResult(getTarget(secondary, inventory)),
     ipv6: first.ipv6,
     ttl_s: first.ttl_s,
-    mover: strategyDraft,
-    moverKey: key,
+    strategyDraft,
+    strategyKey: key,
     routing,
-    serves: isServedByStandby ? 'standby' : 'home',
-    isRouted: first.set !== undefined,
+    servingSide: isServedByStandby ? 'standby' : 'home',
+    isRouted: first.setIdentifier !== undefined,
     notes: [
       ...(isServedByStandby
         ? [`${first.name} leads to ${inventory.standby.region} now: is ${inventory.home.region} really home?`]
@@ -104,14 +108,14 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
 }
 
 /** What the strategy `record` means for one of several record sets. */
-function listSetNotes(primary: AliasRecord, { checks, home }: Inventory): readonly string[] {
-  const unreadCheck = findUnreadCheck(primary, checks);
+function listSetNotes(primary: AliasRecord, { healthChecks, home }: Inventory): readonly string[] {
+  const unreadCheck = findUnreadCheck(primary, healthChecks);
   if (unreadCheck !== undefined) {
     return [
       `the health check ${unreadCheck} of ${primary.name} was not read: if it watches a flag or a routing control, the strategy is \`stop\` or \`arc\``,
     ];
   }
-  return primary.set === undefined
+  return primary.setIdentifier === undefined
     ? []
     : [`${primary.name} has several record sets: a promote changes those that lead to ${home.region}`];
 }
@@ -139,7 +143,7 @@ function findCounterpartTarget(set: AliasRecord, side: Side, inventory: Inventor
       ? suggestAllBalancers(otherRegion)
       : findCounterpartBalancer(balancer, sourceRegion, otherRegion),
   );
-  if (counterpart.is !== 'known' || host === set.target) return counterpart;
+  if (counterpart.kind !== 'known' || host === set.target) return counterpart;
   // An alias can lead only to a record of its own zone and type.
   const regionalRecord = listNamesLeadingTo(inventory, counterpart.value.target)
     .filter((name) => listRegionalNames(inventory).has(name))
@@ -147,5 +151,5 @@ function findCounterpartTarget(set: AliasRecord, side: Side, inventory: Inventor
     .find((record) => set.ttl_s !== undefined || (record.zoneId === set.zoneId && record.ttl_s === undefined));
   return regionalRecord === undefined
     ? counterpart
-    : foundValue({ target: regionalRecord.name, zoneId: regionalRecord.zoneId });
+    : toKnownResult({ target: regionalRecord.name, zoneId: regionalRecord.zoneId });
 }

@@ -9,13 +9,13 @@ export interface Listing<T> {
  * `absent`, because it reads a complete list.
  */
 export type SearchResult<T> =
-  | { readonly is: 'known'; readonly value: T }
-  | { readonly is: 'not seen'; readonly candidates: readonly string[] }
-  | { readonly is: 'absent' };
+  | { readonly kind: 'known'; readonly value: T }
+  | { readonly kind: 'not seen'; readonly candidates: readonly string[] }
+  | { readonly kind: 'absent' };
 
-export const foundValue = <T>(value: T): SearchResult<T> => ({ is: 'known', value });
+export const toKnownResult = <T>(value: T): SearchResult<T> => ({ kind: 'known', value });
 export const undetermined = (candidates: readonly string[] = []): SearchResult<never> => ({
-  is: 'not seen',
+  kind: 'not seen',
   candidates,
 });
 
@@ -28,6 +28,6 @@ export function toSearchResult<T>(
   listing: { readonly isComplete: boolean },
   candidates: readonly string[] = [],
 ): SearchResult<T> {
-  if (value !== undefined) return foundValue(value);
-  return listing.isComplete && candidates.length === 0 ? { is: 'absent' } : undetermined(candidates);
+  if (value !== undefined) return toKnownResult(value);
+  return listing.isComplete && candidates.length === 0 ? { kind: 'absent' } : undetermined(candidates);
 }

@@ -19,7 +19,7 @@ import type {
 } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { claimUniqueName, searchCounterpart, toConfigKey, toNameStem } from './names.ts';
-import { foundValue, type Listing, type SearchResult, toSearchResult, undetermined } from './search-result.ts';
+import { type Listing, type SearchResult, toKnownResult, toSearchResult, undetermined } from './search-result.ts';
 
 export interface Capacity {
   readonly min: number;
@@ -57,25 +57,25 @@ export function draftServices(front: Front, ownServices: readonly EcsService[], 
   const names = new Set<string>();
   const notes = ownServices.filter((service) => service.isDaemon).map(formatDaemonNote);
   const isMoved = (resourceName: string, other: SearchResult<unknown>): boolean => {
-    if (other.is === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
-    return other.is !== 'absent';
+    if (other.kind === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
+    return other.kind !== 'absent';
   };
   const { standby: target } = front.traffic;
-  const host = target.is === 'known' ? findOnlyEnd(inventory, target.value.target)?.host : undefined;
+  const host = target.kind === 'known' ? findOnlyEnd(inventory, target.value.target)?.host : undefined;
   const behindStandby = findBalancersByHost(standby, host ?? '').flatMap(({ arn }) => listGroupsBehind(arn, standby));
   const toSides = <T extends EcsService | ScalingGroup>(resource: T, other: SearchResult<T>): Sides<T> => ({
     home: putPublicFirst(resource, home, front.targetGroupArns),
-    standby: other.is === 'known' ? foundValue(putPublicFirst(other.value, standby, behindStandby)) : other,
+    standby: other.kind === 'known' ? toKnownResult(putPublicFirst(other.value, standby, behindStandby)) : other,
   });
   const services = ownServices.flatMap((service): ServiceDraft[] => {
     if (service.isDaemon) return [];
     const other = searchCounterpart(service, listScalableServices(home).items, listScalableServices(standby), {
-      nameOf: nameOf,
+      getName: nameOf,
       regions,
     });
     if (!isMoved(nameOf(service), other)) return [];
     notes.push(...listScalingNotes(nameOf(service), home));
-    if (other.is === 'known') notes.push(...listScalingNotes(nameOf(other.value), standby));
+    if (other.kind === 'known') notes.push(...listScalingNotes(nameOf(other.value), standby));
     return [
       {
         kind: 'ecs',
@@ -88,21 +88,21 @@ export function draftServices(front: Front, ownServices: readonly EcsService[], 
     ];
   });
   const groups = listScalingGroups(front, home).flatMap((group): ServiceDraft[] => {
-    const other = searchCounterpart(group, home.groups.items, standby.groups, { nameOf: getName, regions });
+    const other = searchCounterpart(group, home.scalingGroups.items, standby.scalingGroups, { getName, regions });
     if (!isMoved(`the Auto Scaling group ${group.name}`, other)) return [];
     notes.push(...listGroupNotes(group, home));
-    if (other.is === 'known') notes.push(...listGroupNotes(other.value, standby));
+    if (other.kind === 'known') notes.push(...listGroupNotes(other.value, standby));
     return [
       {
         kind: 'ec2',
         name: claimUniqueName(toConfigKey(toNameStem(group.name, regions) || group.name), names),
         at: toSides(group, other),
-        ...draftCapacities(front, group, other, (scalingGroup) => foundValue(pickCapacity(scalingGroup))),
+        ...draftCapacities(front, group, other, (scalingGroup) => toKnownResult(pickCapacity(scalingGroup))),
       },
     ];
   });
   // Target groups tie services to the application: without all of them some may be missing.
-  const listings = [home.services, home.groups, home.targetGroups, home.loadBalancers];
+  const listings = [home.services, home.scalingGroups, home.targetGroups, home.loadBalancers];
   return {
     services: { items: [...services, ...groups], isComplete: listings.every((each) => each.isComplete) },
     notes,
@@ -127,7 +127,7 @@ const putPublicFirst = <T extends EcsService | ScalingGroup>(
     : { ...resource, targetGroupArns: sortPublicFirst(resource.targetGroupArns, regionInventory, preferredArns) };
 
 const findScaling = createLookup<ScalingTarget>((target) => `${target.cluster}/${target.service}`);
-const findScheduled = createLookup<ScheduledScaling>((scaling) => scaling.of);
+const findScheduled = createLookup<ScheduledScaling>((scaling) => scaling.targetName);
 export const findByCluster = createLookup<EcsService>((service) => service.cluster);
 const findByShortCluster = createLookup<EcsService>((service) => toConfigKey(service.cluster));
 const findUnbalanced = createLookup<EcsService>((service) =>
@@ -140,23 +140,29 @@ const formatDaemonNote = (service: EcsService): string =>
   `${nameOf(service)} is a DAEMON service: ECS runs one task on every instance, so it cannot be scaled`;
 
 /** Bounds that are not those of every hour, or that do not act. */
-function listScalingNotes(service: string, { region, scaling, timed }: RegionInventory): readonly string[] {
-  const [target] = findScaling(scaling.items, service);
+function listScalingNotes(
+  service: string,
+  { region, scalingTargets, scheduledActions }: RegionInventory,
+): readonly string[] {
+  const [target] = findScaling(scalingTargets.items, service);
   return [
     ...listSuspendedNotes(service, region, target?.suspended ?? []),
-    ...listScheduledNotes(service, region, timed),
+    ...listScheduledNotes(service, region, scheduledActions),
   ];
 }
-const listGroupNotes = ({ name, suspended }: ScalingGroup, { region, timed }: RegionInventory): readonly string[] => [
+const listGroupNotes = (
+  { name, suspended }: ScalingGroup,
+  { region, scheduledActions }: RegionInventory,
+): readonly string[] => [
   ...listSuspendedNotes(name, region, suspended),
-  ...listScheduledNotes(name, region, timed),
+  ...listScheduledNotes(name, region, scheduledActions),
 ];
 const listSuspendedNotes = (resourceName: string, region: string, suspended: readonly string[]): readonly string[] =>
   suspended.length === 0 ? [] : [`scaling of ${resourceName} in ${region} is suspended now (${suspended.join(', ')})`];
 function listScheduledNotes(
   resourceName: string,
   region: string,
-  scheduledScaling: RegionInventory['timed'],
+  scheduledScaling: RegionInventory['scheduledActions'],
 ): readonly string[] {
   const names = findScheduled(scheduledScaling.items, resourceName).map((scaling) => scaling.name);
   if (names.length === 0) return [];
@@ -166,31 +172,31 @@ function listScheduledNotes(
 }
 
 function draftCapacities<T extends { readonly desired: number }>(
-  { serves }: Front,
+  { servingSide }: Front,
   home: T,
   standby: SearchResult<T>,
   capacityOf: (resource: T) => SearchResult<Capacity>,
 ): Capacities {
   const homeCapacity = capacityOf(home);
-  if (standby.is !== 'known')
+  if (standby.kind !== 'known')
     return { active: homeCapacity, idle: undetermined(), runsIn: home.desired > 0 ? 'home' : undefined };
   const standbyCapacity = capacityOf(standby.value);
   const desiredDifference = standby.value.desired - home.desired;
-  if (desiredDifference > 0 || (desiredDifference === 0 && serves === 'standby' && home.desired > 0))
+  if (desiredDifference > 0 || (desiredDifference === 0 && servingSide === 'standby' && home.desired > 0))
     return { active: standbyCapacity, idle: homeCapacity, runsIn: 'standby' };
   return { active: homeCapacity, idle: standbyCapacity, runsIn: home.desired > 0 ? 'home' : undefined };
 }
 
 /** Without a scaling target the bounds are the desired count; whether there is none only a whole list tells. */
-function findEcsCapacity(service: EcsService, { scaling }: RegionInventory): SearchResult<Capacity> {
+function findEcsCapacity(service: EcsService, { scalingTargets }: RegionInventory): SearchResult<Capacity> {
   const { desired } = service;
-  const [target] = findScaling(scaling.items, nameOf(service));
+  const [target] = findScaling(scalingTargets.items, nameOf(service));
   const fixed = { min: desired, desired, max: desired, isFixed: true };
   // A count that was set by hand may lie outside the bounds.
   const scaled = target && { min: Math.min(target.min, desired), desired, max: Math.max(target.max, desired) };
-  const result = toSearchResult(scaled, scaling);
-  if (result.is === 'absent') return foundValue(fixed);
-  return result.is === 'known' ? result : undetermined([`{ min: ${desired}, desired: ${desired}, max: ${desired} }`]);
+  const result = toSearchResult(scaled, scalingTargets);
+  if (result.kind === 'absent') return toKnownResult(fixed);
+  return result.kind === 'known' ? result : undetermined([`{ min: ${desired}, desired: ${desired}, max: ${desired} }`]);
 }
 
 /**
@@ -231,4 +237,4 @@ const isRunningInCluster = (cluster: string, front: Front, { services }: RegionI
 
 /** EC2 groups are known by their target groups alone: nothing else ties them to an application. */
 const listScalingGroups = ({ targetGroupArns }: Front, home: RegionInventory): readonly ScalingGroup[] =>
-  findScalingGroupsBehind(home.groups.items, targetGroupArns);
+  findScalingGroupsBehind(home.scalingGroups.items, targetGroupArns);

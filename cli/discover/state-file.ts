@@ -10,7 +10,7 @@ import { convertShowOutput } from './terraform-show.ts';
  * Terraform's state file, format 4 (the output of `terraform state pull`). State holds secrets in clear text. Discover
  * reads only the attributes that terraform.ts names, and neither keeps nor shows the rest.
  */
-const State = v.object({
+const TerraformState = v.object({
   version: v.picklist([4, '4']),
   resources: v.array(
     v.object({
@@ -32,19 +32,19 @@ const State = v.object({
 
 export interface TerraformResource {
   readonly type: string;
-  readonly of: Attributes;
+  readonly attributes: Attributes;
   /** The resource's region, or undefined if it is global or the state does not say. */
   readonly region: string | undefined;
   /** A data source: the resource is managed elsewhere. */
   readonly isDataSource: boolean;
 }
-export interface State {
+export interface TerraformState {
   readonly resources: readonly TerraformResource[];
   readonly notes: readonly string[];
 }
 
 /** Throws InvalidStateFileError if the file is no state of that format. */
-export async function readState(file: string): Promise<State> {
+export async function readState(file: string): Promise<TerraformState> {
   const { resources } = parseState(file === '-' ? await readInput() : readBytes(file), file);
   const regions = mapProviderRegions(resources);
   const notes: string[] = [];
@@ -60,7 +60,7 @@ export async function readState(file: string): Promise<State> {
         notes.push(`${address} is tainted: the next apply replaces it, and its names may change`);
       if (!attributes) return [];
       const region = GLOBAL_TYPE_PATTERN.test(type) ? undefined : (findOwnRegion(attributes) ?? regions.get(provider));
-      return [{ type: TYPE_ALIASES.get(type) ?? type, of: attributes, region, isDataSource: mode !== 'managed' }];
+      return [{ type: TYPE_ALIASES.get(type) ?? type, attributes, region, isDataSource: mode !== 'managed' }];
     });
   });
   return { resources: terraformResources, notes };
@@ -99,7 +99,7 @@ const OWNER_ARN_KEYS = [
 ];
 
 /** A configured provider works in one region, which those of its resources tell that have an ARN. */
-function mapProviderRegions(resources: v.InferOutput<typeof State>['resources']): ReadonlyMap<string, string> {
+function mapProviderRegions(resources: v.InferOutput<typeof TerraformState>['resources']): ReadonlyMap<string, string> {
   const regionsByProvider = new Map<string, Set<string>>();
   for (const { provider, instances } of resources) {
     for (const { attributes } of instances) {
@@ -154,12 +154,12 @@ function readBytes(file: string): Buffer {
   }
 }
 
-function parseState(bytes: Buffer, file: string): v.InferOutput<typeof State> {
+function parseState(bytes: Buffer, file: string): v.InferOutput<typeof TerraformState> {
   const binary = diagnoseBinary(bytes);
   if (binary !== undefined) throw new InvalidStateFileError(file, ...binary);
   // Names in AWS are ASCII: in any other encoding only descriptions are misread, which Muster does not use.
   const json = parseJson(new TextDecoder(detectEncoding(bytes)).decode(bytes), file);
-  const result = v.safeParse(State, convertShowOutput(json));
+  const result = v.safeParse(TerraformState, convertShowOutput(json));
   if (!result.success) throw new InvalidStateFileError(file, ...diagnoseJson(json));
   return result.output;
 }

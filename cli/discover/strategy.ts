@@ -1,6 +1,6 @@
 import type { AliasRecord, ControlCluster, HealthCheck } from './inventory.ts';
 import { createLookup } from './lookup.ts';
-import { foundValue, type Listing, type SearchResult, undetermined } from './search-result.ts';
+import { type Listing, type SearchResult, toKnownResult, undetermined } from './search-result.ts';
 
 const findChecks = createLookup<HealthCheck>((check) => check.id);
 
@@ -30,17 +30,17 @@ export function detectStrategy(
     const standby = secondary && findRoutingControl(secondary, checks);
     return {
       strategy: 'arc',
-      controls: { home: foundValue(home), standby: findStandbyControl(standby, home, checks) },
+      controls: { home: toKnownResult(home), standby: findStandbyControl(standby, home, checks) },
     };
   }
   const isPair = primary.failover === 'PRIMARY' && secondary?.failover === 'SECONDARY';
   const decidingChecks = listDecidingChecks(primary, checks);
-  const [check, ...others] = decidingChecks.seen.filter(isFlagCheck);
+  const [check, ...others] = decidingChecks.checks.filter(isFlagCheck);
   if (!isPair || check === undefined || others.length > 0) return { strategy: 'record' };
   const own = decidingChecks.ids.filter((id) => id !== check.id);
   const [homeCheck] = own;
   if (homeCheck === undefined) return { strategy: 'stop', check };
-  return { strategy: 'stop', check, homeCheck: own.length === 1 ? foundValue(homeCheck) : undetermined(own) };
+  return { strategy: 'stop', check, homeCheck: own.length === 1 ? toKnownResult(homeCheck) : undetermined(own) };
 }
 
 /** Returns the health check that decides about a record set and was not seen, so that it may be of any kind. */
@@ -52,10 +52,10 @@ export function findControlEndpoints(
   control: SearchResult<string>,
   { items }: Listing<ControlCluster>,
 ): SearchResult<readonly string[]> {
-  const panel = control.is === 'known' ? getControlPanelArn(control.value) : undefined;
+  const panel = control.kind === 'known' ? getControlPanelArn(control.value) : undefined;
   const own = items.find(({ panels }) => panel !== undefined && panels.includes(panel));
   return own?.endpoints.length === 5
-    ? foundValue(own.endpoints)
+    ? toKnownResult(own.endpoints)
     : undetermined(items.flatMap(({ endpoints }) => endpoints));
 }
 
@@ -66,21 +66,21 @@ export const getControlPanelArn = (control: string): string => control.replace(/
 function listDecidingChecks(
   { healthCheckId }: AliasRecord,
   { items }: Listing<HealthCheck>,
-): { readonly ids: readonly string[]; readonly seen: readonly HealthCheck[] } {
+): { readonly ids: readonly string[]; readonly checks: readonly HealthCheck[] } {
   const [check] = findChecks(items, healthCheckId ?? []);
-  if (check === undefined) return { ids: [], seen: [] };
+  if (check === undefined) return { ids: [], checks: [] };
   const { calculated } = check;
-  if (calculated === undefined) return { ids: [check.id], seen: [check] };
+  if (calculated === undefined) return { ids: [check.id], checks: [check] };
   // If fewer are enough, no single one of them moves users.
-  if (check.inverted || calculated.needed !== calculated.children.length) return { ids: [], seen: [] };
-  return { ids: calculated.children, seen: findChecks(items, calculated.children) };
+  if (check.inverted || calculated.needed !== calculated.children.length) return { ids: [], checks: [] };
+  return { ids: calculated.children, checks: findChecks(items, calculated.children) };
 }
 
 const isFlagCheck = ({ inverted, control, calculated }: HealthCheck): boolean =>
   inverted && control === undefined && calculated === undefined;
 
 function findRoutingControl(record: AliasRecord, checks: Listing<HealthCheck>): string | undefined {
-  const [control, ...others] = listDecidingChecks(record, checks).seen.flatMap((check) =>
+  const [control, ...others] = listDecidingChecks(record, checks).checks.flatMap((check) =>
     check.inverted ? [] : (check.control ?? []),
   );
   return others.length === 0 ? control : undefined;
@@ -92,7 +92,7 @@ function findStandbyControl(
   home: string,
   { items }: Listing<HealthCheck>,
 ): SearchResult<string> {
-  if (standby !== undefined && standby !== home) return foundValue(standby);
+  if (standby !== undefined && standby !== home) return toKnownResult(standby);
   const others = items.flatMap(({ control }) => control ?? []).filter((control) => control !== home);
   return undetermined([
     ...new Set(others.filter((control) => getControlPanelArn(control) === getControlPanelArn(home))),

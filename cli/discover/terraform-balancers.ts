@@ -98,7 +98,7 @@ export function listLoadBalancers(byType: ResourcesByType, records: readonly Att
       host: plainHost(asString(attributes['dns_name'])),
       zoneId: asString(attributes['zone_id']),
       isInternal: attributes['internal'] === true,
-      certified: { names: distinctNonEmpty(names), hostedZoneId: others.length === 0 ? zone : undefined },
+      certificates: { names: distinctNonEmpty(names), hostedZoneId: others.length === 0 ? zone : undefined },
     };
   });
 }

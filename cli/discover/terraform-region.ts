@@ -51,9 +51,9 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
         .filter(
           (resource) =>
             resource.region === region ||
-            asBlocks(resource.of['replica']).some((attributes) => asString(attributes[key]) === region),
+            asBlocks(resource.attributes['replica']).some((attributes) => asString(attributes[key]) === region),
         )
-        .map((resource) => asString(resource.of['name'])),
+        .map((resource) => asString(resource.attributes['name'])),
     );
   const listOfType = <T>(type: string, read: (attributes: Attributes) => T): Listing<T> =>
     partialListing(byType(type).map(read));
@@ -74,18 +74,18 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
       isDaemon: asString(attributes['scheduling_strategy']) === 'DAEMON',
       ...findServiceTargetGroups(attributes, findForwards),
     })),
-    scaling: partialListing(byType('aws_appautoscaling_target').flatMap(toScalingTargets)),
-    timed: partialListing([
+    scalingTargets: partialListing(byType('aws_appautoscaling_target').flatMap(toScalingTargets)),
+    scheduledActions: partialListing([
       ...byType('aws_appautoscaling_scheduled_action').map((attributes) => ({
         name: asString(attributes['name']),
-        of: asString(attributes['resource_id']).replace(/^service\//, ''),
+        targetName: asString(attributes['resource_id']).replace(/^service\//, ''),
       })),
       ...byType('aws_autoscaling_schedule').map((attributes) => ({
         name: asString(attributes['scheduled_action_name']),
-        of: asString(attributes['autoscaling_group_name']),
+        targetName: asString(attributes['autoscaling_group_name']),
       })),
     ]),
-    groups: listOfType('aws_autoscaling_group', (attributes) =>
+    scalingGroups: listOfType('aws_autoscaling_group', (attributes) =>
       toScalingGroup(attributes, findAttachments(asString(attributes['name']))),
     ),
     targetGroups: partialListing(listTargetGroups(byType)),
@@ -113,7 +113,7 @@ const listForwards = (byType: ResourcesByType): readonly Forward[] =>
     .flatMap((each) => asBlocks(each['forward']))
     .map((each) => asBlocks(each['target_group']));
 
-function toScalingTargets(attributes: Attributes): RegionInventory['scaling']['items'] {
+function toScalingTargets(attributes: Attributes): RegionInventory['scalingTargets']['items'] {
   if (asString(attributes['scalable_dimension']) !== 'ecs:service:DesiredCount') return [];
   const [, cluster = '', service = ''] = asString(attributes['resource_id']).split('/');
   const states = Object.entries(asBlocks(attributes['suspended_state'])[0] ?? {});
@@ -163,7 +163,7 @@ function findServiceTargetGroups(
 function toScalingGroup(
   attributes: Attributes,
   attachments: readonly Attributes[],
-): RegionInventory['groups']['items'][number] {
+): RegionInventory['scalingGroups']['items'][number] {
   const name = asString(attributes['name']);
   const attached = attachments.map(
     (attachment) => asString(attachment['lb_target_group_arn']) || asString(attachment['alb_target_group_arn']),
@@ -203,15 +203,18 @@ function listTriggers(byType: ResourcesByType): readonly Trigger[] {
 
 /** Returns the resources of types that Muster does not move. Aurora's clusters are judged by their global clusters. */
 export const listUnmoved = (resources: readonly TerraformResource[]): readonly UnmovedResource[] =>
-  resources.flatMap(({ type, of }) =>
+  resources.flatMap(({ type, attributes }) =>
     isUnmovedKind(type) && type !== 'aws_rds_cluster'
       ? [
           {
             kind: type,
-            name: asString(of[UNMOVED_TYPES[type].nameKey]) || asString(of['id']) || getResourceArn(of),
+            name:
+              asString(attributes[UNMOVED_TYPES[type].nameKey]) ||
+              asString(attributes['id']) ||
+              getResourceArn(attributes),
             ...(type === 'aws_db_instance' && {
-              source: asString(of['replicate_source_db']),
-              engine: asString(of['engine']),
+              source: asString(attributes['replicate_source_db']),
+              engine: asString(attributes['engine']),
             }),
           },
         ]
@@ -221,6 +224,6 @@ export const listUnmoved = (resources: readonly TerraformResource[]): readonly U
 /** Returns the attributes of these resources by type. */
 export function indexTypes(resources: readonly TerraformResource[]): ResourcesByType {
   const byType = groupBy(resources, (resource) => resource.type);
-  const attributesByType = new Map([...byType].map(([type, each]) => [type, each.map(({ of }) => of)]));
+  const attributesByType = new Map([...byType].map(([type, each]) => [type, each.map(({ attributes }) => attributes)]));
   return (type) => attributesByType.get(type) ?? [];
 }

@@ -15,12 +15,12 @@ export const listTerraformStores = (
 
 /** A table of the same name in each region is no global table: only a replica makes it one. */
 function listGlobalTables(resources: readonly TerraformResource[], { home, standby }: RegionPair): readonly string[] {
-  const copies = resources.flatMap(({ type, of, region = '' }) => {
-    const replicas = asBlocks(of['replica']).map((each) => asString(each['region_name']));
+  const copies = resources.flatMap(({ type, attributes, region = '' }) => {
+    const replicas = asBlocks(attributes['replica']).map((each) => asString(each['region_name']));
     if (type === 'aws_dynamodb_table' && replicas.length > 0)
-      return [{ name: asString(of['name']), regions: [region, ...replicas] }];
-    if (type === 'aws_dynamodb_global_table') return [{ name: asString(of['name']), regions: replicas }];
-    const source = asString(of['global_table_arn']);
+      return [{ name: asString(attributes['name']), regions: [region, ...replicas] }];
+    if (type === 'aws_dynamodb_global_table') return [{ name: asString(attributes['name']), regions: replicas }];
+    const source = asString(attributes['global_table_arn']);
     if (type !== 'aws_dynamodb_table_replica') return [];
     return [{ name: lastArnSegment(source), regions: [source.split(':')[3] ?? '', region] }];
   });
@@ -37,16 +37,18 @@ function listReplicatedBuckets(
   { home, standby }: RegionPair,
 ): readonly StoreConfig[] {
   const regions = new Map(
-    resources.filter(({ type }) => type === 'aws_s3_bucket').map(({ of, region }) => [asString(of['bucket']), region]),
+    resources
+      .filter(({ type }) => type === 'aws_s3_bucket')
+      .map(({ attributes, region }) => [asString(attributes['bucket']), region]),
   );
   const copies = resources
     .filter(({ type }) => type === 'aws_s3_bucket_replication_configuration' || type === 'aws_s3_bucket')
-    .flatMap(({ of, region }) => {
+    .flatMap(({ attributes, region }) => {
       const rules = [
-        ...asBlocks(of['rule']),
-        ...asBlocks(of['replication_configuration']).flatMap((each) => asBlocks(each['rules'])),
+        ...asBlocks(attributes['rule']),
+        ...asBlocks(attributes['replication_configuration']).flatMap((each) => asBlocks(each['rules'])),
       ];
-      const from = asString(of['bucket']);
+      const from = asString(attributes['bucket']);
       return rules
         .filter((rule) => asString(rule['status']) === 'Enabled')
         .flatMap((rule) => asBlocks(rule['destination']))

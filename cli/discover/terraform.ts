@@ -12,7 +12,7 @@ import {
 import { listTerraformCaches } from './caches.ts';
 import { type ControlCluster, type Inventory, normalizeRdsId, plainHost } from './inventory.ts';
 import { partialListing } from './search-result.ts';
-import { readState, type State, type TerraformResource } from './state-file.ts';
+import { readState, type TerraformResource, type TerraformState } from './state-file.ts';
 import { getControlPanelArn } from './strategy.ts';
 import { listTerraformEdges } from './terraform-edges.ts';
 import { indexTypes, listUnmoved, toRegionInventory } from './terraform-region.ts';
@@ -34,17 +34,19 @@ export async function readTerraform(files: readonly string[], { home, standby }:
   }));
   const accounts = [
     ...new Set(
-      resources.flatMap(({ of }) => /^arn:[\w-]+:[\w-]+:[\w-]*:(\d{12}):/.exec(getResourceArn(of))?.[1] ?? []),
+      resources.flatMap(
+        ({ attributes }) => /^arn:[\w-]+:[\w-]+:[\w-]*:(\d{12}):/.exec(getResourceArn(attributes))?.[1] ?? [],
+      ),
     ),
   ];
   return {
     account: accounts.length === 1 ? accounts[0] : undefined,
     home: toRegionInventory(home, resources),
     standby: toRegionInventory(standby, resources),
-    globals: partialListing(all('aws_rds_global_cluster').map(toGlobalCluster)),
+    globalClusters: partialListing(all('aws_rds_global_cluster').map(toGlobalCluster)),
     zones: partialListing(zones),
     records: partialListing(toAliasRecords(all('aws_route53_record'), zones)),
-    checks: partialListing(
+    healthChecks: partialListing(
       all('aws_route53_health_check').map((attributes) => ({
         id: asString(attributes['id']),
         host: asString(attributes['fqdn']) || undefined,
@@ -81,7 +83,7 @@ export async function readTerraform(files: readonly string[], { home, standby }:
   };
 }
 
-async function readStates(files: readonly string[]): Promise<readonly State[]> {
+async function readStates(files: readonly string[]): Promise<readonly TerraformState[]> {
   const results = await Promise.allSettled([...new Set(files)].map(readState));
   const errors = results.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []));
   const [first, ...others] = errors;
@@ -97,8 +99,8 @@ async function readStates(files: readonly string[]): Promise<readonly State[]> {
 function distinctResources(all: readonly TerraformResource[]): readonly TerraformResource[] {
   const byId = new Map<unknown, TerraformResource>();
   for (const resource of all) {
-    const { type, of, region, isDataSource } = resource;
-    const id = getResourceArn(of) || asString(of['id']);
+    const { type, attributes, region, isDataSource } = resource;
+    const id = getResourceArn(attributes) || asString(attributes['id']);
     const key = id === '' ? resource : `${type} ${region} ${id}`;
     if (!isDataSource || !byId.has(key)) byId.set(key, resource);
   }
@@ -120,7 +122,7 @@ function listRegionNotes(pair: readonly string[], resources: readonly TerraformR
   return [`the Terraform state has nothing in ${pair.join(' or ')}: its resources are in ${[...regions].join(', ')}`];
 }
 
-function toGlobalCluster(attributes: Attributes): Inventory['globals']['items'][number] {
+function toGlobalCluster(attributes: Attributes): Inventory['globalClusters']['items'][number] {
   const members = asBlocks(attributes['global_cluster_members']);
   const listClusterArns = (memberBlocks: readonly Attributes[]) =>
     memberBlocks.map((each) => asString(each['db_cluster_arn']));
@@ -186,7 +188,7 @@ function toAliasRecords(all: readonly Attributes[], zones: Inventory['zones']['i
         targetZoneId: asString(alias?.['zone_id']),
         ttl_s: host === undefined ? undefined : asNumber(attributes['ttl']),
         ipv6: withIpv6.has(keyOf(attributes)),
-        set: asString(attributes['set_identifier']) || undefined,
+        setIdentifier: asString(attributes['set_identifier']) || undefined,
         failover: policy === undefined ? undefined : asString(policy['type']),
         routing: Object.entries(ROUTING_POLICIES).find(([key]) => asBlocks(attributes[key]).length > 0)?.[1],
         weight: weighted && asNumber(weighted['weight']),

@@ -1,6 +1,6 @@
 /** A type of resource that holds data or receives users, and that Muster does not move. */
 export interface UnmovedType {
-  readonly what: string;
+  readonly label: string;
   /** The attribute with its name in Terraform state. */
   readonly nameKey: string;
   readonly why: string;
@@ -15,12 +15,12 @@ const NOT_SCALED_REASON = 'Muster neither starts it in the standby nor stops it 
 const REGIONAL_ADDRESS_REASON = 'users who call its own address stay in its region';
 
 const defineDatabaseType = (label: string, nameKey: string, why = MANUAL_FAILOVER_REASON): UnmovedType => ({
-  what: label,
+  label,
   nameKey,
   why,
   isDatabase: true,
 });
-const defineType = (label: string, nameKey: string, why: string): UnmovedType => ({ what: label, nameKey, why });
+const defineType = (label: string, nameKey: string, why: string): UnmovedType => ({ label, nameKey, why });
 
 /** By Terraform's name of the type. */
 export const UNMOVED_TYPES = {

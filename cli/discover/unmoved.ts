@@ -14,7 +14,9 @@ const listUnmoved = memoize((inventory: Inventory): readonly UnmovedResource[] =
   const usable = listUsableDatabases(inventory);
   const listIn = (side: 'home' | 'standby'): readonly UnmovedResource[] => {
     const { region, clusters, unmoved }: RegionInventory = inventory[side];
-    const members = new Set(usable.map((draft) => draft[side]).flatMap((id) => (id.is === 'known' ? [id.value] : [])));
+    const members = new Set(
+      usable.map((draft) => draft[side]).flatMap((id) => (id.kind === 'known' ? [id.value] : [])),
+    );
     const cacheIds = new Set(inventory.caches.items.map((item) => item[side]));
     return [
       ...clusters.items
@@ -32,8 +34,8 @@ const listUnmoved = memoize((inventory: Inventory): readonly UnmovedResource[] =
 /** Returns one note for each type. */
 export const listUnmovedNotes = (inventory: Inventory): readonly string[] =>
   [...groupBy(listUnmoved(inventory), (each) => each.kind)].map(([kind, resources]) => {
-    const { what, why } = UNMOVED_TYPES[kind];
-    return `Muster does not move the ${what}${resources.length > 1 ? 's' : ''} ${formatNameList(resources.map((each) => each.name))}: ${why}`;
+    const { label, why } = UNMOVED_TYPES[kind];
+    return `Muster does not move the ${label}${resources.length > 1 ? 's' : ''} ${formatNameList(resources.map((each) => each.name))}: ${why}`;
   });
 
 /** Returns the databases that Muster cannot move, for people. Empty if none was seen. */

@@ -13,7 +13,7 @@ import { type Front, type TrafficDraft, toTargetResult } from './front.ts';
 import type { Inventory, LoadBalancer, Zone } from './inventory.ts';
 import { indexBy, memoize } from './lookup.ts';
 import { listWordRuns, toNameStem } from './names.ts';
-import { foundValue, type Listing, type SearchResult, undetermined } from './search-result.ts';
+import { type Listing, type SearchResult, toKnownResult, undetermined } from './search-result.ts';
 import { findByCluster } from './services.ts';
 
 /** Services that run together in home: an ECS cluster, or the Auto Scaling groups behind a load balancer. */
@@ -33,11 +33,11 @@ export function findUnrecordedFronts(inventory: Inventory, recordedFronts: reado
     .filter(({ balancers }) => !balancers.some((balancer) => claimedBalancers.has(balancer.arn)))
     .map((workload) => createFront(workload, inventory));
   if (recordedFronts.length > 0) {
-    const inBoth = fronts.filter(({ traffic: { home, standby } }) => home.is === 'known' && standby.is === 'known');
+    const inBoth = fronts.filter(({ traffic: { home, standby } }) => home.kind === 'known' && standby.kind === 'known');
     return withUniqueRecordNames(inBoth, recordedFronts);
   }
   if (fronts.length > 0) return withUniqueRecordNames(fronts, []);
-  const title = inventory.globals.items[0]?.id ?? 'app';
+  const title = inventory.globalClusters.items[0]?.id ?? 'app';
   return [createFront({ title, clusters: [], balancers: [] }, inventory)];
 }
 
@@ -48,7 +48,7 @@ export function findUnrecordedFronts(inventory: Inventory, recordedFronts: reado
 export function attachWorkloads(fronts: readonly Front[], inventory: Inventory): readonly Front[] {
   const isUnattachedGateway = ({ traffic: { home }, loadBalancerArn }: Front): boolean =>
     loadBalancerArn === undefined &&
-    home.is === 'known' &&
+    home.kind === 'known' &&
     getGatewayRegion(findOnlyEnd(inventory, home.value.target)?.host ?? '') !== undefined;
   const claimedBalancers = new Set(fronts.map((front) => front.loadBalancerArn));
   const internalWorkloads = listWorkloads(inventory).filter(
@@ -59,7 +59,7 @@ export function attachWorkloads(fronts: readonly Front[], inventory: Inventory):
   const isOnlyGateway = fronts.filter(isUnattachedGateway).length === 1;
   return fronts.map((front) => {
     const { record } = front.traffic;
-    if (!isUnattachedGateway(front) || record.is !== 'known') return front;
+    if (!isUnattachedGateway(front) || record.kind !== 'known') return front;
     const namedWorkloads = findByTitle(listWordRuns(record.value));
     const [workload, ...others] = namedWorkloads.length === 0 && isOnlyGateway ? internalWorkloads : namedWorkloads;
     if (workload === undefined || others.length > 0) return front;
@@ -89,7 +89,7 @@ const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[
   });
   const claimedBalancers = new Set(clusters.flatMap((cluster) => cluster.balancers));
   const groups = new Map<string, Workload>();
-  for (const group of home.groups.items) {
+  for (const group of home.scalingGroups.items) {
     const balancers = findBalancersForGroups(group.targetGroupArns, home);
     const [first] = balancers;
     if (first === undefined || balancers.some((balancer) => claimedBalancers.has(balancer)) || groups.has(first.arn))
@@ -107,26 +107,26 @@ function createFront({ title, clusters, balancers }: Workload, inventory: Invent
   const certificateName = findCertifiedName(balancer, hosts);
   // Its record leads elsewhere, or is a region's own: a move must not replace it.
   const isTaken = (host: string): boolean => findSets(inventory, host).length > 0 || listEdgeNames(inventory).has(host);
-  const name = certificateName.is === 'known' && isTaken(certificateName.value) ? undetermined() : certificateName;
+  const name = certificateName.kind === 'known' && isTaken(certificateName.value) ? undetermined() : certificateName;
   return {
-    title: name.is === 'known' ? (name.value.split('.')[0] ?? title) : title,
+    title: name.kind === 'known' ? (name.value.split('.')[0] ?? title) : title,
     clusters,
     loadBalancerArn: balancer?.arn,
     targetGroupArns,
     traffic: {
       record: name,
-      isCertified: name.is === 'known',
+      isCertified: name.kind === 'known',
       names: [],
       zoneId: findHostedZone(balancer, inventory.zones),
-      home: toTargetResult(balancer === undefined ? suggestAllBalancers(home) : foundValue(balancer)),
+      home: toTargetResult(balancer === undefined ? suggestAllBalancers(home) : toKnownResult(balancer)),
       standby: toTargetResult(
         balancer === undefined ? suggestAllBalancers(standby) : findCounterpartBalancer(balancer, home, standby),
       ),
       ipv6: false,
       ttl_s: undefined,
-      mover: { strategy: 'record' },
+      strategyDraft: { strategy: 'record' },
     },
-    serves: undefined,
+    servingSide: undefined,
     notes:
       balancer?.isInternal === true
         ? [
@@ -141,24 +141,24 @@ function createFront({ title, clusters, balancers }: Workload, inventory: Invent
  * application's for sure; those of the listener's rules are candidates, too.
  */
 function findCertifiedName(balancer: LoadBalancer | undefined, hosts: readonly string[]): SearchResult<string> {
-  const names = (balancer?.certified?.names ?? []).filter((name) => !name.startsWith('*.'));
+  const names = (balancer?.certificates?.names ?? []).filter((name) => !name.startsWith('*.'));
   const [first, ...others] = names.toSorted((a, b) => a.length - b.length);
   return first !== undefined && others.every((each) => each === `www.${first}`)
-    ? foundValue(first)
+    ? toKnownResult(first)
     : undetermined([...new Set([...names, ...hosts])]);
 }
 
 /** The zone that proved the certificate's domain, or else the smallest public zone that its names are in. */
 function findHostedZone(balancer: LoadBalancer | undefined, zones: Listing<Zone>): SearchResult<string> {
-  const { hostedZoneId, names = [] } = balancer?.certified ?? {};
-  if (hostedZoneId !== undefined) return foundValue(hostedZoneId);
+  const { hostedZoneId, names = [] } = balancer?.certificates ?? {};
+  if (hostedZoneId !== undefined) return toKnownResult(hostedZoneId);
   const publicZones = zones.items.filter((item) => !item.isPrivate);
   const matchingZones = publicZones.filter((zone) =>
     names.some((name) => name === zone.name || name.replace(/^\*/, '').endsWith(`.${zone.name}`)),
   );
   const length = Math.max(...matchingZones.map((zone) => zone.name.length));
   const [bestZone, ...others] = matchingZones.filter((zone) => zone.name.length === length);
-  if (bestZone !== undefined && others.length === 0) return foundValue(bestZone.id);
+  if (bestZone !== undefined && others.length === 0) return toKnownResult(bestZone.id);
   return undetermined(
     (matchingZones.length > 0 ? matchingZones : publicZones).map((zone) => `${zone.name} ${zone.id}`),
   );
@@ -167,14 +167,14 @@ function findHostedZone(balancer: LoadBalancer | undefined, zones: Listing<Zone>
 /** One name cannot be two applications': if a certificate is used for both, a person decides. */
 function withUniqueRecordNames(fronts: readonly Front[], others: readonly Front[]): readonly Front[] {
   const namesOf = ({ record, names }: TrafficDraft): readonly string[] =>
-    record.is === 'known' ? [record.value, ...names] : names;
+    record.kind === 'known' ? [record.value, ...names] : names;
   const usesByName = groupBy(
     [...fronts, ...others].flatMap((front) => namesOf(front.traffic)),
     (name) => name,
   );
   return fronts.map((front) => {
     const { record } = front.traffic;
-    if (record.is !== 'known' || usesByName.get(record.value)?.length === 1) return front;
+    if (record.kind !== 'known' || usesByName.get(record.value)?.length === 1) return front;
     return { ...front, traffic: { ...front.traffic, record: undetermined([record.value]), isCertified: false } };
   });
 }

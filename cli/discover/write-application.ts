@@ -30,13 +30,20 @@ export function renderAccount({ services }: ApplicationDraft, musterAccount: str
 }
 
 /** Returns the lines for an application's services and its database. */
-export function renderServices({ services, free }: ApplicationDraft, pair: RegionPair): string[] {
+export function renderServices({ services, unclaimedServices }: ApplicationDraft, pair: RegionPair): string[] {
   if (services.items.length > 0) {
     const partialNote = services.isComplete ? '' : ' # CHECK: those that were seen; there may be more';
     return [`    services:${partialNote}`, ...services.items.flatMap((item) => renderService(item, pair))];
   }
-  if (services.isComplete && free.length === 0) return ['    services: [] # there is none in both regions'];
-  return [renderFillIn('services', `which are its own was not seen; [] if there are none${formatCandidates(free)}`, 4)];
+  if (services.isComplete && unclaimedServices.length === 0)
+    return ['    services: [] # there is none in both regions'];
+  return [
+    renderFillIn(
+      'services',
+      `which are its own was not seen; [] if there are none${formatCandidates(unclaimedServices)}`,
+      4,
+    ),
+  ];
 }
 
 function renderService(service: ServiceDraft, pair: RegionPair): string[] {
@@ -62,9 +69,9 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
     `        name: ${toYamlScalar(service.name)}`,
     `        home: ${formatLocation(service.at.home)}`,
     renderSearchResult('standby', standby, {
-      what: `${placeholderForm}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
+      label: `${placeholderForm}: none that was seen in ${pair.standby} has a name like home's; if it runs in home only, remove this service`,
       indent: 8,
-      written: formatLocation,
+      formatValue: formatLocation,
     }),
     ...renderCapacities(service, pair),
   ];
@@ -84,9 +91,10 @@ function renderCapacities({ active, idle, runsIn }: ServiceDraft, pair: RegionPa
 
 /** A service whose scaling target discover did not see may have none. Then the desired count is the candidate. */
 function renderCapacity(key: string, capacity: SearchResult<Capacity>, sourceNote: string): string {
-  const [fixedCandidate] = capacity.is === 'not seen' ? capacity.candidates : [];
+  const [fixedCandidate] = capacity.kind === 'not seen' ? capacity.candidates : [];
   const why = fixedCandidate === undefined ? '' : `: its scaling target was not seen; ${fixedCandidate} if it has none`;
-  if (capacity.is !== 'known') return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${why}`, 8);
+  if (capacity.kind !== 'known')
+    return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${why}`, 8);
   const { min, desired, max, isFixed } = capacity.value;
   const check = isFixed === true ? '; CHECK: there is no scaling target' : '';
   return `        ${key}: { min: ${min}, desired: ${desired}, max: ${max} } # ${sourceNote}${check}`;
@@ -120,13 +128,13 @@ export function renderWorker({ name, ...location }: WorkerDraft, index: number):
 /** `none` is written only where nothing can have been missed, and offered only if no database was seen. */
 export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmovedDatabases = ''): string[] {
   const unsupported = `Muster cannot move ${unmovedDatabases}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
-  if (database.is === 'absent') {
+  if (database.kind === 'absent') {
     if (unmovedDatabases !== '')
       return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupported}`, 4)];
     return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
   }
   const isReplica =
-    database.is === 'known'
+    database.kind === 'known'
       ? database.value.isReplica
       : database.candidates.length > 0 && database.candidates.every((name) => name.endsWith(REPLICA_LABEL));
   const renderDatabaseBlock = (lines: readonly string[], lossHint: string): string[] => [
@@ -136,7 +144,7 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
     `      maxLoss_s: 60 # CHECK: ${lossHint}`,
   ];
   const lossHint = 'the data loss in seconds that your business accepts';
-  if (database.is === 'not seen' && isReplica) {
+  if (database.kind === 'not seen' && isReplica) {
     const home = renderFillIn(
       'home',
       `the identifier of its instance in ${pair.home}${formatCandidates(database.candidates)}`,
@@ -147,7 +155,7 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
       lossHint,
     );
   }
-  if (database.is === 'not seen') {
+  if (database.kind === 'not seen') {
     const noneHint = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
     const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedDatabases === '' ? noneHint : `. ${unsupported}`}`;
     const members = (['home', 'standby'] as const).map((key) =>
@@ -158,11 +166,11 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
   const { globalCluster, home, standby } = database.value;
   const renderMember = (key: 'home' | 'standby', id: SearchResult<string>): string =>
     renderSearchResult(key, id, {
-      what: `the identifier of its cluster in ${pair[key]}, which was not seen`,
+      label: `the identifier of its cluster in ${pair[key]}, which was not seen`,
       indent: 6,
-      written: toYamlScalar,
+      formatValue: toYamlScalar,
     });
-  const names = { home: home.is === 'known' ? home.value : '' };
+  const names = { home: home.kind === 'known' ? home.value : '' };
   const unpermitted = listUnpermittedInstances(names, database.value.instances ?? []);
   return renderDatabaseBlock(
     [

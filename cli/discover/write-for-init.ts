@@ -29,9 +29,9 @@ export function renderDrill(
   { zones }: Inventory,
   healthUrl: string | undefined,
 ): string[] {
-  if (record.is !== 'known' || healthUrl === undefined) return [];
+  if (record.kind !== 'known' || healthUrl === undefined) return [];
   const name = `${TEST_LABEL}${record.value.replace(/^\*\./, '')}`;
-  const usedTestNames = zones.items.find(({ id }) => zoneId.is === 'known' && id === zoneId.value)?.testNames;
+  const usedTestNames = zones.items.find(({ id }) => zoneId.kind === 'known' && id === zoneId.value)?.testNames;
   return [
     '    drill:',
     usedTestNames === undefined || usedTestNames.includes(name)

@@ -20,18 +20,18 @@ const listZoneIds = memoize(({ zones }: Inventory) => new Set(zones.items.map((i
 
 /** Returns the lines for an application's traffic strategy. */
 export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory: Inventory): string[] {
-  const { followers = [], mover } = traffic;
-  const strategyLines = bindKind(STRATEGY_LINES, 'strategy', mover, traffic, pair, inventory);
-  const isGateway = traffic.home.is === 'known' && hasSharedAddresses(traffic.home.value.target);
+  const { dependentNames = [], strategyDraft } = traffic;
+  const strategyLines = bindKind(STRATEGY_LINES, 'strategy', strategyDraft, traffic, pair, inventory);
+  const isGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
   const targetDescription = isGateway
     ? "the custom domain's execute-api name and its hosted zone id"
     : "the load balancer's DNS name and its canonical hosted zone id";
-  const isZoneKnown = traffic.zoneId.is === 'known' && listZoneIds(inventory).has(traffic.zoneId.value);
+  const isZoneKnown = traffic.zoneId.kind === 'known' && listZoneIds(inventory).has(traffic.zoneId.value);
   const target = (side: 'home' | 'standby', hintSuffix: string): string =>
     foundLine(side, traffic[side], {
-      what: `{ target: ..., zoneId: ... }: ${targetDescription} in ${pair[side]}${hintSuffix}`,
+      label: `{ target: ..., zoneId: ... }: ${targetDescription} in ${pair[side]}${hintSuffix}`,
       indent: 6,
-      written: ({ target, zoneId }) =>
+      formatValue: ({ target, zoneId }) =>
         `{ target: ${toYamlScalar(target)}, zoneId: ${toYamlScalar(zoneId)} }${listRegionalNames(inventory).has(target) ? " # the region's own name: it never moves" : ''}`,
     });
   const certificateHint = "# CHECK: it is on the load balancer's certificate; no record of it was seen";
@@ -39,21 +39,21 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
     '    traffic:',
     ...strategyLines.first,
     foundLine('record', traffic.record, {
-      what: 'the name that users resolve',
+      label: 'the name that users resolve',
       indent: 6,
-      written: (name) => `${toYamlScalar(name)}${traffic.isCertified ? ` ${certificateHint}` : ''}`,
+      formatValue: (name) => `${toYamlScalar(name)}${traffic.isCertified ? ` ${certificateHint}` : ''}`,
     }),
     ...(traffic.names.length === 0
       ? []
       : [`      names: [${traffic.names.map(toYamlScalar).join(', ')}] # they move with it`]),
-    ...(followers.length === 0
+    ...(dependentNames.length === 0
       ? []
-      : [`      # These lead to it, and so follow it: ${collapseWhitespace(formatNameList(followers))}`]),
+      : [`      # These lead to it, and so follow it: ${collapseWhitespace(formatNameList(dependentNames))}`]),
     ...strategyLines.afterNames,
     foundLine('hostedZoneId', traffic.zoneId, {
-      what: 'the public zone of that name',
+      label: 'the public zone of that name',
       indent: 6,
-      written: (id) =>
+      formatValue: (id) =>
         `${toYamlScalar(id)}${isZoneKnown ? '' : ' # CHECK: it was not read, and must be the public zone'}`,
     }),
     traffic.ttl_s === undefined
@@ -99,18 +99,19 @@ const STRATEGY_LINES: ByKind<StrategyDraft, 'strategy', StrategyLines, [TrafficD
 function renderControls({ controls }: Extract<StrategyDraft, { strategy: 'arc' }>, inventory: Inventory): string[] {
   const renderControl = (side: 'home' | 'standby'): string =>
     foundLine(side, controls[side], {
-      what: `the ARN of the routing control that lets users into ${inventory[side].region}; its record set follows none`,
+      label: `the ARN of the routing control that lets users into ${inventory[side].region}; its record set follows none`,
       indent: 8,
-      written: toYamlScalar,
+      formatValue: toYamlScalar,
     });
   return [
     '      controls:',
     renderControl('home'),
     renderControl('standby'),
     foundLine('endpoints', findControlEndpoints(controls.home, inventory.controlClusters), {
-      what: "the five endpoints of the controls' cluster, as a list (aws route53-recovery-control-config list-clusters --region us-west-2)",
+      label:
+        "the five endpoints of the controls' cluster, as a list (aws route53-recovery-control-config list-clusters --region us-west-2)",
       indent: 6,
-      written: (endpoints) => `[${endpoints.map(toYamlScalar).join(', ')}]`,
+      formatValue: (endpoints) => `[${endpoints.map(toYamlScalar).join(', ')}]`,
     }),
   ];
 }
@@ -147,9 +148,9 @@ function renderFlag(
       ? []
       : [
           foundLine('homeCheckId', homeCheck, {
-            what: 'your own health check of home; PRIMARY follows several',
+            label: 'your own health check of home; PRIMARY follows several',
             indent: 6,
-            written: (id) => `${toYamlScalar(id)} # Route 53 also moves users by itself when this one fails`,
+            formatValue: (id) => `${toYamlScalar(id)} # Route 53 also moves users by itself when this one fails`,
           }),
         ]),
     check.interval_s === 10 || check.interval_s === 30

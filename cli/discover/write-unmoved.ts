@@ -12,13 +12,13 @@ import { formatNameList } from './yaml.ts';
 
 /** Returns the notes on what holds data, receives users or starts work, and is in no application. */
 export function listNotes(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
-  const movedNames = drafts.flatMap(({ traffic: { record, names, followers = [] } }) =>
-    record.is === 'known' ? [record.value, ...names, ...followers] : [],
+  const movedNames = drafts.flatMap(({ traffic: { record, names, dependentNames = [] } }) =>
+    record.kind === 'known' ? [record.value, ...names, ...dependentNames] : [],
   );
   const targets = new Set(
     drafts
       .flatMap(({ traffic }) => [traffic.home, traffic.standby])
-      .map((result) => result.is === 'known' && result.value.target),
+      .map((result) => result.kind === 'known' && result.value.target),
   );
   const regional = [...listRegionalNames(inventory)].filter((name) => !targets.has(name));
   return [
@@ -41,7 +41,7 @@ function listUnclaimedFronts(
   const hosts = new Set([
     ...drafts
       .map(({ traffic }) => traffic.home)
-      .map((result) => result.is === 'known' && findOnlyEnd(inventory, result.value.target)?.host),
+      .map((result) => result.kind === 'known' && findOnlyEnd(inventory, result.value.target)?.host),
     ...findBalancersForGroups(
       services.flatMap((service) => service.at.home.targetGroupArns),
       home,
@@ -53,7 +53,7 @@ function listUnclaimedFronts(
   return [
     ['load balancers', home.loadBalancers.items.filter((item) => !hosts.has(item.host)).map((item) => item.name)],
     ['domains of API Gateway', home.gateways.items.filter((item) => !hosts.has(item.host)).map((item) => item.domain)],
-    ['Auto Scaling groups', home.groups.items.map((item) => item.name).filter((name) => !groups.has(name))],
+    ['Auto Scaling groups', home.scalingGroups.items.map((item) => item.name).filter((name) => !groups.has(name))],
   ];
 }
 
@@ -79,7 +79,7 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
     .map((item) => item.name);
   const tables = new Set(standby.tables.items);
   const unreplicatedTables = home.tables.items.filter((name) => tables.has(name) && !isReplicated(name));
-  const unclaimedServices = drafts[0]?.free ?? [];
+  const unclaimedServices = drafts[0]?.unclaimedServices ?? [];
   const databases = listUnclaimedDatabases(drafts, inventory);
   const lines = [
     ...(databases.length === 0
@@ -121,9 +121,9 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
 /** Those that no application has, and none is offered as a candidate. */
 function listUnclaimedDatabases(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
   // The candidates of any application are all of them.
-  if (drafts.some(({ database }) => database.is === 'not seen')) return [];
+  if (drafts.some(({ database }) => database.kind === 'not seen')) return [];
   const claimedIds = new Set(
-    drafts.flatMap(({ database }) => (database.is === 'known' ? [formatDatabaseName(database.value)] : [])),
+    drafts.flatMap(({ database }) => (database.kind === 'known' ? [formatDatabaseName(database.value)] : [])),
   );
   return listUsableDatabases(inventory)
     .map(formatDatabaseName)

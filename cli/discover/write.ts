@@ -43,18 +43,17 @@ export interface RenderedConfig {
   readonly problems: readonly ConfigProblem[];
   /** Settings of a complete draft that surprise people later. */
   readonly warnings: readonly ConfigProblem[];
-  /** The number of notes for the reader of the draft. */
-  readonly notes: number;
+  readonly noteCount: number;
 }
 
 export interface DiscoverySources {
   readonly pair: RegionPair;
-  readonly found: Inventory;
-  readonly unread: readonly FailedRead[];
+  readonly inventory: Inventory;
+  readonly failedReads: readonly FailedRead[];
   /** The account that discover read, or undefined if Terraform state is the only source. */
   readonly account: string | undefined;
   /** The ARN with which it was read. */
-  readonly caller?: string | undefined;
+  readonly callerArn?: string | undefined;
   /** Terraform state files. */
   readonly files: readonly string[];
 }
@@ -71,27 +70,27 @@ export function renderConfig(
     'applications:',
     ...drafts.flatMap((draft) => [
       ...renderApplication(draft, sources),
-      ...(answers.init ? renderDrill(draft, sources.found, findHealthUrl(draft)) : []),
+      ...(answers.init ? renderDrill(draft, sources.inventory, findHealthUrl(draft)) : []),
     ]),
   ];
   const result = parseConfig(body.join('\n'));
   const problems = result.ok ? [] : result.failure;
-  const noteLines = listNotes(drafts, sources.found).map((note) => `# NOTE: ${collapseWhitespace(note)}`);
+  const noteLines = listNotes(drafts, sources.inventory).map((note) => `# NOTE: ${collapseWhitespace(note)}`);
   const text = [
     ...renderHeader(sources, problems),
     ...noteLines,
     '',
     ...body,
     '',
-    ...renderFooter(drafts, sources.found),
+    ...renderFooter(drafts, sources.inventory),
     '',
   ].join('\n');
   const noteCount = text.match(/^ *# NOTE: /gm)?.length ?? 0;
-  return { text, problems, warnings: result.ok ? result.value.warnings : [], notes: noteCount };
+  return { text, problems, warnings: result.ok ? result.value.warnings : [], noteCount };
 }
 
 function renderHeader(
-  { account, found, unread, files, pair }: DiscoverySources,
+  { account, inventory, failedReads, files, pair }: DiscoverySources,
   problems: readonly ConfigProblem[],
 ): string[] {
   const sourcesText = [...(account === undefined ? [] : [`account ${account}`]), ...files].join(', ');
@@ -102,13 +101,13 @@ function renderHeader(
     ...(problems.length === 0
       ? ['# Nothing is left to fill in; `npx muster doctor` checks it against the account.']
       : ['#', '# TO FILL IN, each marked FILL IN below:', ...problems.map(({ key, fix }) => `#   ${key}: ${fix}`)]),
-    ...found.notes.map((note) => `# NOTE: ${collapseWhitespace(note)}`),
-    ...(unread.length === 0
+    ...inventory.notes.map((note) => `# NOTE: ${collapseWhitespace(note)}`),
+    ...(failedReads.length === 0
       ? []
       : [
           '#',
           '# NOT READ, so not known:',
-          ...unread.map((read) => `#   ${read.action} in ${read.region}: ${collapseWhitespace(read.why)}`),
+          ...failedReads.map((read) => `#   ${read.action} in ${read.region}: ${collapseWhitespace(read.why)}`),
         ]),
   ];
 }
@@ -123,10 +122,10 @@ function renderNewRegions({ home, standby }: RegionPair): string[] {
 
 function renderTopLevel(
   { team, app, channel, people, init }: InitAnswers,
-  { account, caller = '', found, pair }: DiscoverySources,
+  { account, callerArn = '', inventory, pair }: DiscoverySources,
 ): string[] {
   const formatAwsIdentity = (id: string): string =>
-    id === init?.me && findIdentityProblem(caller) === undefined ? `, aws: [${toYamlScalar(caller)}]` : '';
+    id === init?.me && findIdentityProblem(callerArn) === undefined ? `, aws: [${toYamlScalar(callerArn)}]` : '';
   return [
     'version: 1',
     '',
@@ -136,10 +135,10 @@ function renderTopLevel(
     '',
     ...renderNewRegions(pair),
     // Without it the CDK asks STS whose credentials it has: in us-east-1, if no region is set.
-    ...(found.account === undefined
+    ...(inventory.account === undefined
       ? []
       : [
-          `account: ${toYamlScalar(found.account)} # where Muster is deployed${account === undefined ? '; CHECK: it is that of the Terraform state' : ''}`,
+          `account: ${toYamlScalar(inventory.account)} # where Muster is deployed${account === undefined ? '; CHECK: it is that of the Terraform state' : ''}`,
           '',
         ]),
     'slack:',
@@ -164,7 +163,7 @@ function renderTopLevel(
           ),
         ]),
     '',
-    ...(init ? renderPaging(found, caller || undefined) : []),
+    ...(init ? renderPaging(inventory, callerArn || undefined) : []),
     '# The request is one vote, another person must approve. Deleting, later, asks two others.',
     'approvals:',
     '  promote: { people: 2, requesterCounts: true, expires_minutes: 15 }',
@@ -172,26 +171,26 @@ function renderTopLevel(
   ];
 }
 
-function renderApplication(draft: ApplicationDraft, { pair, found }: DiscoverySources): string[] {
+function renderApplication(draft: ApplicationDraft, { pair, inventory }: DiscoverySources): string[] {
   return [
     ...draft.notes.map((note) => `  # NOTE: ${collapseWhitespace(note)}`),
     `  ${draft.name}:`,
     `    home: ${pair.home}`,
     `    standby: ${pair.standby}`,
-    ...renderAccount(draft, found.account),
-    ...renderDatabase(draft, pair, formatUnmovedDatabases(found)),
+    ...renderAccount(draft, inventory.account),
+    ...renderDatabase(draft, pair, formatUnmovedDatabases(inventory)),
     ...renderData(draft),
     ...renderServices(draft, pair),
     ...draft.workers.flatMap(renderWorker),
     ...renderCaches(draft),
-    ...renderTraffic(draft.traffic, pair, found),
+    ...renderTraffic(draft.traffic, pair, inventory),
     ...renderVerify(draft),
   ];
 }
 
 function findHealthUrl({ traffic: { record, healthHost }, healthPath }: ApplicationDraft): string | undefined {
-  const path = healthPath.is === 'known' ? healthPath.value : '/';
-  return record.is === 'known' ? `https://${healthHost ?? record.value}${path}` : undefined;
+  const path = healthPath.kind === 'known' ? healthPath.value : '/';
+  return record.kind === 'known' ? `https://${healthHost ?? record.value}${path}` : undefined;
 }
 
 function renderVerify(draft: ApplicationDraft): string[] {
@@ -199,11 +198,11 @@ function renderVerify(draft: ApplicationDraft): string[] {
   const healthUrl = findHealthUrl(draft);
   const { record } = traffic;
   const wildcardHint =
-    record.is === 'known' && isWildcard(record.value)
+    record.kind === 'known' && isWildcard(record.value)
       ? 'any host that the wildcard covers and the application serves; '
       : '';
-  const isGateway = traffic.home.is === 'known' && hasSharedAddresses(traffic.home.value.target);
-  const path = healthPath.is === 'known' ? healthPath.value : '/';
+  const isGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
+  const path = healthPath.kind === 'known' ? healthPath.value : '/';
   return [
     '    verify:',
     healthUrl === undefined
@@ -212,7 +211,7 @@ function renderVerify(draft: ApplicationDraft): string[] {
           `an address that answers 200 when users are served, such as https://.../${path.slice(1)}`,
           6,
         )
-      : `      healthUrl: ${toYamlScalar(healthUrl)} # CHECK: ${wildcardHint}${healthPath.is !== 'known' ? 'no health check path was seen' : "the target group's health check path"}`,
+      : `      healthUrl: ${toYamlScalar(healthUrl)} # CHECK: ${wildcardHint}${healthPath.kind !== 'known' ? 'no health check path was seen' : "the target group's health check path"}`,
     '      # writeUrl: https://... # a POST that writes harmlessly; without it RTO is "not measured"',
     ...(isGateway
       ? ["      # regionHeader: x-region # API Gateway's addresses do not tell the region: let the application name it"]

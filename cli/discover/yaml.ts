@@ -21,12 +21,12 @@ export const renderKey = (key: string, text: string | undefined, hint: string, i
 export function renderSearchResult<T>(
   key: string,
   result: SearchResult<T>,
-  { what, indent, written }: { what: string; indent: number; written: (value: T) => string },
+  { label, indent, formatValue }: { label: string; indent: number; formatValue: (value: T) => string },
 ): string {
-  if (result.is === 'known') return `${' '.repeat(indent)}${key}: ${written(result.value)}`;
+  if (result.kind === 'known') return `${' '.repeat(indent)}${key}: ${formatValue(result.value)}`;
   return renderFillIn(
     key,
-    result.is === 'absent' ? `${what}; there is none yet` : `${what}${formatCandidates(result.candidates)}`,
+    result.kind === 'absent' ? `${label}; there is none yet` : `${label}${formatCandidates(result.candidates)}`,
     indent,
   );
 }

@@ -39,7 +39,7 @@ function alarmChecks(
   const todo = `fix ${key} in muster.yaml, or create them in ${standby}`;
   const pendingFindings = runCheck({
     area,
-    thing: `alarms of ${key}`,
+    resource: `alarms of ${key}`,
     region: standby,
     action: 'cloudwatch:DescribeAlarms',
     read: async () => {
@@ -54,7 +54,7 @@ function alarmChecks(
       const homeHint = atHome.length === 0 ? '' : `; ${home} has ${atHome.join(', ')}`;
       return [warn(area, { what: `${standby} has no alarm ${missing.join(', ')} (${key})${homeHint}`, means, todo })];
     },
-    absent: { means, todo },
+    whenAbsent: { means, todo },
   });
   // Credentials of a pipeline may not read alarms, and no promote depends on them: that is no reason to fail it.
   return [

@@ -81,7 +81,7 @@ export async function checkSessionRoles(config: Config, region: string): Promise
   const checks = roles.map((RoleName) =>
     runCheck({
       area: 'roles',
-      thing: `role ${RoleName}`,
+      resource: `role ${RoleName}`,
       region,
       action: 'iam:GetRole',
       read: () => iam.send(new GetRoleCommand({ RoleName })),
@@ -89,7 +89,7 @@ export async function checkSessionRoles(config: Config, region: string): Promise
       evaluate: ({ Role }) => [
         evaluateTrustPolicy(RoleName, decodeURIComponent(Role?.AssumeRolePolicyDocument ?? '{}')),
       ],
-      absent: { means: 'no one can sign in with it', todo: 'remove it from breakGlass.rolesWithNamedSessions' },
+      whenAbsent: { means: 'no one can sign in with it', todo: 'remove it from breakGlass.rolesWithNamedSessions' },
     }),
   );
   return (await Promise.all(checks)).flat();

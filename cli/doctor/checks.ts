@@ -25,7 +25,7 @@ export function createDoctorReader(): ReadAws {
     until_ms: Number.POSITIVE_INFINITY,
     suggestPermissionFix: (action, region) =>
       `allow ${action} in ${region} to your identity, or use credentials that allow it`,
-    retry: (region) => `check the state of ${region} (status.aws), then run npx muster doctor again`,
+    suggestRetry: (region) => `check the state of ${region} (status.aws), then run npx muster doctor again`,
   }).read;
 }
 

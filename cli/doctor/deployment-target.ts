@@ -18,7 +18,7 @@ export interface DeploymentTarget {
   readonly prefix: string;
   readonly region: string;
   /** Regions where nothing of Muster belongs. */
-  readonly homes: readonly string[];
+  readonly homeRegions: readonly string[];
 }
 
 export const DEPLOY_COMMAND = 'npx cdk deploy Muster';

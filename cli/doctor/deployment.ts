@@ -29,7 +29,7 @@ export function checkDeployment(config: Config, deployment: DeploymentTarget): P
     ...KINDS.map((kind) => checkStateMachine(deployment, kind)),
     ...ledgerChecks(deployment),
     checkSelfTest(deployment),
-    ...deployment.homes.map((home) => checkNotDeployedAtHome(deployment, home)),
+    ...deployment.homeRegions.map((home) => checkNotDeployedAtHome(deployment, home)),
   ]);
 }
 
@@ -39,7 +39,7 @@ export async function checkBeforeFirstDeploy(
   account: string,
   deployment: DeploymentTarget,
 ): Promise<readonly DoctorFinding[]> {
-  const { region, homes } = deployment;
+  const { region, homeRegions } = deployment;
   const missing = bad(AREA, {
     what: `Muster is not deployed in ${region}`,
     means: 'nothing answers Slack',
@@ -47,7 +47,7 @@ export async function checkBeforeFirstDeploy(
   });
   const findings = await collectFindings([
     checkLimits(config, deployment),
-    ...homes.map((home) => checkNotDeployedAtHome(deployment, home)),
+    ...homeRegions.map((home) => checkNotDeployedAtHome(deployment, home)),
   ]);
   return [...findings, missing];
 }
@@ -55,12 +55,12 @@ export async function checkBeforeFirstDeploy(
 function checkFunctions(config: Config, { prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   return runCheck({
     area: AREA,
-    thing: 'list of functions',
+    resource: 'list of functions',
     region,
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(region, prefix),
     evaluate: (found) => evaluateFunctions(config, prefix, region, found),
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }
 
@@ -134,7 +134,7 @@ function checkDeployedConfig(
 function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Promise<readonly DoctorFinding[]> {
   return runCheck({
     area: AREA,
-    thing: 'list of functions',
+    resource: 'list of functions',
     region: home,
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(home, prefix),
@@ -150,7 +150,7 @@ function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Pro
         }),
       ];
     },
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }
 
@@ -179,7 +179,7 @@ async function readUrl(prefix: string, region: string) {
 function checkReceiverUrl({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   return runCheck({
     area: AREA,
-    thing: 'function URL of the receiver',
+    resource: 'function URL of the receiver',
     region,
     action: 'lambda:GetFunctionUrlConfig',
     read: () => readUrl(prefix, region),
@@ -193,7 +193,7 @@ function checkReceiverUrl({ prefix, region }: DeploymentTarget): Promise<readonl
               todo: DEPLOY_COMMAND,
             }),
           ],
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }
 
@@ -205,7 +205,7 @@ function checkStateMachine(
   const sfn = new SFNClient(createCliClientConfig(region));
   return runCheck({
     area: AREA,
-    thing: `state machine ${machine}`,
+    resource: `state machine ${machine}`,
     region,
     action: 'states:DescribeStateMachine',
     read: async () => {
@@ -220,6 +220,6 @@ function checkStateMachine(
       found?.status === 'ACTIVE'
         ? [ok(AREA, `the state machine ${machine} is active`)]
         : [bad(AREA, { what: `there is no active state machine ${machine} in ${region}`, ...NOT_DEPLOYED })],
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }

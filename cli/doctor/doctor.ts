@@ -197,8 +197,8 @@ export function toDeploymentTarget(config: Config, prefix: string): DeploymentTa
   const apps = Object.values(config.applications);
   // One standby for all, as core/config/rules.ts demands.
   const region = apps[0]?.standby ?? '';
-  const homes = [...new Set(apps.map((app) => app.home))].filter((home) => home !== region);
-  return { prefix, region, homes };
+  const homeRegions = [...new Set(apps.map((app) => app.home))].filter((home) => home !== region);
+  return { prefix, region, homeRegions };
 }
 
 /** `account` is undefined without valid credentials. */

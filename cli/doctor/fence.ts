@@ -20,12 +20,12 @@ export function fenceChecks(
   return (fence?.listeners ?? []).map((arn) =>
     runCheck({
       area,
-      thing: `listener ${arn}`,
+      resource: `listener ${arn}`,
       region: home,
       action: 'elasticloadbalancing:DescribeRules',
       read: () => elb.send(new DescribeRulesCommand({ ListenerArn: arn })),
       evaluate: ({ Rules = [] }) => [evaluateFenceRules(area, arn, Rules, app, neighbours)],
-      absent: {
+      whenAbsent: {
         means: 'users of home cannot be turned away: the fence waits for its tasks to drain (300 s by default)',
         todo: 'fix fence.listeners in muster.yaml',
       },
@@ -41,15 +41,15 @@ export function evaluateFenceRules(
   app: ApplicationConfig,
   neighbours?: GroupOwners,
 ): DoctorFinding {
-  const { missing, barred } = planBlocksFromConfig(listener, rules, app, app.home, neighbours);
-  if (barred !== undefined) {
+  const { missingRules, blocker } = planBlocksFromConfig(listener, rules, app, app.home, neighbours);
+  if (blocker !== undefined) {
     return bad(area, {
-      what: `home's users cannot be turned away: ${barred}`,
+      what: `home's users cannot be turned away: ${blocker}`,
       means: 'the fence waits for home’s tasks to drain (300 s by default)',
       todo: 'change the rule, or fix fence.listeners in muster.yaml',
     });
   }
-  if (missing.length > 0) return ok(area, `home's listener has room for the rules of the fence`);
+  if (missingRules.length > 0) return ok(area, `home's listener has room for the rules of the fence`);
   return warn(area, {
     what: `home's listener ${listener} is closed: Muster's rule answers users with 503`,
     means: 'home is fenced, or a rule was left behind',

@@ -43,14 +43,13 @@ export const skipped = (area: string, problem: DoctorProblem): DoctorFinding => 
 export interface AwsCheck<T> {
   readonly area: string;
   /** `ECS service shop/web`. */
-  readonly thing: string;
+  readonly resource: string;
   readonly region: string;
   /** As IAM writes it. */
   readonly action: string;
   readonly read: () => Promise<T>;
   readonly evaluate: (response: T) => readonly DoctorFinding[];
-  /** When there is no such thing. */
-  readonly absent: { readonly means: string; readonly todo: string };
+  readonly whenAbsent: { readonly means: string; readonly todo: string };
   /** For a right that `ReadOnlyAccess` lacks on purpose. A denial then skips the check, and doctor does not ask for it. */
   readonly whenDenied?: { readonly means: string; readonly todo: string };
 }
@@ -58,35 +57,35 @@ export interface AwsCheck<T> {
 /** Never throws: whatever goes wrong is a finding. */
 export async function runCheck<T>({
   area,
-  thing,
+  resource,
   region,
   action,
   read,
   evaluate,
-  absent,
+  whenAbsent,
   whenDenied,
 }: AwsCheck<T>): Promise<readonly DoctorFinding[]> {
   try {
     return evaluate(await read());
   } catch (error) {
-    if (isNotFoundError(error)) return [bad(area, { what: `there is no ${thing} in ${region}`, ...absent })];
+    if (isNotFoundError(error)) return [bad(area, { what: `there is no ${resource} in ${region}`, ...whenAbsent })];
     const { denied, text } = describeAwsError(error);
     if (!denied) {
       const todo = `check the state of ${region} (status.aws), then run npx muster doctor again`;
       return [
         unknown(area, {
-          what: `${thing} could not be read in ${region}: ${text}`,
+          what: `${resource} could not be read in ${region}: ${text}`,
           means: 'its state is not known',
           todo,
         }),
       ];
     }
     if (whenDenied !== undefined)
-      return [skipped(area, { what: `skipped: these credentials may not read the ${thing}`, ...whenDenied })];
+      return [skipped(area, { what: `skipped: these credentials may not read the ${resource}`, ...whenDenied })];
     const means = 'its state is not known; Muster itself has roles of its own';
     const todo = `allow ${action} in ${region} to your identity, or use credentials that allow it`;
     return [
-      unknown(area, { what: `no permission to read ${thing} in ${region}: AccessDenied to ${action}`, means, todo }),
+      unknown(area, { what: `no permission to read ${resource} in ${region}: AccessDenied to ${action}`, means, todo }),
     ];
   }
 }

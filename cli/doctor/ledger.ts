@@ -22,7 +22,7 @@ function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly Doct
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   return runCheck({
     area: AREA,
-    thing: `table ${table}`,
+    resource: `table ${table}`,
     region,
     action: 'dynamodb:DescribeTable',
     read: () => dynamodb.send(new DescribeTableCommand({ TableName: table })),
@@ -50,7 +50,7 @@ function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly Doct
             }),
           ]),
     ],
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }
 
@@ -69,7 +69,7 @@ function checkBackups({ prefix, region }: DeploymentTarget): Promise<readonly Do
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   return runCheck({
     area: AREA,
-    thing: `backups of the table ${table}`,
+    resource: `backups of the table ${table}`,
     region,
     action: 'dynamodb:DescribeContinuousBackups',
     read: () => dynamodb.send(new DescribeContinuousBackupsCommand({ TableName: table })),
@@ -79,7 +79,7 @@ function checkBackups({ prefix, region }: DeploymentTarget): Promise<readonly Do
         'point-in-time recovery',
         'a damaged ledger could not be brought back',
       ),
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }
 
@@ -89,7 +89,7 @@ function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly Doc
   const means = 'no event can be signed, so nothing runs';
   return runCheck({
     area: AREA,
-    thing: `key ${macKey}`,
+    resource: `key ${macKey}`,
     region,
     action: 'kms:DescribeKey',
     read: () => kms.send(new DescribeKeyCommand({ KeyId: macKey })),
@@ -103,7 +103,7 @@ function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly Doc
       };
       return [bad(AREA, problem)];
     },
-    absent: { means, todo: DEPLOY_COMMAND },
+    whenAbsent: { means, todo: DEPLOY_COMMAND },
   });
 }
 
@@ -112,7 +112,7 @@ function checkStream({ prefix, region }: DeploymentTarget): Promise<readonly Doc
   const lambda = new LambdaClient(createCliClientConfig(region));
   return runCheck({
     area: AREA,
-    thing: `stream mapping of ${FunctionName}`,
+    resource: `stream mapping of ${FunctionName}`,
     region,
     action: 'lambda:ListEventSourceMappings',
     read: () => lambda.send(new ListEventSourceMappingsCommand({ FunctionName })),
@@ -126,6 +126,6 @@ function checkStream({ prefix, region }: DeploymentTarget): Promise<readonly Doc
       };
       return [state === undefined ? bad(AREA, problem) : warn(AREA, problem)];
     },
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }

@@ -54,7 +54,7 @@ function checkConcurrency(
   const lambda = new LambdaClient(createCliClientConfig(region));
   return runCheck({
     area: AREA,
-    thing: 'limits of Lambda',
+    resource: 'limits of Lambda',
     region,
     action: 'lambda:GetAccountSettings',
     read: async () => ({
@@ -96,7 +96,7 @@ function checkConcurrency(
         }),
       ];
     },
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }
 
@@ -110,7 +110,7 @@ function checkRoleQuota(region: string, missing: MissingFunctions): Promise<read
   const iam = new IAMClient(createCliClientConfig(region));
   return runCheck({
     area: AREA,
-    thing: 'quotas of IAM',
+    resource: 'quotas of IAM',
     region,
     action: 'iam:GetAccountSummary',
     read: async () => ({ counts: (await iam.send(new GetAccountSummaryCommand({}))).SummaryMap, more: await missing }),
@@ -126,6 +126,6 @@ function checkRoleQuota(region: string, missing: MissingFunctions): Promise<read
         }),
       ];
     },
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
   });
 }

@@ -42,7 +42,7 @@ async function checkSecret(deployment: DeploymentTarget, secret: SlackSecret, cr
   let value: string | undefined;
   const findings = await runCheck({
     area: AREA,
-    thing: `secret ${id}`,
+    resource: `secret ${id}`,
     region,
     action: 'secretsmanager:GetSecretValue',
     read: () => readSecret(deployment, secret),
@@ -53,7 +53,7 @@ async function checkSecret(deployment: DeploymentTarget, secret: SlackSecret, cr
       value = SecretString.trim();
       return [ok(AREA, `the secret ${id} holds ${SECRET_LABELS[secret]}`)];
     },
-    absent: { means: CONSEQUENCES[secret], todo: 'npx cdk deploy Muster, which makes it' },
+    whenAbsent: { means: CONSEQUENCES[secret], todo: 'npx cdk deploy Muster, which makes it' },
     whenDenied: { means: `it is not known whether it holds ${SECRET_LABELS[secret]}`, todo: DENIED_HINT },
   });
   return { findings, word: value };

@@ -15,12 +15,12 @@ export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly Do
   const { table } = getDeployedNames(prefix);
   return runCheck({
     area: AREA,
-    thing: `table ${table}`,
+    resource: `table ${table}`,
     region,
     action: 'dynamodb:Query',
     read: () => loadRecentSelfTests(region, table),
     evaluate: (recent) => [evaluateSelfTests(recent, Date.now(), formatRunHint(deployment))],
-    absent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED,
     // Reading the ledger also needs kms:Decrypt on its key.
     whenDenied: { means: 'the result of the self-test is not known', todo: 'nothing: an alarm rings if it fails' },
   });
@@ -33,7 +33,7 @@ const formatRunHint = ({ prefix, region }: DeploymentTarget): string =>
 export async function loadRecentSelfTests(region: string, table: string): Promise<readonly Operation[]> {
   const secrets = { signing: '', botToken: '', selfTest: '' };
   const ledger = createLedger({ prefix: '', region, table, macKeyId: '', secrets, machines: '' });
-  const startRecords = await ledger.newest(ledger.app(SELF_TEST), MAX_RECENT);
+  const startRecords = await ledger.readNewest(ledger.app(SELF_TEST), MAX_RECENT);
   const ids = startRecords.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
   const tests = await Promise.all(ids.toReversed().map((id) => loadOperation(ledger, id)));
   return tests.filter((test) => test !== undefined);

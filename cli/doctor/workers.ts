@@ -13,25 +13,25 @@ type PendingChecks = readonly Promise<readonly DoctorFinding[]>[];
 export function workerChecks(area: string, app: ApplicationConfig): PendingChecks {
   return app.workers.flatMap((worker) =>
     (['home', 'standby'] as const).map((side) => {
-      const { action, state } = createWorkerRead(worker, side, app[side]);
+      const { action, readState } = createWorkerRead(worker, side, app[side]);
       const resource = `${worker.kind} ${worker.name}`;
       return runCheck({
         area,
-        thing: resource,
+        resource,
         region: app[side],
         action,
-        read: state,
-        evaluate: ({ now, barred }) =>
-          barred === undefined
-            ? [ok(area, `${resource} in ${app[side]}: ${now ?? '?'}`)]
+        read: readState,
+        evaluate: ({ current, blocker }) =>
+          blocker === undefined
+            ? [ok(area, `${resource} in ${app[side]}: ${current ?? '?'}`)]
             : [
                 bad(area, {
-                  what: `${resource} in ${app[side]}: ${barred.what}`,
+                  what: `${resource} in ${app[side]}: ${blocker.what}`,
                   means: 'Muster may not pass that role (iam:PassRole), so it cannot switch the schedule',
-                  todo: barred.todo,
+                  todo: blocker.todo,
                 }),
               ],
-        absent: {
+        whenAbsent: {
           means: 'it cannot be switched over',
           todo: `fix the worker ${worker.name}, ${side}, in muster.yaml`,
         },
@@ -42,11 +42,11 @@ export function workerChecks(area: string, app: ApplicationConfig): PendingCheck
 
 interface WorkerRead {
   readonly action: string;
-  readonly state: () => Promise<WorkerState>;
+  readonly readState: () => Promise<WorkerState>;
 }
 interface WorkerState {
-  readonly now: string | undefined;
-  readonly barred?: { readonly what: string; readonly todo: string };
+  readonly current: string | undefined;
+  readonly blocker?: { readonly what: string; readonly todo: string };
 }
 
 function createWorkerRead(worker: WorkerConfig, side: 'home' | 'standby', region: string): WorkerRead {
@@ -57,7 +57,7 @@ function createWorkerRead(worker: WorkerConfig, side: 'home' | 'standby', region
       const command = new DescribeRuleCommand({ Name: name, EventBusName: bus });
       return {
         action: 'events:DescribeRule',
-        state: async () => ({ now: (await new EventBridgeClient(settings).send(command)).State }),
+        readState: async () => ({ current: (await new EventBridgeClient(settings).send(command)).State }),
       };
     }
     case 'schedule': {
@@ -65,13 +65,13 @@ function createWorkerRead(worker: WorkerConfig, side: 'home' | 'standby', region
       const command = new GetScheduleCommand({ Name: name, GroupName: group });
       return {
         action: 'scheduler:GetSchedule',
-        state: async () => {
+        readState: async () => {
           const { State: status, Target } = await new SchedulerClient(settings).send(command);
           const actualRole = parseRoleName(Target?.RoleArn);
-          if (actualRole === roleName) return { now: status };
+          if (actualRole === roleName) return { current: status };
           const what = `it has the role ${actualRole ?? 'of no name'}, not ${roleName}`;
           const todo = `fix ${side}.roleName of the worker ${worker.name} in muster.yaml, and deploy Muster again`;
-          return { now: status, barred: { what, todo } };
+          return { current: status, blocker: { what, todo } };
         },
       };
     }
@@ -79,7 +79,7 @@ function createWorkerRead(worker: WorkerConfig, side: 'home' | 'standby', region
       const command = new GetEventSourceMappingCommand({ UUID: worker[side].uuid });
       return {
         action: 'lambda:GetEventSourceMapping',
-        state: async () => ({ now: (await new LambdaClient(settings).send(command)).State }),
+        readState: async () => ({ current: (await new LambdaClient(settings).send(command)).State }),
       };
     }
   }
@@ -91,7 +91,7 @@ export function listenerChecks(area: string, { listener, standby }: ApplicationC
   return [
     runCheck({
       area,
-      thing: `listener ${listener.arn}`,
+      resource: `listener ${listener.arn}`,
       region: standby,
       action: 'elasticloadbalancing:DescribeListeners',
       read: () => elb.send(new DescribeListenersCommand({ ListenerArns: [listener.arn] })),
@@ -106,7 +106,10 @@ export function listenerChecks(area: string, { listener, standby }: ApplicationC
           }),
         ];
       },
-      absent: { means: 'users would keep seeing what the standby shows now', todo: 'fix listener.arn in muster.yaml' },
+      whenAbsent: {
+        means: 'users would keep seeing what the standby shows now',
+        todo: 'fix listener.arn in muster.yaml',
+      },
     }),
   ];
 }
@@ -128,7 +131,7 @@ export function pagingChecks(config: Config): PendingChecks {
   return [
     runCheck({
       area,
-      thing: `SNS topic ${topic}`,
+      resource: `SNS topic ${topic}`,
       region,
       action: 'sns:GetTopicAttributes',
       read: () => sns.send(new GetTopicAttributesCommand({ TopicArn: topic })),
@@ -142,7 +145,7 @@ export function pagingChecks(config: Config): PendingChecks {
                 todo: 'subscribe your pager to it, and confirm',
               }),
             ],
-      absent: {
+      whenAbsent: {
         means: 'no one is paged',
         todo: 'deploy Muster, which creates it (npx muster setup), or fix paging.topicArn in muster.yaml',
       },

@@ -77,7 +77,7 @@ async function listExpectedVariables(
   for (const [name, app] of selectedApps) {
     for (const variable of listCodeVariables(app, await findActiveRegion(name, app, active))) {
       const existing = variablesByName.get(variable.name);
-      if (existing !== undefined && existing.is !== variable.is) {
+      if (existing !== undefined && existing.newValue !== variable.newValue) {
         throw new UsageError(
           `${variable.name} is a variable of two applications, which need other values: choose one with --app`,
         );

@@ -16,7 +16,7 @@ export interface CodeDrift {
 interface FileAssignments {
   readonly file: CodeFile;
   readonly kind: CodeFileKind;
-  readonly given: readonly Assignment[];
+  readonly assignments: readonly Assignment[];
 }
 
 /** Returns the differences between a checkout and the values that it must have now. Pure. */
@@ -24,26 +24,34 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
   const names = variables.map(({ name }) => name);
   const allFiles = files.flatMap((file): FileAssignments[] => {
     const kind = getCodeFileKind(posix.basename(file.path));
-    return kind === undefined ? [] : [{ file, kind, given: findAssignments(file.text, kind, names) }];
+    return kind === undefined ? [] : [{ file, kind, assignments: findAssignments(file.text, kind, names) }];
   });
   const effectiveFiles = allFiles.map((fileAssignments) => ({
     ...fileAssignments,
-    given: fileAssignments.given.filter((assignment) => !isOverridden(assignment, fileAssignments, allFiles)),
+    assignments: fileAssignments.assignments.filter(
+      (assignment) => !isOverridden(assignment, fileAssignments, allFiles),
+    ),
   }));
   const unexpectedValues: string[] = [];
-  const patches = effectiveFiles.map(({ file, kind, given }) => {
+  const patches = effectiveFiles.map(({ file, kind, assignments }) => {
     let { text } = file;
     // From the end, so that offsets stay true.
-    for (const assignment of given.toSorted((a, b) => b.from - a.from)) {
+    for (const assignment of assignments.toSorted((a, b) => b.from - a.from)) {
       const variable = variables.find(({ name }) => name === assignment.name);
-      if (variable === undefined || assignment.value === variable.is) continue;
-      if (assignment.value === variable.was)
-        text = text.slice(0, assignment.from) + toLiteral(variable.is, assignment, kind) + text.slice(assignment.to);
-      else unexpectedValues.push(`${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.is}`);
+      if (variable === undefined || assignment.value === variable.newValue) continue;
+      if (assignment.value === variable.oldValue)
+        text =
+          text.slice(0, assignment.from) + toLiteral(variable.newValue, assignment, kind) + text.slice(assignment.to);
+      else
+        unexpectedValues.push(
+          `${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.newValue}`,
+        );
     }
     return unifiedDiff(file.path, file.text, text);
   });
-  const assigned = new Set(effectiveFiles.flatMap((fileAssignments) => fileAssignments.given.map(({ name }) => name)));
+  const assigned = new Set(
+    effectiveFiles.flatMap((fileAssignments) => fileAssignments.assignments.map(({ name }) => name)),
+  );
   return {
     patch: patches.join(''),
     unexpected: unexpectedValues,
@@ -63,5 +71,5 @@ const isOverridden = (
       other.kind !== 'tf' &&
       other.kind !== 'cdk' &&
       posix.dirname(other.file.path) === posix.dirname(file.path) &&
-      other.given.some((assignment) => assignment.name === name),
+      other.assignments.some((assignment) => assignment.name === name),
   );

@@ -7,7 +7,7 @@ import type { LedgerReader } from './read.ts';
 export interface ExportResult {
   readonly events: number;
   /** Events of another region's Muster, which a replicated table holds too, by region. */
-  readonly others: ReadonlyMap<string, number>;
+  readonly foreignEventCounts: ReadonlyMap<string, number>;
   /** Items that are no events of Muster's, in words. */
   readonly faults: readonly string[];
 }
@@ -22,7 +22,7 @@ export async function exportSince(
   let eventCount = 0;
   const countsByOtherRegion = new Map<string, number>();
   const faults: string[] = [];
-  for await (const items of reader.since(since)) {
+  for await (const items of reader.readItemsSince(since)) {
     const lines: string[] = [];
     for (const item of items) {
       const streamRegion = parseStream(item.stream)?.region;
@@ -37,5 +37,5 @@ export async function exportSince(
     eventCount += lines.length;
     if (lines.length > 0) print(lines.join('\n'));
   }
-  return { events: eventCount, others: countsByOtherRegion, faults };
+  return { events: eventCount, foreignEventCounts: countsByOtherRegion, faults };
 }

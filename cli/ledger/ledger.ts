@@ -85,9 +85,11 @@ async function exportAll(since: string, getLocation: () => Promise<LedgerLocatio
   const location = await getLocation();
   const reader = createLedgerReader(location);
   try {
-    const { events, others, faults } = await exportSince(reader, location.region, since, (lines) => console.log(lines));
+    const { events, foreignEventCounts, faults } = await exportSince(reader, location.region, since, (lines) =>
+      console.log(lines),
+    );
     for (const fault of faults) console.error(`✗ ${fault}`);
-    for (const [region, count] of others) {
+    for (const [region, count] of foreignEventCounts) {
       console.error(
         `${formatCount(count, 'event')} of the Muster in ${region} ${count === 1 ? 'was' : 'were'} left out: export them there.`,
       );
@@ -122,7 +124,7 @@ async function verifyCommand(location: LedgerLocation, id?: string): Promise<num
     console.log(`\nNOT FOUND. There is no operation ${id} in this ledger. Slack shows its id in each message.`);
     return 1;
   }
-  const isIntact = verified.faults.length === 0 && verified.unverified === undefined;
+  const isIntact = verified.faults.length === 0 && verified.unverifiedReason === undefined;
   console.log(formatVerification(verified, id !== undefined).join('\n'));
   return isIntact ? 0 : 1;
 }
@@ -131,7 +133,7 @@ async function verifyCommand(location: LedgerLocation, id?: string): Promise<num
 const FIRST_RELEASED_VERSION = 2;
 
 function formatVerification(
-  { streams, faults, others, unverified }: VerificationResult,
+  { streams, faults, foreignStreamCount, unverifiedReason }: VerificationResult,
   isSingleOperation: boolean,
 ): readonly string[] {
   const eventCount = streams.reduce((sum, { records }) => sum + records.length, 0);
@@ -141,7 +143,9 @@ function formatVerification(
   });
   const countsText = `${formatCount(eventCount, 'event')} in ${formatCount(streams.length, 'stream')}`;
   const otherRegionLines =
-    others === 0 ? [] : [`${others} streams of another region were not checked: verify them there.`];
+    foreignStreamCount === 0
+      ? []
+      : [`${foreignStreamCount} streams of another region were not checked: verify them there.`];
   // All of it: one old event among others is a forger's.
   const isPreRelease =
     eventCount > 0 &&
@@ -150,8 +154,8 @@ function formatVerification(
     ? `NOT CHECKED. This table has events from before the first release of Muster, which signed them otherwise, so nothing is known of changes. Muster reads them, and what it adds can be verified: name an operation of today.`
     : faults.length > 0
       ? `NOT WHOLE. ${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} in ${countsText}. Touch nothing, and call your security team: docs/operate.md, section "Ledger verification".`
-      : unverified !== undefined
-        ? `NOT CHECKED. ${countsText} follow each other, but KMS verified no MAC: ${unverified}.`
+      : unverifiedReason !== undefined
+        ? `NOT CHECKED. ${countsText} follow each other, but KMS verified no MAC: ${unverifiedReason}.`
         : `WHOLE. ${countsText}: each follows the one before it and is signed with Muster's key.`;
   return [
     '',
@@ -160,6 +164,8 @@ function formatVerification(
     ...otherRegionLines,
     ...(isSingleOperation || faults.length > 0 ? [''] : []),
     verdictText,
-    ...(faults.length > 0 && unverified !== undefined ? [`KMS did not verify all MACs: ${unverified}.`] : []),
+    ...(faults.length > 0 && unverifiedReason !== undefined
+      ? [`KMS did not verify all MACs: ${unverifiedReason}.`]
+      : []),
   ];
 }

@@ -9,11 +9,11 @@ import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-ta
 /** The ledger, read with the caller's own credentials. */
 export interface LedgerReader {
   /** The names of all streams that the table has anything of. */
-  streams(): Promise<readonly string[]>;
+  listStreams(): Promise<readonly string[]>;
   /** All items of a stream, in order; a consistent read. */
-  items(stream: string): Promise<readonly LedgerItem[]>;
+  readItems(stream: string): Promise<readonly LedgerItem[]>;
   /** All items since then (UTC, ISO 8601), a page at a time, those of one stream together and in order. */
-  since(at: string): AsyncIterable<readonly LedgerItem[]>;
+  readItemsSince(at: string): AsyncIterable<readonly LedgerItem[]>;
   /** Asks KMS. Throws when it does not say. */
   isGenuine(record: LedgerRecord): Promise<boolean>;
   /** Its connections would stay open for seconds after the last answer. */
@@ -28,20 +28,20 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
   const kms = new KMSClient(createCliClientConfig(region));
   const settings = { TableName: table, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
   return {
-    streams: async () => {
+    listStreams: async () => {
       const found = await readAllPages((cursor) =>
         dynamodb.send(new ScanCommand({ ...settings, ProjectionExpression: '#stream', ...cursor })),
       );
       return [...new Set(found.map((item) => item['stream']?.S ?? ''))].toSorted();
     },
-    items: async (stream) => {
+    readItems: async (stream) => {
       const query = { KeyConditionExpression: '#stream = :s', ExpressionAttributeValues: { ':s': { S: stream } } };
       const found = await readAllPages((cursor) =>
         dynamodb.send(new QueryCommand({ ...settings, ...query, ...cursor })),
       );
       return found.map(toLedgerItem);
     },
-    since: async function* (at) {
+    readItemsSince: async function* (at) {
       const sinceFilter = {
         FilterExpression: '#at >= :at',
         ExpressionAttributeNames: { '#at': 'at' },

@@ -9,9 +9,9 @@ export interface VerificationResult {
   /** In words, each with its stream first. */
   readonly faults: readonly string[];
   /** Streams that another region writes: its own Muster verifies them. */
-  readonly others: number;
+  readonly foreignStreamCount: number;
   /** The reason why the MACs could not be verified, or undefined if they were. */
-  readonly unverified: string | undefined;
+  readonly unverifiedReason: string | undefined;
 }
 
 /** KMS takes far more calls a second. The connections of a laptop are the limit. */
@@ -43,7 +43,7 @@ export async function verifyOperation(
 
 /** All streams that this region writes. */
 export async function verifyAll(reader: LedgerReader, region: string): Promise<VerificationResult> {
-  const names = await reader.streams();
+  const names = await reader.listStreams();
   const parsed = names.map((name) => ({ name, stream: parseStream(name) }));
   const ownStreams = parsed.filter(({ stream }) => stream?.region === region);
   const unrecognized = parsed.filter(({ stream }) => stream === undefined);
@@ -74,7 +74,7 @@ const listStartedOperation = ({ event }: LedgerRecord): readonly string[] =>
   event.type === 'operation-started' ? [event.data.operation] : [];
 
 async function auditStream(reader: LedgerReader, name: string): Promise<AuditResult> {
-  const { records, faults } = auditItems(await reader.items(name));
+  const { records, faults } = auditItems(await reader.readItems(name));
   return { streams: [{ name, records }], faults };
 }
 
@@ -82,7 +82,7 @@ async function auditStream(reader: LedgerReader, name: string): Promise<AuditRes
 async function auditOperation(reader: LedgerReader, region: string, id: string): Promise<AuditResult> {
   const names = createStreamNames(region);
   const audited = new Map<StreamKind, StreamAudit>();
-  for (const kind of READ_ORDER) audited.set(kind, auditItems(await reader.items(names[kind](id))));
+  for (const kind of READ_ORDER) audited.set(kind, auditItems(await reader.readItems(names[kind](id))));
   const recordsOfKind = (kind: StreamKind): readonly LedgerRecord[] => audited.get(kind)?.records ?? [];
   const faults = [...audited.values()].flatMap((audit) => audit.faults);
   const streams = READ_ORDER.flatMap((kind) =>
@@ -102,7 +102,7 @@ async function auditOperation(reader: LedgerReader, region: string, id: string):
 async function verifyMacs(
   reader: LedgerReader,
   results: readonly AuditResult[],
-  others: number,
+  foreignStreamCount: number,
 ): Promise<VerificationResult> {
   const streams = results.flatMap((result) => result.streams);
   const faults = results.flatMap((result) => result.faults);
@@ -118,7 +118,12 @@ async function verifyMacs(
       }
     }
   } catch (error) {
-    return { streams, faults: [...faults, ...forged], others, unverified: describeAwsError(error).text };
+    return {
+      streams,
+      faults: [...faults, ...forged],
+      foreignStreamCount,
+      unverifiedReason: describeAwsError(error).text,
+    };
   }
-  return { streams, faults: [...faults, ...forged], others, unverified: undefined };
+  return { streams, faults: [...faults, ...forged], foreignStreamCount, unverifiedReason: undefined };
 }

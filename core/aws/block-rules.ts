@@ -6,7 +6,7 @@ export interface ListenerObservation {
   /** Muster's rule answers every request with 503 before any other rule applies. */
   readonly isClosed: boolean;
   /** Why Muster cannot create that rule, with what to fix. Undefined if it can. */
-  readonly barred: string | undefined;
+  readonly blocker: string | undefined;
 }
 
 /** The owners of target groups: a group's ARN, and the application whose users it serves. */
@@ -17,8 +17,7 @@ export interface ListenerRule {
   /** Rules apply from the lowest number to the highest. The default rule applies last, and has no number. */
   readonly priority: number | undefined;
   readonly conditions: readonly object[];
-  /** Target groups that it forwards to. */
-  readonly groups: readonly string[];
+  readonly targetGroups: readonly string[];
   /** Muster made it to turn this application's users away. */
   readonly isOurs: boolean;
 }
@@ -31,9 +30,9 @@ interface BlockRule {
 
 export interface BlockRulePlan {
   /** The rules that are still missing. Empty if the application's users are turned away. */
-  readonly missing: readonly BlockRule[];
+  readonly missingRules: readonly BlockRule[];
   /** Why Muster cannot create all of them, and what to fix. */
-  readonly barred: string | undefined;
+  readonly blocker: string | undefined;
 }
 
 export const MATCH_ALL_CONDITIONS: readonly object[] = [
@@ -53,8 +52,8 @@ export function planBlockRules(
   ownGroups: readonly string[],
   neighbours: GroupOwners = new Map(),
 ): BlockRulePlan {
-  const forwardingRules = rules.filter(({ groups }) => groups.length > 0);
-  const allGroups = new Set(forwardingRules.flatMap(({ groups }) => groups));
+  const forwardingRules = rules.filter(({ targetGroups }) => targetGroups.length > 0);
+  const allGroups = new Set(forwardingRules.flatMap(({ targetGroups }) => targetGroups));
   const sharedGroup = ownGroups.find((group) => allGroups.has(group) && neighbours.has(group));
   if (sharedGroup !== undefined) {
     const why = `target group ${sharedGroup} of listener ${listener} also serves ${neighbours.get(sharedGroup)}`;
@@ -63,49 +62,52 @@ export function planBlockRules(
   const otherGroups = [...allGroups].filter((group) => !ownGroups.includes(group));
   const hasSingleGroup = ownGroups.length === 0 && allGroups.size === 1;
   if (otherGroups.length === 0 || hasSingleGroup) return planCatchAllRule(listener, rules);
-  const ownRules = forwardingRules.filter(({ groups }) => groups.some((group) => ownGroups.includes(group)));
+  const ownRules = forwardingRules.filter(({ targetGroups }) =>
+    targetGroups.some((group) => ownGroups.includes(group)),
+  );
   if (ownRules.length === 0) {
     const why = `listener ${listener} leads to ${formatOwners(otherGroups, neighbours)}, and none of its target groups is this one's`;
     return toBlockedPlan(`${why}: name them in services[].home.targetGroupArn`);
   }
-  const mixedRule = ownRules.find(({ groups }) => groups.some((group) => !ownGroups.includes(group)));
+  const mixedRule = ownRules.find(({ targetGroups }) => targetGroups.some((group) => !ownGroups.includes(group)));
   if (mixedRule !== undefined) {
-    const names = formatOwners(mixedRule.groups, neighbours);
+    const names = formatOwners(mixedRule.targetGroups, neighbours);
     return toBlockedPlan(
       `rule ${mixedRule.priority ?? 'default'} of listener ${listener} leads to ${names} too: split it`,
     );
   }
-  const missing: BlockRule[] = [];
+  const missingRules: BlockRule[] = [];
   for (const rule of ownRules) {
     const block = planRuleBefore(listener, rule, {
       rules,
-      own: ownGroups,
-      taken: missing.map(({ priority }) => priority),
+      ownTargetGroups: ownGroups,
+      reservedPriorities: missingRules.map(({ priority }) => priority),
     });
     if (!block.ok) return toBlockedPlan(block.failure);
-    if (block.value !== undefined) missing.push(block.value);
+    if (block.value !== undefined) missingRules.push(block.value);
   }
-  return { missing, barred: undefined };
+  return { missingRules, blocker: undefined };
 }
 
 const formatOwners = (groups: readonly string[], neighbours: GroupOwners): string =>
   [...new Set(groups.flatMap((group) => neighbours.get(group) ?? []))].join(', ') || 'other applications';
 
-const toBlockedPlan = (why: string): BlockRulePlan => ({ missing: [], barred: why });
+const toBlockedPlan = (why: string): BlockRulePlan => ({ missingRules: [], blocker: why });
 
 function planCatchAllRule(listener: string, rules: readonly ListenerRule[]): BlockRulePlan {
   const first = rules.find(({ priority }) => priority === 1);
-  if (first === undefined) return { missing: [{ priority: 1, conditions: MATCH_ALL_CONDITIONS }], barred: undefined };
+  if (first === undefined)
+    return { missingRules: [{ priority: 1, conditions: MATCH_ALL_CONDITIONS }], blocker: undefined };
   return first.isOurs
-    ? { missing: [], barred: undefined }
+    ? { missingRules: [], blocker: undefined }
     : toBlockedPlan(`priority 1 of listener ${listener} is taken by another rule: give that rule a higher number`);
 }
 
 interface ListenerContext {
   readonly rules: readonly ListenerRule[];
-  readonly own: readonly string[];
+  readonly ownTargetGroups: readonly string[];
   /** Priorities of rules that are about to be made. */
-  readonly taken: readonly number[];
+  readonly reservedPriorities: readonly number[];
 }
 
 /**
@@ -115,7 +117,7 @@ interface ListenerContext {
 function planRuleBefore(
   listener: string,
   rule: ListenerRule,
-  { rules, own, taken }: ListenerContext,
+  { rules, ownTargetGroups, reservedPriorities }: ListenerContext,
 ): Result<BlockRule | undefined, string> {
   const conditions = rule.priority === undefined ? MATCH_ALL_CONDITIONS : rule.conditions;
   const earlierRules = rules.flatMap((other) =>
@@ -126,10 +128,11 @@ function planRuleBefore(
   const hasSameConditions = (other: ListenerRule): boolean =>
     JSON.stringify(other.conditions) === JSON.stringify(conditions);
   if (earlierRules.some((other) => other.isOurs && hasSameConditions(other))) return { ok: true, value: undefined };
-  const isOwn = ({ groups }: ListenerRule): boolean => groups.some((group) => own.includes(group));
+  const isOwn = ({ targetGroups }: ListenerRule): boolean =>
+    targetGroups.some((group) => ownTargetGroups.includes(group));
   const minPriority =
     Math.max(0, ...earlierRules.filter((other) => !other.isOurs && !isOwn(other)).map(({ at }) => at)) + 1;
-  const usedPriorities = new Set([...earlierRules.map(({ at }) => at), ...taken]);
+  const usedPriorities = new Set([...earlierRules.map(({ at }) => at), ...reservedPriorities]);
   const nextPriority = Math.max(0, ...usedPriorities) + 1;
   const maxPriority = rule.priority === undefined ? Math.min(nextPriority, MAX_PRIORITY) : rule.priority - 1;
   for (let priority = maxPriority; priority >= minPriority; priority -= 1) {

@@ -38,10 +38,10 @@ export function parseExitStatus(failure: string | undefined): number | undefined
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** The result of a build that plans infrastructure code. `says` contains the changes, or why there is no plan. */
+/** The result of a build that plans infrastructure code. `summary` contains the changes, or why there is no plan. */
 export interface PlanBuildResult {
   readonly verdict: 'running' | 'no-changes' | 'changes' | 'failed';
-  readonly says: string;
+  readonly summary: string;
 }
 
 /** The tools' output if there are changes (Terraform CLI, "plan"; AWS CDK, "cdk diff"). */
@@ -56,7 +56,7 @@ const SHOWN_LINES = 5;
  * and Muster reports it.
  */
 export function evaluatePlanBuild(build: BuildObserved, log: Observed<readonly string[]> | undefined): PlanBuildResult {
-  if (!build.isComplete) return { verdict: 'running', says: build.phase };
+  if (!build.isComplete) return { verdict: 'running', summary: build.phase };
   const lines = (log?.known === true ? log.value : []).filter(
     (line) => line.trim() !== '' && !CODEBUILD_LINE_PATTERN.test(line),
   );
@@ -67,15 +67,15 @@ export function evaluatePlanBuild(build: BuildObserved, log: Observed<readonly s
   const tail = lastLines === '' ? '' : `: ${lastLines}`;
   const hasChanges = lines.some((line) => CHANGES_PATTERN.test(line));
   if (build.status === 'SUCCEEDED') {
-    if (!hasChanges) return { verdict: 'no-changes', says: 'no changes' };
+    if (!hasChanges) return { verdict: 'no-changes', summary: 'no changes' };
     return {
       verdict: 'changes',
-      says: `its build passes although there are changes (-detailed-exitcode is missing)${tail}`,
+      summary: `its build passes although there are changes (-detailed-exitcode is missing)${tail}`,
     };
   }
-  if (hasChanges || build.exitStatus === 2) return { verdict: 'changes', says: `there are changes${tail}` };
+  if (hasChanges || build.exitStatus === 2) return { verdict: 'changes', summary: `there are changes${tail}` };
   return {
     verdict: 'failed',
-    says: `its build is ${build.status} (${build.failure ?? 'CodeBuild says no more'})${tail}`,
+    summary: `its build is ${build.status} (${build.failure ?? 'CodeBuild says no more'})${tail}`,
   };
 }

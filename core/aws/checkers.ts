@@ -21,14 +21,17 @@ export const isMostlyNotFound = (reports: readonly CheckerReport[]): boolean =>
   getShare(reports, ({ status }) => /\b404\b/.test(status)) > 0.5;
 
 /** Since when the same checkers have had the same result. */
-export interface Streak {
+export interface CheckerStreak {
   readonly isPassing: boolean;
   readonly checkers: number;
   readonly since_ms: number;
 }
 
 /** Returns the streak after these reports, or undefined if there are too few. A new checker or result starts it again. */
-export function extendStreak(streak: Streak | undefined, reports: readonly CheckerReport[]): Streak | undefined {
+export function extendStreak(
+  streak: CheckerStreak | undefined,
+  reports: readonly CheckerReport[],
+): CheckerStreak | undefined {
   if (reports.length < MIN_CHECKERS) return undefined;
   if (streak !== undefined && streak.isPassing === isPassing(reports) && reports.length <= streak.checkers)
     return streak;
@@ -41,5 +44,8 @@ export function extendStreak(streak: Streak | undefined, reports: readonly Check
  * `FailureThreshold` equal results, which take `settles_ms`. Until then a new check counts as healthy, and a new
  * inverted check as unhealthy. No API shows that status, so the checkers' own times tell.
  */
-export const isStreakSettled = (streak: Streak, reports: readonly CheckerReport[], settleTime_ms: number): boolean =>
-  getShare(reports, ({ checkedAt_ms }) => checkedAt_ms < streak.since_ms + settleTime_ms) <= QUORUM;
+export const isStreakSettled = (
+  streak: CheckerStreak,
+  reports: readonly CheckerReport[],
+  settleTime_ms: number,
+): boolean => getShare(reports, ({ checkedAt_ms }) => checkedAt_ms < streak.since_ms + settleTime_ms) <= QUORUM;

@@ -5,7 +5,7 @@ import type { ScheduledObserved } from './topology.ts';
 export interface ConflictingSchedule {
   readonly service: string;
   readonly name: string;
-  readonly says: string;
+  readonly description: string;
 }
 
 /** Scheduled actions that set a service below what the plan wants for it. */
@@ -20,7 +20,7 @@ export function findConflictingSchedules(
     const boundsText = [min === undefined ? [] : [`min ${min}`], max === undefined ? [] : [`max ${max}`]]
       .flat()
       .join(', ');
-    const says = `A scheduled action will set ${service} in ${plan.to} to ${boundsText}. This plan needs more (${name}, ${when}).`;
-    return isLowering ? [{ service, name, says }] : [];
+    const description = `A scheduled action will set ${service} in ${plan.to} to ${boundsText}. This plan needs more (${name}, ${when}).`;
+    return isLowering ? [{ service, name, description }] : [];
   });
 }

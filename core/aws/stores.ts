@@ -20,7 +20,7 @@ export interface TableObserved {
   readonly kind: 'dynamodb-table';
   readonly name: string;
   /** From the region that follows. */
-  readonly seen: Observed<TableDescription>;
+  readonly description: Observed<TableDescription>;
   /** Both from the region that writes, newest first: the replication latency in milliseconds, and the written units. */
   readonly metrics: Observed<{ readonly latency: readonly MetricPoint[]; readonly writes: readonly MetricPoint[] }>;
 }
@@ -57,7 +57,7 @@ export interface SourceObserved extends BucketCopy {
   readonly role?: string | undefined;
   /** New objects get a KMS key by default. */
   readonly usesKms: Observed<boolean>;
-  readonly failed: Observed<FailedCopies>;
+  readonly failedCopies: Observed<FailedCopies>;
 }
 
 export interface BucketObserved extends SourceObserved {
@@ -73,8 +73,8 @@ export interface CopyJob {
   readonly status: string;
   readonly created_ms: number;
   /** Objects that it has tried to copy, and those of them that it could not copy. */
-  readonly tried: number;
-  readonly failed: number;
+  readonly attemptedCount: number;
+  readonly failedCount: number;
 }
 
 export type StoreObserved = TableObserved | BucketObserved;

@@ -105,7 +105,7 @@ export interface ServiceObserved {
   /** Healthy targets, where a target group is configured. */
   readonly healthy: number | undefined;
   /** Why Application Auto Scaling or the load balancer did not give their part. Left out if they did. */
-  readonly untold?: { readonly bounds?: string; readonly health?: string };
+  readonly unreadParts?: { readonly bounds?: string; readonly health?: string };
 }
 
 /** A scheduled action of a service's scaling. */

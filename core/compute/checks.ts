@@ -56,7 +56,7 @@ export function checkScaling(
   ).map((schedule) =>
     warn(
       `undone ${name} ${schedule.name}`,
-      schedule.says.replace(/\.$/, ''),
+      schedule.description.replace(/\.$/, ''),
       `${deleteCommand} --scheduled-action-name ...`,
     ),
   );

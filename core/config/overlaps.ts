@@ -5,7 +5,7 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 /** A thing in AWS that an operation writes to, and where `muster.yaml` names it. */
 interface OwnedResource {
   /** The same resource always has the same text. */
-  readonly thing: string;
+  readonly label: string;
   readonly path: readonly PropertyKey[];
   readonly value: string;
 }
@@ -18,14 +18,14 @@ export function checkOverlaps(config: Config): Contradiction[] {
   const owners = new Map<string, string>();
   const contradictions: Contradiction[] = [];
   for (const [name, app] of Object.entries(config.applications)) {
-    for (const { thing, path, value } of [
+    for (const { label, path, value } of [
       ...listTrafficResources(app),
       ...listServiceResources(app),
       ...listWorkerResources(app),
     ]) {
       const fullPath = ['applications', name, ...path];
-      const owner = owners.get(thing);
-      if (owner === undefined) owners.set(thing, fullPath.join('.'));
+      const owner = owners.get(label);
+      if (owner === undefined) owners.set(label, fullPath.join('.'));
       else
         contradictions.push({ path: fullPath, value, fix: `name another, or remove one: ${owner} names it already` });
     }
@@ -35,19 +35,19 @@ export function checkOverlaps(config: Config): Contradiction[] {
 
 function listTrafficResources({ traffic, listener, drill }: ApplicationConfig): OwnedResource[] {
   return [
-    { thing: `record ${traffic.record.toLowerCase()}`, path: ['traffic', 'record'], value: traffic.record },
+    { label: `record ${traffic.record.toLowerCase()}`, path: ['traffic', 'record'], value: traffic.record },
     ...traffic.names.map((name, index) => ({
-      thing: `record ${name.toLowerCase()}`,
+      label: `record ${name.toLowerCase()}`,
       path: ['traffic', 'names', index],
       value: name,
     })),
     // A rehearsal creates and deletes this record, so it must never be a name that users resolve.
     ...(drill?.record === undefined
       ? []
-      : [{ thing: `record ${drill.record.toLowerCase()}`, path: ['drill', 'record'], value: drill.record }]),
+      : [{ label: `record ${drill.record.toLowerCase()}`, path: ['drill', 'record'], value: drill.record }]),
     ...(listener === undefined
       ? []
-      : [{ thing: `listener ${listener.arn}`, path: ['listener', 'arn'], value: listener.arn }]),
+      : [{ label: `listener ${listener.arn}`, path: ['listener', 'arn'], value: listener.arn }]),
     ...getTrafficRules(traffic).resources.map((resource) => ({ ...resource, path: ['traffic', ...resource.path] })),
   ];
 }
@@ -62,7 +62,7 @@ function listServiceResources(app: ApplicationConfig): OwnedResource[] {
       const { targetGroupArn: _, ...names } = service[side];
       const value = Object.values(names).join('/');
       const path = ['services', index, side, ...Object.keys(names).slice(-1)];
-      return { thing: `${service.kind} ${locationKey(app, side)} ${value}`, path, value };
+      return { label: `${service.kind} ${locationKey(app, side)} ${value}`, path, value };
     }),
   );
 }
@@ -77,7 +77,7 @@ function listWorkerResources(app: ApplicationConfig): OwnedResource[] {
             ? `${worker[side].group}/${worker[side].name}`
             : `${worker[side].bus}/${worker[side].name}`;
       const key = worker.kind === 'event-source-mapping' ? 'uuid' : 'name';
-      return { thing: `${worker.kind} ${locationKey(app, side)} ${value}`, path: ['workers', index, side, key], value };
+      return { label: `${worker.kind} ${locationKey(app, side)} ${value}`, path: ['workers', index, side, key], value };
     }),
   );
 }

@@ -60,7 +60,8 @@ function locateProblem(yaml: YamlFile, path: Path, value: unknown, fix: string):
   const location = { key: path.map(String).join('.'), line: yaml.findLine(path) };
   const fillInHint = yaml.getFillInHint(path);
   if (fillInHint !== undefined) return { ...location, value: 'still to fill in', fix: fillInHint };
-  const displayValue = value === undefined ? '(missing)' : (yaml.typed(path) ?? truncateValue(JSON.stringify(value)));
+  const displayValue =
+    value === undefined ? '(missing)' : (yaml.getSourceText(path) ?? truncateValue(JSON.stringify(value)));
   return { ...location, value: displayValue, fix };
 }
 

@@ -161,9 +161,9 @@ function checkAcrossApplications(config: Config): Contradiction[] {
   }
   const owners = new Map<string, string>();
   for (const [name, app] of entries) {
-    for (const { key, value, what } of getDatabaseRules(app).exclusive) {
-      const id = `${app.account?.id ?? 'own'} ${what} ${value}`;
-      const fix = `it belongs to ${owners.get(id)} already: ${what} moves with one application`;
+    for (const { key, value, label } of getDatabaseRules(app).exclusiveKeys) {
+      const id = `${app.account?.id ?? 'own'} ${label} ${value}`;
+      const fix = `it belongs to ${owners.get(id)} already: ${label} moves with one application`;
       if (owners.has(id)) found.push({ path: ['applications', name, 'database', key], value, fix });
       owners.set(id, name);
     }

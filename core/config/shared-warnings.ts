@@ -29,7 +29,7 @@ export function findSharingWarnings(config: Config): readonly Contradiction[] {
   ];
 }
 
-function warnOfSharedResource({ kind, name, users: [first, ...rest] }: SharedResource): Contradiction[] {
+function warnOfSharedResource({ kind, name, usedBy: [first, ...rest] }: SharedResource): Contradiction[] {
   const risk = SHARING_RISKS[kind];
   if (risk === undefined) return [];
   return rest.map(({ path }) => ({ path, value: name, fix: `${first?.path.join('.')} names it too. ${risk}` }));
@@ -46,9 +46,9 @@ function warnOfUnfenceableHome(
   const entryPoints = sharedResources.filter(
     ({ kind, region }) => region === app.home && SHARING_RISKS[kind] === undefined,
   );
-  const [entryPoint] = entryPoints.filter(({ users }) => users.some((user) => user.application === name));
-  const ownUser = entryPoint?.users.find((user) => user.application === name);
-  const neighbour = entryPoint?.users.find((user) => user.application !== name);
+  const [entryPoint] = entryPoints.filter(({ usedBy }) => usedBy.some((user) => user.application === name));
+  const ownUser = entryPoint?.usedBy.find((user) => user.application === name);
+  const neighbour = entryPoint?.usedBy.find((user) => user.application !== name);
   if (entryPoint === undefined || ownUser === undefined || neighbour === undefined) return [];
   const fix = `${neighbour.path.join('.')} names it too. If Muster cannot tell the users of ${name} from those of ${neighbour.application}, it does not fence ${app.home}. Name the target groups of ${name} in services[].home.targetGroupArn`;
   return [{ path: ownUser.path, value: entryPoint.name, fix }];

@@ -25,7 +25,7 @@ interface ResourceReference {
 
 export interface SharedResource extends ResourceReference {
   /** Every application that names it, in the order of `muster.yaml`, with the first of its keys that does. */
-  readonly users: readonly { readonly application: string; readonly path: readonly PropertyKey[] }[];
+  readonly usedBy: readonly { readonly application: string; readonly path: readonly PropertyKey[] }[];
 }
 
 /** The parts of AWS that several applications of `muster.yaml` name. Contradictions between them are `checkOverlaps`. */
@@ -34,13 +34,13 @@ export function findSharedResources({ applications }: Config): readonly SharedRe
   for (const [application, app] of Object.entries(applications)) {
     for (const reference of listReferences(app)) {
       const id = [app.account?.id, reference.kind, reference.region, reference.name].join(' ');
-      const shared = found.get(id) ?? { ...reference, users: [] };
-      const isListed = shared.users.some((user) => user.application === application);
+      const shared = found.get(id) ?? { ...reference, usedBy: [] };
+      const isListed = shared.usedBy.some((user) => user.application === application);
       const user = { application, path: ['applications', application, ...reference.path] };
-      found.set(id, isListed ? shared : { ...shared, users: [...shared.users, user] });
+      found.set(id, isListed ? shared : { ...shared, usedBy: [...shared.usedBy, user] });
     }
   }
-  return [...found.values()].filter(({ users }) => users.length > 1);
+  return [...found.values()].filter(({ usedBy }) => usedBy.length > 1);
 }
 
 const listReferences = (app: ApplicationConfig): readonly ResourceReference[] => [

@@ -58,7 +58,7 @@ export interface PromoteFacts extends Facts {
 }
 
 export interface FailbackFacts extends Facts {
-  readonly wayHome?: Observed<DatabaseObserved>;
+  readonly homeDatabase?: Observed<DatabaseObserved>;
   readonly homeServices: readonly Observed<ServiceObserved>[];
 }
 

@@ -9,7 +9,7 @@ import type { Result } from '../base/result.ts';
 import type { Side } from '../base/side.ts';
 import type * as Planning from './database-plan.ts';
 
-export type Regions = Pick<ApplicationConfig, Side>;
+export type AppRegions = Pick<ApplicationConfig, Side>;
 
 /** One side's half of a database. */
 export interface DatabasePart {
@@ -30,10 +30,9 @@ export interface DatabaseRules {
   readonly name: string;
   readonly parts: readonly DatabasePart[];
   /** The keys of muster.yaml whose value no second application may have. */
-  readonly exclusive: readonly { readonly key: string; readonly value: string; readonly what: string }[];
+  readonly exclusiveKeys: readonly { readonly key: string; readonly value: string; readonly label: string }[];
   readonly contradictions: readonly Contradiction[];
-  /** The configuration with its sides exchanged. */
-  readonly reversed: DatabaseConfig;
+  readonly reversedConfig: DatabaseConfig;
   /** Tasks write to the writer wherever it is, and not to their own region's part. */
   readonly hasGlobalEndpoint: boolean;
   /** What must stop in the old region before a planned move. */
@@ -51,7 +50,7 @@ export interface DatabaseRules {
   /** Returns the loss that people accept, or null if it cannot be measured. */
   acceptLoss_s(decision: Planning.DatabaseDecision, expected_s: Observed<number>): number | null;
   /** Returns why tasks in the standby may write to the old writer, or null if they cannot. */
-  findWritesAcross(observed: Observed<DatabaseObserved> | undefined): string | null;
+  findCrossRegionWrites(observed: Observed<DatabaseObserved> | undefined): string | null;
   /** Returns a refusal if AWS contradicts the names in muster.yaml. */
   findMisnamed(application: string, observed: DatabaseObserved): Refusal | undefined;
   planFailback(facts: Planning.FailbackFacts): Result<Planning.FailbackDecision, Refusal>;
@@ -69,9 +68,9 @@ export interface SyncRules {
   /** `below 1 s`. */
   readonly goal: string;
   /** Returns why the target can never follow, or undefined if it may. */
-  findGone(observed: DatabaseObserved, targetArn: string): string | undefined;
+  findSyncBlocker(observed: DatabaseObserved, targetArn: string): string | undefined;
   /** Returns why the target is not in sync, or undefined if it is. An unmeasured lag does not count as zero. */
-  findBehind(observed: DatabaseObserved, targetArn: string): string | undefined;
+  findLagReason(observed: DatabaseObserved, targetArn: string): string | undefined;
 }
 
 /** The rules of a kind for one plan. They need no configuration, so they also hold for a stored plan. Pure. */
@@ -96,7 +95,7 @@ export interface MoveRules {
   /** No write of the database is lost. */
   readonly isLossless: boolean;
   /** Why a planned move loses nothing. Null if only the stores can tell. */
-  readonly whyComplete: string | null;
+  readonly losslessReason: string | null;
   /** The step whose first change decides which region serves. */
   readonly decidingStep: 'promote-database' | 'switch-traffic';
   /** What becomes of the database in the region that is left. A stale one is a writer of its own. */
@@ -155,8 +154,8 @@ export interface DatabaseRunbook {
   /** Returns the commands that move the writer, what AWS answers, and what to do if the answer differs. */
   listCommands(isForced: boolean): {
     readonly lines: readonly string[];
-    readonly expect: string;
-    readonly otherwise: string;
+    readonly expected: string;
+    readonly troubleshooting: string;
   };
   /** Returns the page's section on a stale or missing database at home. */
   formatRebuild(application: string): readonly string[];

@@ -7,9 +7,9 @@ import * as table from './dynamodb-table/table.ts';
 import * as bucket from './s3-bucket/bucket.ts';
 import {
   type CopyFault,
-  type Direction,
   findKnownFaults,
   type KnownFaults,
+  type ReplicationDirection,
   type ReplicationVerdict,
   type StoreLoss,
   type StoreMove,
@@ -20,7 +20,7 @@ import {
 /** With `isComplete`, the region that follows must have everything, not only keep up. */
 export function evaluateStoreReplication(
   store: StoreObserved,
-  direction: Direction,
+  direction: ReplicationDirection,
   mustBeComplete = false,
 ): ReplicationVerdict {
   switch (store.kind) {

@@ -4,16 +4,16 @@ import { createAuroraMoveRules } from './aurora-global/moves.ts';
 import { createAuroraRules } from './aurora-global/rules.ts';
 import { createAuroraRunbook } from './aurora-global/runbook.ts';
 import type { DatabasePlan, PlannedDatabase } from './database-plan.ts';
-import type { DatabaseRules, DatabaseRunbook, MoveRules, Regions } from './database-rules.ts';
+import type { AppRegions, DatabaseRules, DatabaseRunbook, MoveRules } from './database-rules.ts';
 import { NO_DATABASE_RULES, NO_MOVE_RULES } from './none/rules.ts';
 import { createEmptyRunbook } from './none/runbook.ts';
 import { createReplicaMoveRules } from './rds-replica/moves.ts';
 import { createReplicaRules } from './rds-replica/rules.ts';
 import { createReplicaRunbook } from './rds-replica/runbook.ts';
 
-type App = Pick<ApplicationConfig, 'database'> & Regions;
+type App = Pick<ApplicationConfig, 'database'> & AppRegions;
 
-const RULES: ByKind<DatabaseConfig, 'kind', DatabaseRules, [Regions]> = {
+const RULES: ByKind<DatabaseConfig, 'kind', DatabaseRules, [AppRegions]> = {
   'aurora-global': createAuroraRules,
   'rds-replica': createReplicaRules,
   none: () => NO_DATABASE_RULES,
@@ -26,7 +26,7 @@ const MOVE_RULES: Readonly<Record<DatabaseConfig['kind'], (plan: DatabasePlan) =
 };
 
 /** A table of its own, so that no function's bundle contains the scripts. */
-const RUNBOOKS: ByKind<DatabaseConfig, 'kind', DatabaseRunbook, [Regions]> = {
+const RUNBOOKS: ByKind<DatabaseConfig, 'kind', DatabaseRunbook, [AppRegions]> = {
   'aurora-global': createAuroraRunbook,
   'rds-replica': createReplicaRunbook,
   none: createEmptyRunbook,

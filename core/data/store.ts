@@ -1,7 +1,7 @@
 import type { StoreConfig } from '../base/config/data.ts';
 
 /** The direction of a copy: from the region that writes to the one that follows. */
-export interface Direction {
+export interface ReplicationDirection {
   readonly from: string;
   readonly to: string;
 }
@@ -21,7 +21,7 @@ export type ReplicationVerdict =
 export const METRIC_DELAY_S = 180;
 
 /** A move that leaves a region on purpose, or because it is lost. */
-export interface StoreMove extends Direction {
+export interface StoreMove extends ReplicationDirection {
   readonly isForced: boolean;
 }
 

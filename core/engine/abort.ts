@@ -24,7 +24,7 @@ export const usesAbortStream = (choice: VoteChoice): boolean => choice === 'abor
 /** The content of an operation's stream `abort#`. */
 export interface AbortState {
   /** Points of no return that were not withdrawn. While there are any, Muster accepts no abort. */
-  readonly open: readonly NoReturn[];
+  readonly openNoReturns: readonly NoReturn[];
   /** The operation is about to end, or has ended, so an abort comes too late. */
   readonly isOver: boolean;
   readonly abort: Abort | undefined;
@@ -45,7 +45,7 @@ export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): 
  * `abort-accepted`. The one that finds the other there gives way (docs/architecture.md, "Ledger").
  */
 export function foldAbort(events: readonly LedgerEvent[]): AbortState {
-  let open: readonly NoReturn[] = [];
+  let openNoReturns: readonly NoReturn[] = [];
   let isOver = false;
   let abort: Abort | undefined;
   for (const event of events) {
@@ -55,16 +55,17 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         // An entry after an abort has already given way to it.
         if (abort !== undefined) break;
         if (how === 'ended') isOver = true;
-        else if (!open.some((entry) => isSameAct(entry.act, act))) open = [...open, { how, act, at: event.at }];
+        else if (!openNoReturns.some((entry) => isSameAct(entry.act, act)))
+          openNoReturns = [...openNoReturns, { how, act, at: event.at }];
         break;
       }
       case 'no-return-withdrawn': {
         const { act } = event.data;
-        open = open.filter((entry) => !isSameAct(entry.act, act));
+        openNoReturns = openNoReturns.filter((entry) => !isSameAct(entry.act, act));
         break;
       }
       case 'abort-accepted': {
-        if (open.length > 0 || isOver) break;
+        if (openNoReturns.length > 0 || isOver) break;
         const { identity, slackUser, reason, click } = event.data;
         abort ??= { identity, slackUser, reason, at: event.at, click };
         break;
@@ -73,5 +74,5 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         break;
     }
   }
-  return { open, isOver, abort };
+  return { openNoReturns, isOver, abort };
 }

@@ -118,7 +118,7 @@ export type QuorumState =
  */
 export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string): QuorumState {
   const { config, rule, operation } = ballot;
-  const isDecided = round.decision?.what === 'approved';
+  const isDecided = round.decision?.outcome === 'approved';
   const isEligible = (voter: { readonly identity: string; readonly slackUser: string }): boolean =>
     canAdvance(config, operation, voter, isDecided);
   if (operation.abort !== undefined) {
@@ -127,7 +127,7 @@ export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string
   // A recorded decline was accepted, so the quorum was not complete then. A later deploy with more approvers does not
   // undo it.
   const no = round.votes.find((vote) => vote.choice === 'decline');
-  if (no !== undefined && round.decision?.what !== 'approved')
+  if (no !== undefined && round.decision?.outcome !== 'approved')
     return { state: 'declined', by: [no.identity], reason: no.reason ?? '' };
   const armed = findArmedVote(operation, round);
   if (armed !== undefined) return { state: 'approved', by: [armed.identity], at: armed.at };
@@ -158,7 +158,7 @@ export function isRequestCountedAsVote(
   round: ApprovalRound,
 ): boolean {
   const isSpent = operation.rounds.some(
-    (approvalRound) => approvalRound.round < round.round && approvalRound.decision?.what === 'approved',
+    (approvalRound) => approvalRound.round < round.round && approvalRound.decision?.outcome === 'approved',
   );
   if (operation.request.notCounted !== undefined || isSpent) return false;
   return rule.requesterCounts && round.planHash === operation.rounds[0]?.planHash;
@@ -285,7 +285,7 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
   const round = getCurrentRound(operation);
   if (round === undefined || request.round !== round.round) {
     const votedRound = operation.rounds.find((approvalRound) => approvalRound.round === request.round);
-    return votedRound?.decision?.what === 'expired'
+    return votedRound?.decision?.outcome === 'expired'
       ? refuse('request-renewed', { at: votedRound.deadline })
       : refuse('request-outdated');
   }
@@ -293,8 +293,9 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
   const retryCommand = getRepeatCommand(operation.plan);
   const state = evaluateQuorum(ballot, round, now);
   const roundDecision = round.decision;
-  if (roundDecision?.what === 'not-needed') return refuse('request-not-needed', { application: operation.application });
-  if (state.state === 'approved' || roundDecision?.what === 'approved') {
+  if (roundDecision?.outcome === 'not-needed')
+    return refuse('request-not-needed', { application: operation.application });
+  if (state.state === 'approved' || roundDecision?.outcome === 'approved') {
     const by = state.state === 'approved' ? state.by : (roundDecision?.by ?? []);
     const at = state.state === 'approved' ? state.at : (roundDecision?.at ?? now);
     if (request.choice === 'decline') {
@@ -306,7 +307,7 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
   if (state.state === 'declined' || state.state === 'aborted') {
     return refuse('already-decided', { decision: state.state, by: formatNamesById(config, state.by), at: now });
   }
-  if (state.state === 'expired' || roundDecision?.what === 'expired') {
+  if (state.state === 'expired' || roundDecision?.outcome === 'expired') {
     return refuse('request-expired', { at: round.deadline, ...retryCommand });
   }
   if (request.choice === 'extend' && countExtensions(round) >= MAX_EXTENSIONS) {
@@ -359,8 +360,8 @@ export const formatRemainingApprovers = (ballot: Ballot, round: ApprovalRound): 
  * Returns a refusal if the typed name is not that of the target to move to or to delete. Typing it prevents a mix-up.
  * Capitals and dashes of a phone's keyboard are accepted.
  */
-export function checkConfirmation(input: string, { what, name }: TypedConfirmation): Refusal | undefined {
+export function checkConfirmation(input: string, { label, name }: TypedConfirmation): Refusal | undefined {
   if (normalizeName(input) === name) return undefined;
   const word = input.trim().slice(0, 60).replaceAll('`', "'");
-  return refuse('typed-mismatch', { word, what, name, difference: describeMismatch(input, name) });
+  return refuse('typed-mismatch', { word, what: label, name, difference: describeMismatch(input, name) });
 }

@@ -6,12 +6,13 @@ import type { ApprovalRound, Vote } from './folds/rounds.ts';
 import type { Operation } from './operation.ts';
 
 /** Muster as requester and voter. The ids of people are in lower case, so no person has this one. */
-export const MUSTER = 'Muster';
+export const MUSTER_IDENTITY = 'Muster';
 
 export const hasArmedApplication = ({ applications }: Config): boolean =>
   Object.values(applications).some(({ armed }) => armed !== undefined);
 
-export const isArmedRequest = ({ request }: Pick<Operation, 'request'>): boolean => request.requester === MUSTER;
+export const isArmedRequest = ({ request }: Pick<Operation, 'request'>): boolean =>
+  request.requester === MUSTER_IDENTITY;
 
 /** Returns whether the plan is a managed failover, or has no database. A detach leaves two writers, so people decide it. */
 export function canRunUnattended(plan: Plan): boolean {
@@ -35,13 +36,16 @@ export function getVetoEnd({ request }: Pick<Operation, 'request'>, round: Appro
 export function findArmedVote(operation: Pick<Operation, 'request'>, round: ApprovalRound): Vote | undefined {
   const endsAt = getVetoEnd(operation, round);
   if (endsAt === undefined || round.announcedAt === undefined || !canRunUnattended(round.plan)) return undefined;
-  return round.votes.find(({ choice, identity, at }) => choice === 'armed' && identity === MUSTER && at >= endsAt);
+  return round.votes.find(
+    ({ choice, identity, at }) => choice === 'armed' && identity === MUSTER_IDENTITY && at >= endsAt,
+  );
 }
 
 /** Returns whether the approval in force is Muster's own. */
 export const isApprovedByMuster = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
-  rounds.findLast(({ decision }) => decision?.what === 'approved')?.votes.some(({ choice }) => choice === 'armed') ===
-  true;
+  rounds
+    .findLast(({ decision }) => decision?.outcome === 'approved')
+    ?.votes.some(({ choice }) => choice === 'armed') === true;
 
 export interface VetoWindow {
   readonly round: ApprovalRound;

@@ -73,12 +73,12 @@ export function auditCrossReferences(
   streams: OperationRecords,
 ): readonly string[] {
   const { op, vote, view } = streams;
-  const formatMissing = ({ from, what }: MissingRecord): string => `${names[from](operation)}: ${what}`;
+  const formatMissing = ({ from, description }: MissingRecord): string => `${names[from](operation)}: ${description}`;
   if (op.length === 0) {
     return [
       formatMissing({
         from: 'op',
-        what: `nothing is left of the operation ${operation}, which other streams speak of`,
+        description: `nothing is left of the operation ${operation}, which other streams speak of`,
       }),
     ];
   }
@@ -87,7 +87,7 @@ export function auditCrossReferences(
 
 interface MissingRecord {
   readonly from: keyof OperationRecords;
-  readonly what: string;
+  readonly description: string;
 }
 
 function findMissingRecord(event: LedgerEvent, { op, vote, abort }: OperationRecords): MissingRecord | undefined {
@@ -95,23 +95,26 @@ function findMissingRecord(event: LedgerEvent, { op, vote, abort }: OperationRec
     case 'thread-told': {
       const { opSeq, voteSeq } = event.data;
       const formatMissingEnd = (seq: number): string => `its end is missing, up to event ${seq} it was told in Slack`;
-      if (opSeq > op.length) return { from: 'op', what: formatMissingEnd(opSeq) };
-      return voteSeq > vote.length ? { from: 'vote', what: formatMissingEnd(voteSeq) } : undefined;
+      if (opSeq > op.length) return { from: 'op', description: formatMissingEnd(opSeq) };
+      return voteSeq > vote.length ? { from: 'vote', description: formatMissingEnd(voteSeq) } : undefined;
     }
     case 'approval-decided': {
       const { votes, round } = event.data;
       if (votes === undefined || containsHead(vote, votes)) return undefined;
-      return { from: 'vote', what: `event ${votes.seq}, the newest when round ${round} was decided, is missing` };
+      return {
+        from: 'vote',
+        description: `event ${votes.seq}, the newest when round ${round} was decided, is missing`,
+      };
     }
     case 'step-accepted':
       return abort.some((entry) => entry.event.type === 'no-return' && isSameAct(entry.event.data.act, event.data.act))
         ? undefined
-        : { from: 'abort', what: `the point of no return before "${formatAct(event.data.act)}" is missing` };
+        : { from: 'abort', description: `the point of no return before "${formatAct(event.data.act)}" is missing` };
     case 'vote': {
       if (event.data.choice !== 'abort' || !event.data.accepted) return undefined;
       return abort.some((entry) => entry.event.type === 'abort-accepted')
         ? undefined
-        : { from: 'abort', what: `the abort that was counted as vote ${event.seq} is missing` };
+        : { from: 'abort', description: `the abort that was counted as vote ${event.seq} is missing` };
     }
     default:
       return undefined;

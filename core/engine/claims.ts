@@ -3,7 +3,7 @@ import type { Block } from './format/block-kit.ts';
 import type { Outage } from './report.ts';
 
 /** What a message says about users, as data. Programs compare this with the truth, and read no sentence. */
-export interface Claims {
+export interface MessageClaims {
   /** `at_s`: when it was observed, in Unix seconds. */
   readonly users?: Pick<UsersObserved, 'canWrite' | 'regions'> & { readonly at_s: number };
   /** The most that is, or would be, lost. Null if that is unknown. */
@@ -14,14 +14,18 @@ export interface Claims {
 
 const BLOCK_ID_PREFIX = 'claims:';
 
-export const toUserClaims = ({ at, canWrite, regions }: Pick<UsersObserved, 'at' | 'canWrite' | 'regions'>): Claims =>
+export const toUserClaims = ({
+  at,
+  canWrite,
+  regions,
+}: Pick<UsersObserved, 'at' | 'canWrite' | 'regions'>): MessageClaims =>
   canWrite === 'unknown' ? {} : { users: { canWrite, regions, at_s: Math.floor(Date.parse(at) / 1000) } };
 
 /** Puts the claims into the block's id, which no person sees. They stay far below its 255 characters. */
-export const withClaims = (block: Block, claims: Claims): Block =>
+export const withClaims = (block: Block, claims: MessageClaims): Block =>
   Object.keys(claims).length === 0 ? block : { ...block, block_id: `${BLOCK_ID_PREFIX}${JSON.stringify(claims)}` };
 
-export function readClaims(blocks: readonly { readonly block_id?: unknown }[]): Claims {
+export function readClaims(blocks: readonly { readonly block_id?: unknown }[]): MessageClaims {
   const id = blocks.map(({ block_id }) => String(block_id)).find((blockId) => blockId.startsWith(BLOCK_ID_PREFIX));
-  return id === undefined ? {} : (JSON.parse(id.slice(BLOCK_ID_PREFIX.length)) as Claims);
+  return id === undefined ? {} : (JSON.parse(id.slice(BLOCK_ID_PREFIX.length)) as MessageClaims);
 }

@@ -3,14 +3,14 @@ import type { LedgerEvent, PlanChoice } from './ledger.ts';
 import type { Terms } from './terms.ts';
 
 /** The choice that starts nothing. It is the default if Muster proposes to stay. */
-export const STAY = 'stay';
+export const STAY_CHOICE = 'stay';
 
 /** The present state of a draft. Later checks of home may have replaced the first proposal. */
 interface DraftState {
   /** Muster's proposal comes first. */
   readonly choices: readonly [PlanChoice, ...PlanChoice[]];
   /** How often the dialog was replaced because a later check saw a different state. */
-  readonly replaced: number;
+  readonly revision: number;
   readonly terms: Terms;
 }
 
@@ -22,8 +22,8 @@ export function readDraft(events: readonly LedgerEvent[]): DraftState | undefine
   const rechecks = events.filter((event) => event.type === 'draft-seen-again');
   const [first, ...others] = (rechecks.at(-1) ?? drafted)?.data.choices ?? [];
   if (drafted === undefined || first === undefined) return undefined;
-  const replaced = rechecks.filter(({ data }) => data.isNews).length;
-  return { choices: [first, ...others], replaced, terms: drafted.data.terms };
+  const revision = rechecks.filter(({ data }) => data.isNews).length;
+  return { choices: [first, ...others], revision, terms: drafted.data.terms };
 }
 
 /** Returns whether a proposal waits for another check. One time-out makes no verdict, and one check no forced move. */

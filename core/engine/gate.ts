@@ -7,42 +7,42 @@ import { getStepRules, type StepId } from './steps.ts';
 
 /** Whether a step may go on now. This is decided from the ledger alone, before anything changes. */
 export type GateDecision =
-  | { readonly go: 'run' }
+  | { readonly do: 'run' }
   /** The step is done already, and reports that again. */
-  | { readonly go: 'done' }
+  | { readonly do: 'done' }
   /** `isUnproven` means that the step was called without the approval that it needs. */
-  | { readonly go: 'stop'; readonly why: string; readonly isUnproven?: true }
+  | { readonly do: 'stop'; readonly why: string; readonly isUnproven?: true }
   /** People are still deciding whether it may. */
-  | { readonly go: 'ask' }
+  | { readonly do: 'ask' }
   /** The step is paused, and waits for a decision. */
-  | { readonly go: 'wait' }
-  | { readonly go: 'resume'; readonly choice: 'retry' | 'skip'; readonly vote: Vote }
+  | { readonly do: 'wait' }
+  | { readonly do: 'resume'; readonly choice: 'retry' | 'skip'; readonly vote: Vote }
   /** The step is paused, and the deadline for a decision has passed. */
-  | { readonly go: 'give-up' };
+  | { readonly do: 'give-up' };
 
 export function evaluateGate(config: Config, operation: Operation, id: StepId, now: string): GateDecision {
   const state = operation.steps.get(id);
   // A step reports its result in the same way each time. If it failed, its first call stopped.
-  if (state?.outcome === 'failed') return { go: 'stop', why: `${id} failed` };
-  if (state?.status === 'done') return { go: 'done' };
-  if (getStepRules(id).alwaysRuns) return operation.ended === undefined ? { go: 'run' } : { go: 'done' };
-  if (operation.ended !== undefined) return { go: 'stop', why: `the operation is over: ${operation.ended.outcome}` };
-  if (operation.abort !== undefined) return { go: 'stop', why: `aborted by ${operation.abort.identity}` };
+  if (state?.outcome === 'failed') return { do: 'stop', why: `${id} failed` };
+  if (state?.status === 'done') return { do: 'done' };
+  if (getStepRules(id).alwaysRuns) return operation.ended === undefined ? { do: 'run' } : { do: 'done' };
+  if (operation.ended !== undefined) return { do: 'stop', why: `the operation is over: ${operation.ended.outcome}` };
+  if (operation.abort !== undefined) return { do: 'stop', why: `aborted by ${operation.abort.identity}` };
   // After the point of no return, always run the remaining steps. Stopping here would leave users on the failed region.
   const failedStep = [...operation.steps.values()].find((step) => step.outcome === 'failed');
   if (failedStep !== undefined && operation.noReturn === undefined)
-    return { go: 'stop', why: `${failedStep.step} failed` };
+    return { do: 'stop', why: `${failedStep.step} failed` };
   // The approval branch succeeds even when people decline, so preflight has to check the decision.
-  const round = operation.rounds.findLast(({ decision }) => decision?.what !== 'not-needed');
-  if (id === 'preflight' && round?.decision?.what !== 'approved') {
+  const round = operation.rounds.findLast(({ decision }) => decision?.outcome !== 'not-needed');
+  if (id === 'preflight' && round?.decision?.outcome !== 'approved') {
     // Preflight asked people itself, and died before it could report that.
-    if (round !== undefined && round.decision === undefined) return { go: 'ask' };
-    return { go: 'stop', why: `the request was ${round?.decision?.what ?? 'never made'}` };
+    if (round !== undefined && round.decision === undefined) return { do: 'ask' };
+    return { do: 'stop', why: `the request was ${round?.decision?.outcome ?? 'never made'}` };
   }
   if (!getStepRules(id).runsWithoutApproval && !hasQuorum(config, operation)) {
-    return { go: 'stop', why: 'the ledger does not show the quorum for this plan', isUnproven: true };
+    return { do: 'stop', why: 'the ledger does not show the quorum for this plan', isUnproven: true };
   }
-  return state?.status === 'paused' ? evaluatePausedGate(config, operation, state, now) : { go: 'run' };
+  return state?.status === 'paused' ? evaluatePausedGate(config, operation, state, now) : { do: 'run' };
 }
 
 /**
@@ -58,11 +58,11 @@ export function hasQuorum(config: Config, operation: Operation): boolean {
 
 function evaluatePausedGate(config: Config, operation: Operation, state: StepState, now: string): GateDecision {
   const { pause } = state;
-  if (pause === undefined) return { go: 'run' };
+  if (pause === undefined) return { do: 'run' };
   const vote = findPauseDecision(config, operation, state);
-  if (vote !== undefined) return { go: 'resume', choice: vote.choice === 'skip' ? 'skip' : 'retry', vote };
+  if (vote !== undefined) return { do: 'resume', choice: vote.choice === 'skip' ? 'skip' : 'retry', vote };
   const until = getPauseDeadline(operation, state);
-  return until !== undefined && now > until ? { go: 'give-up' } : { go: 'wait' };
+  return until !== undefined && now > until ? { do: 'give-up' } : { do: 'wait' };
 }
 
 /**

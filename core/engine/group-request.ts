@@ -1,5 +1,5 @@
 /** An application of a group that the request does not move. */
-export interface LeftOut {
+export interface LeftOutMember {
   readonly application: string;
   /** From 1. */
   readonly wave: number;
@@ -14,5 +14,5 @@ export interface GroupRequest {
   readonly id: string;
   readonly name: string;
   readonly members: readonly { readonly application: string; readonly wave: number; readonly operation: string }[];
-  readonly leftOut: readonly LeftOut[];
+  readonly leftOut: readonly LeftOutMember[];
 }

@@ -14,7 +14,7 @@ export interface HeldMinimum {
 
 const listChanges = (operations: readonly Operation[]) =>
   operations.flatMap(({ steps }) =>
-    [...steps.values()].flatMap(({ acted }) => acted.flatMap(({ change }) => change ?? [])),
+    [...steps.values()].flatMap(({ acts }) => acts.flatMap(({ change }) => change ?? [])),
   );
 
 /** Returns whether a minimum that followed the load would show as a change in the infrastructure code's plan. */

@@ -19,7 +19,7 @@ export const getIntent = (operation: Operation): Intent =>
 export const mayHaveMovedApplication = (operation: Operation): boolean =>
   isMove(operation.plan) &&
   (operation.noReturn !== undefined ||
-    (operation.steps.get('switch-traffic')?.acted.length ?? 0) > 0 ||
+    (operation.steps.get('switch-traffic')?.acts.length ?? 0) > 0 ||
     (hasReachedGoal(operation, 'switch-traffic') && operation.abort === undefined));
 
 export const hasMoved = ({ ended, plan }: Operation): boolean => ended?.outcome === 'succeeded' && isMove(plan);

@@ -38,7 +38,7 @@ export interface Operation extends CurrentPlan {
   readonly database: WriterObservation | undefined;
   readonly noReturn: NoReturn | undefined;
   /** The entries in the stream `abort#`. While there are any, Muster accepts no abort. */
-  readonly closedBy: readonly NoReturn[];
+  readonly openNoReturns: readonly NoReturn[];
   /** An abort that came before the point of no return. */
   readonly abort: Abort | undefined;
   readonly home: HomeHistory;
@@ -53,7 +53,7 @@ export interface Operation extends CurrentPlan {
   /** The reconciler's last count of the operations that run at the same time, including this one. */
   readonly inFlight: number;
   /** How many events its streams had. A higher number means news. */
-  readonly size: number;
+  readonly eventCount: number;
   readonly ended:
     | {
         readonly outcome: OperationOutcome;
@@ -85,7 +85,7 @@ export function foldOperation(
   const request = readRequest(events);
   if (first?.type !== 'operation-drafted' || request === undefined) return undefined;
   const { plan, planHash, facts } = request.choices[0];
-  const { open, abort } = foldAbort(aborts);
+  const { openNoReturns, abort } = foldAbort(aborts);
   const state: FoldState = {
     id,
     application: first.data.application,
@@ -98,18 +98,18 @@ export function foldOperation(
     notes: [],
     database: undefined,
     noReturn: undefined,
-    closedBy: open,
+    openNoReturns,
     abort,
     home: EMPTY_HOME_HISTORY,
     users: [],
     undone: undefined,
     inFlight: 1,
-    size: events.length + votes.length + aborts.length,
+    eventCount: events.length + votes.length + aborts.length,
     ended: undefined,
   };
   for (const event of events.slice(1)) applyEvent(state, event);
   for (const event of votes) state.rounds = foldVote(event, state.rounds);
-  state.noReturn = open[0] ?? findObservedNoReturn(state);
+  state.noReturn = openNoReturns[0] ?? findObservedNoReturn(state);
   state.home = refenceAfterNoReturn(state.home, state.noReturn?.at ?? '');
   return state;
 }
@@ -131,7 +131,7 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
     case 'approval-decided':
       setCurrentPlan(
         state,
-        state.rounds.find((round) => round.round === event.data.round && round.decision?.what === 'approved'),
+        state.rounds.find((round) => round.round === event.data.round && round.decision?.outcome === 'approved'),
       );
       return;
     case 'step-noted':
@@ -172,7 +172,7 @@ function setCurrentPlan(state: FoldState, source: CurrentPlan | undefined): void
 }
 
 export const findApprovedRound = (operation: Operation): ApprovalRound | undefined =>
-  operation.rounds.findLast((round) => round.decision?.what === 'approved');
+  operation.rounds.findLast((round) => round.decision?.outcome === 'approved');
 
 /** The round that people are asked in now, or were asked in last. */
 export const getCurrentRound = (operation: Operation): ApprovalRound | undefined => operation.rounds.at(-1);

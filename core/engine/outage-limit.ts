@@ -20,6 +20,6 @@ export function isOutageLimitExceeded(operation: Operation, step: StepState | un
   const retriedAt = [...operation.steps.values()].map(({ resumedAt }) => resumedAt);
   return (
     areAllOlderThan(MAX_OUTAGE_S, outage.at, decidedAt, ...retriedAt) &&
-    areAllOlderThan(MIN_STEP_TIME_S, step.startedAt, step.acted[0]?.at)
+    areAllOlderThan(MIN_STEP_TIME_S, step.startedAt, step.acts[0]?.at)
   );
 }

@@ -3,6 +3,4 @@ import type { Operation } from './operation.ts';
 
 /** What an operation wrote over record sets in Route 53, oldest first: its steps, and then the reconciler. Pure. */
 export const listRecordMoves = ({ steps, home }: Operation): readonly RecordSetChange[] =>
-  [...[...steps.values()].flatMap(({ acted }) => acted), ...home.fenceActed].flatMap(
-    ({ change }) => change?.sets ?? [],
-  );
+  [...[...steps.values()].flatMap(({ acts }) => acts), ...home.fenceActs].flatMap(({ change }) => change?.sets ?? []);

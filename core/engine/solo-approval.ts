@@ -31,7 +31,7 @@ export function listUnansweredRounds(
   const roundsSoFar = rounds.filter((candidate) => candidate.round <= (round?.round ?? 0));
   const lastAnswered = roundsSoFar
     .slice(0, -1)
-    .findLastIndex(({ decision }) => decision !== undefined && decision.what !== 'expired');
+    .findLastIndex(({ decision }) => decision !== undefined && decision.outcome !== 'expired');
   return roundsSoFar.slice(lastAnswered + 1);
 }
 
@@ -44,7 +44,7 @@ export const getRequiredConfirmation = (choice: string, plan: Plan): TypedConfir
 
 /** Returns the vote by which one person decided a round alone, or undefined if there is none. */
 export function findSoloVote(round: ApprovalRound | undefined): Vote | undefined {
-  const { what, by = [] } = round?.decision ?? {};
-  if (what !== 'approved' || by.length !== 1) return undefined;
+  const { outcome, by = [] } = round?.decision ?? {};
+  if (outcome !== 'approved' || by.length !== 1) return undefined;
   return round?.votes.find(({ choice, identity }) => choice === 'approve-alone' && identity === by[0]);
 }

@@ -102,7 +102,7 @@ export interface StepDefinition<Id extends string = string, Data = unknown> exte
    * Parts of AWS that it changes and another application may use, with the effect on that application. Left out if
    * there are none.
    */
-  readonly shares?: { readonly kinds: readonly SharedKind[]; readonly says: string };
+  readonly sharedResources?: { readonly kinds: readonly SharedKind[]; readonly effect: string };
   /** Pure. `app` is as in muster.yaml, and the sides are the plan's. */
   describe(plan: Plan, app: ApplicationConfig): StepDescription;
   /** Returns why the facts of a plan already rule the step out, so that the plan does not list it. Pure. */

@@ -80,9 +80,9 @@ export const isHomeBackToNormal = (operation: Operation): boolean =>
   hasMoved(operation) || operation.home.fenceLifted !== undefined;
 
 /** Returns what the steps changed, and what the reconciler stopped at home during the move. */
-const listChanges = ({ steps, home: { fenceActed } }: Operation): readonly RecordedChange[] => [
-  ...[...steps.values()].flatMap(({ acted }) => acted),
-  ...fenceActed,
+const listChanges = ({ steps, home: { fenceActs } }: Operation): readonly RecordedChange[] => [
+  ...[...steps.values()].flatMap(({ acts }) => acts),
+  ...fenceActs,
 ];
 
 /**

@@ -21,7 +21,7 @@ export function listInterruptions(operation: Operation): readonly string[] {
   // A fence stops the workers of a planned move, too: users notice if only workers serve them.
   const stopsUsers = plan.forced || needsWritesStopped(plan) || (app !== undefined && isServedByWorkers(app));
   const callTimes = (['early-traffic', 'promote-database', 'stop-writes', 'switch-traffic'] as const).map(
-    (step) => steps.get(step)?.acted.find(({ act }) => act.kind !== 'create-instance')?.at,
+    (step) => steps.get(step)?.acts.find(({ act }) => act.kind !== 'create-instance')?.at,
   );
   return [...(stopsUsers ? [steps.get('fence')?.startedAt] : []), ...callTimes]
     .filter((at) => at !== undefined)

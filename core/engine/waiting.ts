@@ -20,7 +20,9 @@ export interface HistoryUsage {
 }
 
 export function getHistoryUsage(operation: Operation, now_ms: number): HistoryUsage {
-  const approvedAt = operation.rounds.flatMap(({ decision }) => (decision?.what === 'approved' ? [decision.at] : []));
+  const approvedAt = operation.rounds.flatMap(({ decision }) =>
+    decision?.outcome === 'approved' ? [decision.at] : [],
+  );
   const retries = [...operation.steps.values()].reduce((sum, step) => sum + step.retries, 0);
   const age_s = secondsSince(approvedAt[0] ?? operation.request.requestedAt, now_ms);
   const sinceSecondApproval_s = secondsSince(findSecondApprovalTime(operation, approvedAt), now_ms);

@@ -61,7 +61,7 @@ export const listAllDrillLeftovers = (recent: readonly Operation[]): readonly st
 /** Returns what a rehearsal changed and Muster has not seen restored. Empty while the rehearsal runs. */
 export function listDrillLeftovers({ plan, ended, steps, undone }: Operation): readonly string[] {
   if (KIND_TRAITS[plan.kind].changes !== 'rolled-back' || ended === undefined) return [];
-  const actTexts = [...steps.values()].flatMap(({ acted }) => acted.map(({ act }) => formatAct(act)));
+  const actTexts = [...steps.values()].flatMap(({ acts }) => acts.map(({ act }) => formatAct(act)));
   return (
     undone?.left.map(formatFailedAdjustment) ?? actTexts.map((description) => `not taken back yet: ${description}`)
   );

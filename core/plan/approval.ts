@@ -23,13 +23,13 @@ export interface TypedConfirmation {
   /** The field of the dialog that it is typed into. */
   readonly field: ConfirmationField;
   /** With its article, as in "Type ... exactly". */
-  readonly what: string;
+  readonly label: string;
   readonly name: string;
 }
 
 export const targetRegionConfirmation = ({ to }: Pick<Plan, 'to'>): TypedConfirmation => ({
   field: 'region',
-  what: 'the target region',
+  label: 'the target region',
   name: to,
 });
 
@@ -39,7 +39,7 @@ export function getTypedConfirmation(plan: Plan): TypedConfirmation | undefined 
   if (name !== undefined)
     return {
       field: 'cluster',
-      what: `the name of the ${plan.database.targetArn?.includes(':db:') ? 'instance' : 'cluster'} that is deleted`,
+      label: `the name of the ${plan.database.targetArn?.includes(':db:') ? 'instance' : 'cluster'} that is deleted`,
       name,
     };
   return losesData(plan) || plan.losing !== undefined || risksTwoWriters(plan)

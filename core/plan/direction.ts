@@ -25,7 +25,7 @@ export function forDirection(
     services: app.services.map(swapSides),
     workers: app.workers.map(swapSides),
     ...(app.caches === undefined ? {} : { caches: app.caches.map(swapSides) }),
-    database: getDatabaseRules(app).reversed,
+    database: getDatabaseRules(app).reversedConfig,
     traffic: getTrafficRules(app.traffic).reverse(),
     // Alarms are the standby's.
     verify: { ...app.verify, alarms: [] },
@@ -34,7 +34,7 @@ export function forDirection(
 
 /** Returns the database as the region that takes over sees it. The plan's target and lag were observed there. */
 export const getTargetDatabase = (
-  { database, wayHome }: Topology,
+  { database, homeDatabase }: Topology,
   app: Pick<ApplicationConfig, 'standby'>,
   { from }: { readonly from: string },
-): Topology['database'] => (from === app.standby ? wayHome : database);
+): Topology['database'] => (from === app.standby ? homeDatabase : database);

@@ -36,7 +36,8 @@ export function planFailback(
     return err(refuse('already-home', { application: name, region: app.home }));
   }
   const load =
-    topology.keptLoad ?? planLoad(app, topology.samples, { region: app.standby, services: topology.standbyServices });
+    topology.draftLoad ??
+    planLoad(app, topology.loadSamples, { region: app.standby, services: topology.standbyServices });
   const plan: Plan = {
     version: 1,
     kind: 'failback',
@@ -58,7 +59,7 @@ export function planFailback(
 function checkHomeReachable(name: string, app: ApplicationConfig, topology: Topology): Refusal | undefined {
   const refuseUnreachable = (why: string): Refusal =>
     refuse('home-unreachable', { application: name, region: app.home, why });
-  if (topology.noAccess !== undefined) return refuseUnreachable(topology.noAccess);
+  if (topology.accessError !== undefined) return refuseUnreachable(topology.accessError);
   if (topology.database !== undefined && !topology.database.known) {
     return refuse('database-unobservable', { region: app.standby, why: topology.database.why });
   }
@@ -73,7 +74,7 @@ function checkHomeReachable(name: string, app: ApplicationConfig, topology: Topo
 function isHome(app: ApplicationConfig, topology: Topology, homeDatabase: FailbackDecision): boolean {
   if (!homeDatabase.isHome) return false;
   // People have moved it home by hand. A failback moves the rest, and records that it belongs there again.
-  if (topology.intended === app.standby) return false;
+  if (topology.intendedRegion === app.standby) return false;
   const isRoutedHome = topology.traffic.known && topology.traffic.value.answer === 'home';
   return (
     isRoutedHome &&
@@ -104,7 +105,7 @@ function buildFailbackFacts(
 ): PlanFacts {
   const stores = findDeclaredStores(app);
   const storeLosses =
-    stores && estimateStoreLosses(stores, topology.storesHome, { from: plan.from, to: plan.to, isForced: false });
+    stores && estimateStoreLosses(stores, topology.homeStores, { from: plan.from, to: plan.to, isForced: false });
   const loadNotices = listLoadNotices(load);
   const warnings = [...listWriteStopNotices(plan, app), ...homeDatabase.warnings, ...loadNotices.warnings];
   return {
@@ -113,7 +114,7 @@ function buildFailbackFacts(
     home: toHomeFacts(topology.home),
     users: summarizeUsers(toPlacement(topology, app)),
     why: homeDatabase.why,
-    lag: getLag(topology.wayHome),
+    lag: getLag(topology.homeDatabase),
     expectedLoss_s: homeDatabase.loss_s ?? largestLoss_s(undefined, storeLosses),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
     ...toLoadFacts(load),

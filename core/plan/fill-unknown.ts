@@ -7,7 +7,7 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 /** An unknown value, or a service of which an API left a part untold. */
 const isGap = (value: unknown): boolean =>
-  isObject(value) && (value['known'] === false || value['untold'] !== undefined);
+  isObject(value) && (value['known'] === false || value['unreadParts'] !== undefined);
 
 const hasGap = (value: unknown): boolean => isGap(value) || (isObject(value) && Object.values(value).some(hasGap));
 
@@ -22,8 +22,8 @@ export const hasUnknown = (topology: Topology): boolean => hasGap(topology) || a
 export function fillUnknown(first: Topology, later: Topology): Topology {
   const { home: _, ...facts } = first;
   const database = rebaseLagAge(later.database, later.at, first.at);
-  const wayHome = rebaseLagAge(later.wayHome, later.at, first.at);
-  const filled = fillGaps(facts, { ...later, database, wayHome }) as typeof facts;
+  const homeDatabase = rebaseLagAge(later.homeDatabase, later.at, first.at);
+  const filled = fillGaps(facts, { ...later, database, homeDatabase }) as typeof facts;
   // These carry their own time, so the newer ones are the better ones.
   if (later.fronts === undefined) return { ...filled, home: first.home };
   // Who answers users follows from where DNS leads at that time.

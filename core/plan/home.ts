@@ -41,7 +41,7 @@ export interface HomeObservation {
   readonly verdict: HomeVerdict;
   readonly parts: HomeParts;
   /** In their order; the newest last. */
-  readonly looks: readonly HomeSample[];
+  readonly samples: readonly HomeSample[];
   /** The probes of the newest check. */
   readonly probes: readonly Probe[];
 }
@@ -100,7 +100,7 @@ export function evaluateHomeSamples(samples: readonly HomeSample[]): HomeObserva
       controlPlane: evaluatePart('controlPlane'),
       capacity: evaluatePart('capacity'),
     },
-    looks: samples,
+    samples,
     probes: newest.probes,
   };
 }
@@ -112,8 +112,8 @@ function findConsensus<Verdict extends string>(verdicts: readonly Verdict[]): Ve
 }
 
 /** Returns whether the last two checks agree on every part. */
-export function doSamplesAgree({ looks }: HomeObservation): boolean {
-  const [newest, previous] = looks.toReversed();
+export function doSamplesAgree({ samples }: HomeObservation): boolean {
+  const [newest, previous] = samples.toReversed();
   if (newest === undefined || previous === undefined) return false;
   return (
     evaluateHomeProbes(newest.probes) === evaluateHomeProbes(previous.probes) &&
@@ -123,9 +123,9 @@ export function doSamplesAgree({ looks }: HomeObservation): boolean {
 
 /** Returns whether the verdict rests on a single check that timed out, and another check is still to come. */
 export const isUnconfirmed = (home: HomeObservation): boolean =>
-  home.looks.length < MAX_HOME_SAMPLES &&
+  home.samples.length < MAX_HOME_SAMPLES &&
   !doSamplesAgree(home) &&
-  home.looks.filter(({ probes }) => probes.some(({ result }) => result === 'silent')).length === 1;
+  home.samples.filter(({ probes }) => probes.some(({ result }) => result === 'silent')).length === 1;
 
 /** What people read in place of an unconfirmed verdict. */
 export const formatNoAnswerYet = (subject: string): string => `${subject}: no answer yet, checking again`;
@@ -153,7 +153,7 @@ export interface HomeFacts {
 
 export const toHomeFacts = (home: HomeObservation): HomeFacts => ({
   parts: HOME_PARTS.map((part) => toPartObservation(part, home)),
-  lookedAt: home.looks.map(({ at }) => at),
+  lookedAt: home.samples.map(({ at }) => at),
   ...(isUnconfirmed(home) ? { isUnconfirmed: true } : {}),
 });
 
@@ -180,20 +180,20 @@ const PART_NAMES = {
   capacity: 'home’s capacity',
 } as const satisfies Record<HomePart, string>;
 
-function toPartObservation(part: HomePart, { parts, looks }: HomeObservation): PartObservation {
+function toPartObservation(part: HomePart, { parts, samples }: HomeObservation): PartObservation {
   const verdict = parts[part];
   const isUnhealthySample = ({ probes }: HomeSample): boolean =>
     !['healthy', 'unknown'].includes(evaluateHomePart(part, probes));
-  const lastHealthy = looks.findLastIndex((sample) => !isUnhealthySample(sample));
+  const lastHealthy = samples.findLastIndex((sample) => !isUnhealthySample(sample));
   // Where the newest look found it well again, the last one that did not is what there is to tell.
-  const since = lastHealthy === looks.length - 1 ? looks.findLast(isUnhealthySample) : looks[lastHealthy + 1];
+  const since = lastHealthy === samples.length - 1 ? samples.findLast(isUnhealthySample) : samples[lastHealthy + 1];
   const unwell = verdict === 'impaired' || verdict === 'lost';
-  const newest = (looks.at(-1)?.probes ?? []).filter((probe) => probe.part === part);
+  const newest = (samples.at(-1)?.probes ?? []).filter((probe) => probe.part === part);
   const isFenced = newest.length > 0 && newest.every(({ result }) => result === 'fenced');
   return {
     part,
     verdict,
-    says: formatPart(part, looks),
+    says: formatPart(part, samples),
     ...(isFenced ? { isFenced } : {}),
     since: unwell ? (since?.at ?? null) : null,
   };

@@ -4,9 +4,9 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 export interface CodeVariable {
   readonly name: string;
   /** While the application is active in the region that is left. */
-  readonly was: string;
+  readonly oldValue: string;
   /** The value that it needs from now on. */
-  readonly is: string;
+  readonly newValue: string;
 }
 
 /**
@@ -17,9 +17,9 @@ export function listCodeVariables(app: ApplicationConfig, region: string): reado
   const isHome = region === app.home;
   return Object.entries(app.infrastructureCode?.variables ?? {}).flatMap(([name, { home, standby }]) => {
     if (home === standby) return [];
-    return [isHome ? { name, was: standby, is: home } : { name, was: home, is: standby }];
+    return [isHome ? { name, oldValue: standby, newValue: home } : { name, oldValue: home, newValue: standby }];
   });
 }
 
 export const formatCodeVariables = (variables: readonly CodeVariable[]): string =>
-  variables.map(({ name, was, is }) => `${name}: ${was} → ${is}`).join('; ');
+  variables.map(({ name, oldValue, newValue }) => `${name}: ${oldValue} → ${newValue}`).join('; ');

@@ -6,7 +6,7 @@ import { formatCount } from '../base/units.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 
 /** A service that has run more than its `active.desired`. */
-export interface Growth {
+export interface ServiceGrowth {
   readonly service: string;
   /** What it counts, such as `task`. */
   readonly unit: string;
@@ -24,7 +24,7 @@ export interface Growth {
 
 /** Where the counts of a plan come from. The draft decides it, and later checks and rounds keep it. */
 export interface PlannedLoad {
-  readonly grown: readonly Growth[];
+  readonly grown: readonly ServiceGrowth[];
   /** Why the plan has no samples. Left out if it has some, or needs none. */
   readonly lacks?: 'no-sample' | 'ledger-silent';
 }
@@ -43,7 +43,7 @@ export function findGrowth(
   service: ServiceConfig,
   { counts = [], share }: Partial<ServiceLoad> = {},
   current?: Pick<ServiceObserved, 'region' | 'desired'>,
-): Growth | undefined {
+): ServiceGrowth | undefined {
   const { desired, max } = service.active;
   const sampled = Math.max(desired, ...counts);
   const peak = Math.max(sampled, current?.desired ?? 0);
@@ -97,7 +97,7 @@ export const toLoadFacts = (load: PlannedLoad): { readonly load?: PlannedLoad } 
 const CAP_LABELS = { 'active.max': 'active.max', quota: 'the Fargate quota' } as const;
 
 /** `web: 20 tasks, the peak of 24 hours (muster.yaml: 6)` */
-export function formatGrowth({ service, unit, configured, peak, region, count, cap }: Growth): string {
+export function formatGrowth({ service, unit, configured, peak, region, count, cap }: ServiceGrowth): string {
   const source = region === undefined ? 'the peak of 24 hours' : `the count in ${region}`;
   const why = cap === undefined ? source : `capped by ${CAP_LABELS[cap]}; ${source} is ${peak}`;
   return `${service}: ${formatCount(count, unit)}, ${why} (muster.yaml: ${configured})`;

@@ -136,7 +136,7 @@ export function currentLossBound_s(first: PlanObservation, second: PreflightObse
 export interface ForcedMove {
   readonly from: string;
   /** Until when the new writer certainly has everything. */
-  readonly copied: Observed<string>;
+  readonly copiedUntil: Observed<string>;
   /** Since when home was silent in every check, including the last one. Undefined if it was not. */
   readonly silentSince: string | undefined;
   /** Since when Muster saw nothing of the application run at home. */
@@ -154,8 +154,8 @@ export interface ReportedLoss {
 }
 
 export function computeReportedLoss(move: ForcedMove): ReportedLoss {
-  const { from, copied, fencedAt, writesAcross } = move;
-  if (!copied.known) return { rpo_s: null, how: `not measured: ${copied.why}` };
+  const { from, copiedUntil, fencedAt, writesAcross } = move;
+  if (!copiedUntil.known) return { rpo_s: null, how: `not measured: ${copiedUntil.why}` };
   const until = move.silentSince ?? fencedAt;
   if (until === undefined) {
     return {
@@ -172,14 +172,14 @@ export function computeReportedLoss(move: ForcedMove): ReportedLoss {
       how: `not bounded: ${writesAcross}, so the standby may have written to ${from}’s old writer`,
     };
   }
-  const bound = lossBound_s(copied, until);
+  const bound = lossBound_s(copiedUntil, until);
   const stopEvidence =
     move.silentSince === undefined
       ? `nothing of it was seen to run in ${from} from ${formatClockTime(until)} on`
       : `${from} was silent in every look from ${formatClockTime(until)} on`;
   return {
     rpo_s: bound.known ? bound.value : null,
-    how: `upper bound: the standby had everything until ${formatClockTime(copied.value)} (replication lag and age of its data point), and ${stopEvidence}`,
+    how: `upper bound: the standby had everything until ${formatClockTime(copiedUntil.value)} (replication lag and age of its data point), and ${stopEvidence}`,
   };
 }
 

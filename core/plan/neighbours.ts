@@ -13,9 +13,9 @@ export interface Neighbour {
 }
 
 export const listNeighbours = (config: Config, application: string): readonly Neighbour[] =>
-  findSharedResources(config).flatMap(({ kind, name, region, users }) =>
-    users.some((user) => user.application === application)
-      ? users.flatMap((user) =>
+  findSharedResources(config).flatMap(({ kind, name, region, usedBy }) =>
+    usedBy.some((user) => user.application === application)
+      ? usedBy.flatMap((user) =>
           user.application === application
             ? []
             : [{ application: user.application, kind, name, ...(region === undefined ? {} : { region }) }],

@@ -68,5 +68,5 @@ function listScalingNotices(plan: NoticeInput, { standbyServices, standbySchedul
         ];
   const conflicts = standbySchedules?.known === true ? findConflictingSchedules(plan, standbySchedules.value) : [];
   const advice = 'Suspend or change it now: after verification Muster does not set the capacity again.';
-  return [...suspensionNotices, ...conflicts.map(({ says }) => `${says} ${advice}`)];
+  return [...suspensionNotices, ...conflicts.map(({ description }) => `${description} ${advice}`)];
 }

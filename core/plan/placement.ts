@@ -1,7 +1,7 @@
 import { known, type Observed, unknown } from '../base/observed.ts';
 
 /** An observation with the time at which it began. UTC, ISO 8601. */
-export type Timed<T> = Observed<T> & { readonly at: string };
+export type TimedObservation<T> = Observed<T> & { readonly at: string };
 
 /**
  * What a request for the health page gets. `fenced`: Muster's own 503 rule. `silent`: the address is known and does not
@@ -18,15 +18,15 @@ export interface HealthAnswer {
 /** What runs in one region. A field whose API gave no answer is unknown, with the code `silent`. */
 export interface RegionPlacement {
   /** The region's own load balancer, wherever DNS leads. */
-  readonly frontDoor: Timed<HealthAnswer>;
+  readonly frontDoor: TimedObservation<HealthAnswer>;
   /** Whether the listener leads to something else than the application. Left out if muster.yaml names none there. */
-  readonly showsPage?: Timed<boolean>;
+  readonly showsPage?: TimedObservation<boolean>;
   /** The region's own cluster. Left out if there is no database. */
-  readonly cluster?: Timed<{ readonly status: string; readonly isDown: boolean }>;
+  readonly cluster?: TimedObservation<{ readonly status: string; readonly isDown: boolean }>;
   /** By their names in muster.yaml, worker services too. */
-  readonly services: Readonly<Record<string, Timed<{ readonly desired: number; readonly running: number }>>>;
+  readonly services: Readonly<Record<string, TimedObservation<{ readonly desired: number; readonly running: number }>>>;
   /** By their names in muster.yaml. One that is changing its state counts as enabled. */
-  readonly workers: Readonly<Record<string, Timed<{ readonly isEnabled: boolean }>>>;
+  readonly workers: Readonly<Record<string, TimedObservation<{ readonly isEnabled: boolean }>>>;
 }
 
 export interface Writer {
@@ -48,18 +48,18 @@ export interface Placement {
   /** When the observation began. */
   readonly at: string;
   /** As the standby's control plane has it. Left out if there is no database. */
-  readonly writer?: Timed<Writer>;
+  readonly writer?: TimedObservation<Writer>;
   /** The regions to which the resolvers lead. Empty if the addresses belong to neither, or do not tell. */
-  readonly dns: Timed<readonly string[]>;
+  readonly dns: TimedObservation<readonly string[]>;
   /** `dns` speaks only for the resolvers that answered. */
   readonly hasSilentResolver?: true;
   /** The health page under the name that users type, wherever that leads. */
-  readonly users: Timed<HealthAnswer>;
+  readonly users: TimedObservation<HealthAnswer>;
   readonly regions: Readonly<Record<string, RegionPlacement>>;
 }
 
 /** Throws for a region that is not the application's. */
-export function getRegion({ regions }: Placement, region: string): RegionPlacement {
+export function getRegionPlacement({ regions }: Placement, region: string): RegionPlacement {
   const found = regions[region];
   if (found === undefined) throw new Error(`the application has nothing in ${region}`);
   return found;
@@ -67,7 +67,7 @@ export function getRegion({ regions }: Placement, region: string): RegionPlaceme
 
 /** Returns whether nothing in the region answered: neither its load balancer nor any of its APIs. */
 export function isRegionLost(placement: Placement, region: string): boolean {
-  const { frontDoor, cluster, services, workers } = getRegion(placement, region);
+  const { frontDoor, cluster, services, workers } = getRegionPlacement(placement, region);
   const apis = [...(cluster === undefined ? [] : [cluster]), ...Object.values(services), ...Object.values(workers)];
   // Behind a CDN, or without a resolver, only the APIs tell.
   const isLoadBalancerSilent = frontDoor.known ? frontDoor.value.result === 'silent' : apis.length > 0;
@@ -76,7 +76,7 @@ export function isRegionLost(placement: Placement, region: string): boolean {
 
 /** Returns whether the application itself answers a request that reaches the region. */
 function isServing(placement: Placement, region: string): Observed<boolean> {
-  const { frontDoor, showsPage } = getRegion(placement, region);
+  const { frontDoor, showsPage } = getRegionPlacement(placement, region);
   const { dns, users } = placement;
   if (showsPage?.known === true && showsPage.value) return known(false);
   // One of the two ways is enough. A CDN may serve users although Muster cannot reach the load balancer.
@@ -175,7 +175,7 @@ export function getUserAccess(placement: Placement): Observed<UserAccess> {
     return serves.known && serves.value;
   });
   const writableRegions = regions.filter((region) => {
-    const { frontDoor } = getRegion(placement, region);
+    const { frontDoor } = getRegionPlacement(placement, region);
     const signature = frontDoor.known ? frontDoor.value.signature : undefined;
     return signature === undefined || signature === users.value.signature;
   });

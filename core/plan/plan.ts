@@ -151,10 +151,10 @@ export function planPromote(
   const lossyStores = database.forced
     ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
     : [];
-  const crossRegionWrites = rules.findWritesAcross(topology.database);
+  const crossRegionWrites = rules.findCrossRegionWrites(topology.database);
   const reasonToStay = findReasonToStay(topology, app.home);
   const plannedLoad =
-    topology.keptLoad ?? planLoad(app, topology.samples, { region: app.home, services: topology.homeServices });
+    topology.draftLoad ?? planLoad(app, topology.loadSamples, { region: app.home, services: topology.homeServices });
   const load = { ...plannedLoad, grown: plannedLoad.grown.filter(({ service }) => !missingServices.includes(service)) };
   const loadNotices = listLoadNotices(load);
   const plan: Plan = {
@@ -216,9 +216,9 @@ function checkPromote(
   topology: Topology,
   missingServices: readonly string[],
 ): Refusal | undefined {
-  if (topology.noAccess !== undefined) {
+  if (topology.accessError !== undefined) {
     const account = app.account?.id ?? '';
-    return refuse('account-closed', { account, why: topology.noAccess, stack: accessStackName(account) });
+    return refuse('account-closed', { account, why: topology.accessError, stack: accessStackName(account) });
   }
   const why = topology.recordSets?.known
     ? getTrafficRules(app.traffic).findFault(topology.recordSets.value)

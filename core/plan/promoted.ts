@@ -18,13 +18,13 @@ export function isPromoted(app: ApplicationConfig, topology: Topology): boolean 
  * writer in the standby shows that people have moved the application. Without a database, the flag or the record sets
  * show it, or else the ledger. People may have undone by hand what the ledger has.
  */
-function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, moved, recordSets }: Topology): boolean {
+function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, lastMove, recordSets }: Topology): boolean {
   const { standby, traffic } = app;
-  const { canFailOverAlone, leadsHome } = getTrafficRules(traffic);
+  const { canFailOverAlone, routesHome } = getTrafficRules(traffic);
   if (database !== undefined || !canFailOverAlone) return false;
-  const isMoved = moved?.to === standby;
-  if (leadsHome !== null && recordSets?.known === true) {
-    return leadsHome(recordSets.value) && !(isMoved && moved.hasRecordsLeft);
+  const isMoved = lastMove?.to === standby;
+  if (routesHome !== null && recordSets?.known === true) {
+    return routesHome(recordSets.value) && !(isMoved && lastMove.hasRecordsLeft);
   }
   const isHeldInStandby = flag?.known === true ? flag.value : isMoved;
   return !isHeldInStandby && home.verdict !== 'healthy';

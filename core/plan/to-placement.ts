@@ -8,18 +8,18 @@ import {
   type HealthAnswer,
   type Placement,
   type RegionPlacement,
-  type Timed,
+  type TimedObservation,
   type Writer,
   withEndpointVerified,
 } from './placement.ts';
 import type { Topology } from './topology.ts';
 
-export const mapKnown = <T, U>(field: Timed<T>, map: (value: T) => U): Timed<U> =>
+export const mapKnown = <T, U>(field: TimedObservation<T>, map: (value: T) => U): TimedObservation<U> =>
   field.known ? { ...field, value: map(field.value) } : field;
 
 /** Returns where users are sent, and what they get there. One request, `users`, does not speak for resolvers that differ. */
 export function toRouting(
-  traffic: Timed<TrafficObserved>,
+  traffic: TimedObservation<TrafficObserved>,
   users: Placement['users'],
   app: ApplicationConfig,
 ): Pick<Placement, 'dns' | 'users' | 'hasSilentResolver'> {

@@ -15,7 +15,7 @@ export interface Topology {
   /** UTC, ISO 8601. */
   readonly at: string;
   /** Why Muster could not access the application's account. Absent if it could, or if it is Muster's own account. */
-  readonly noAccess?: string;
+  readonly accessError?: string;
   /** An approved operation plans again. It finishes its steps even if the writer and the users have arrived. */
   readonly isBegun?: true;
   readonly home: HomeObservation;
@@ -25,21 +25,21 @@ export interface Topology {
    * The database as RDS in home describes it, seen from a failback (direction.ts): `standbyCluster` is home's, and the lag
    * is home's. Absent if the observation was not for a failback.
    */
-  readonly wayHome?: Observed<DatabaseObserved>;
+  readonly homeDatabase?: Observed<DatabaseObserved>;
   /** Whether the standby follows in each store (core/data/stores.ts), in their order. Absent if Muster did not read it. */
   readonly stores?: readonly Observed<StoreObserved>[];
   /** What was known of these stores earlier, from the ledger. Absent if Muster did not read it. */
   readonly knownFaults?: readonly KnownFaults[] | undefined;
   /** Whether home follows in each store, seen from a failback. */
-  readonly storesHome?: readonly Observed<StoreObserved>[];
+  readonly homeStores?: readonly Observed<StoreObserved>[];
   readonly standbyServices: readonly Observed<ServiceObserved>[];
   readonly homeServices: readonly Observed<ServiceObserved>[];
   /** The hourly samples of the services' counts, from the ledger. Absent if Muster did not read them. */
-  readonly samples?: Observed<readonly ServiceLoad[]> | undefined;
+  readonly loadSamples?: Observed<readonly ServiceLoad[]> | undefined;
   /** Home's largest database instance, from the ledger or an earlier plan. */
   readonly homeInstance?: InstanceSize | undefined;
   /** The counts of the draft, for a later check or round. So scaling never changes the hash of a plan. */
-  readonly keptLoad?: PlannedLoad;
+  readonly draftLoad?: PlannedLoad;
   /** The scheduled actions of the standby's services. Absent if Muster did not read them. */
   readonly standbySchedules?: Observed<readonly ScheduledObserved[]>;
   readonly traffic: Observed<TrafficObserved>;
@@ -56,11 +56,11 @@ export interface Topology {
    * Where Muster's newest finished move holds users, from the ledger. `hasRecordsLeft`: the reconciler still moves
    * record sets. Absent if there is no such move, or if the plan does not need it.
    */
-  readonly moved?: { readonly to: string; readonly hasRecordsLeft: boolean } | undefined;
+  readonly lastMove?: { readonly to: string; readonly hasRecordsLeft: boolean } | undefined;
   /** Whether `verify` has written since a detach, from the ledger. Absent if the plan does not need it. */
   readonly isEndpointVerified?: boolean;
   /** Where the intent in force has the users. Absent if there is none, or if the plan does not need it. */
-  readonly intended?: string | undefined;
+  readonly intendedRegion?: string | undefined;
   /** Whether the flag holds users in the standby. Absent if another fact shows that (`isHeldBySwitch`, promoted.ts). */
   readonly flag?: Observed<boolean> | undefined;
 }

@@ -2,7 +2,13 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import type { Probe } from './home.ts';
-import { getRegion, getUserAccess, type Placement, type Timed, type UserAccess } from './placement.ts';
+import {
+  getRegionPlacement,
+  getUserAccess,
+  type Placement,
+  type TimedObservation,
+  type UserAccess,
+} from './placement.ts';
 
 /** What a placement means for users. An operation keeps this, and every sentence about users is made from it. */
 export interface UsersObserved {
@@ -33,7 +39,7 @@ export const isOutage = ({ canWrite }: Pick<UsersObserved, 'canWrite'>): boolean
 
 /** Returns a region's part of a placement as the probes by which a plan judges home (home.ts). */
 export function listProbes(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
-  const { frontDoor, cluster, services } = getRegion(placement, region);
+  const { frontDoor, cluster, services } = getRegionPlacement(placement, region);
   const side = region === app.home ? 'home' : 'standby';
   const database = getDatabaseRules(app).parts.flatMap((part): readonly Probe[] => {
     if (part.side !== side || cluster?.known !== true) return [];
@@ -61,7 +67,7 @@ export const toFrontDoorProbe = (what: string, answer: Placement['users']): Prob
     : { result: 'untold', detail: answer.why }),
 });
 
-function toApiProbe(what: string, field: Timed<unknown>): Probe {
+function toApiProbe(what: string, field: TimedObservation<unknown>): Probe {
   if (field.known) return { part: 'controlPlane', what, result: 'ok', detail: 'answers' };
   const result = field.code === 'silent' || field.code === 'throttled' ? field.code : 'failing';
   return { part: 'controlPlane', what, result, detail: field.why };

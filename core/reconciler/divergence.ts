@@ -6,7 +6,7 @@ import type { EventData } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RecordedPlacement } from '../engine/placement-history.ts';
 import { isWorker } from '../plan/capacity-calls.ts';
-import { getRegion, listUserRegions, type Placement } from '../plan/placement.ts';
+import { getRegionPlacement, listUserRegions, type Placement } from '../plan/placement.ts';
 import { formatCommand } from '../plan/requests.ts';
 import {
   findExternalMove,
@@ -23,7 +23,7 @@ type BlockedIntent = EventData['intent-blocked'];
 
 /** Returns those of the workers that are switched on in a region. Tasks that were told to stop do not count. */
 function listActiveWorkers(placement: Placement, region: string, { services, workers }: Workers): Workers {
-  const regionPlacement = getRegion(placement, region);
+  const regionPlacement = getRegionPlacement(placement, region);
   return {
     services: services.filter((service) => {
       const observed = regionPlacement.services[service.name];
@@ -118,7 +118,7 @@ export function describeExternalMove(
     countWorkers(activeWorkers) <= (stoppedWorkers === undefined ? 0 : countWorkers(stoppedWorkers))
       ? 'are stopped'
       : 'still run';
-  const wereStopped = holder.home.fenceActed.some(({ change, runsTwice }) => runsTwice && change.region === region);
+  const wereStopped = holder.home.fenceActs.some(({ change, runsTwice }) => runsTwice && change.region === region);
   const hasWorkers = wereStopped || countWorkers(activeWorkers) > 0;
   const workers = hasWorkers && (writer ?? move.to) === move.to ? ` Its workers in ${region} ${state}.` : '';
   const command = formatMoveCommand(writer ?? move.to, name, app);

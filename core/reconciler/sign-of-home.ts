@@ -1,6 +1,6 @@
 import { hasReachedGoal } from '../engine/goal-state.ts';
 import type { Operation } from '../engine/operation.ts';
-import { getRegion, isRegionLost, listUserRegions, type Placement } from '../plan/placement.ts';
+import { getRegionPlacement, isRegionLost, listUserRegions, type Placement } from '../plan/placement.ts';
 import { getWriterRegion } from '../steps/guard.ts';
 
 /**
@@ -24,7 +24,7 @@ export function findSignOfHome(
   if (writer === from) return `the writer is in ${from}`;
   if (isWriterDisputed) return `${from} names itself as the writer`;
   // A standby that wakes up may still name itself, so a home that serves must agree.
-  const { cluster, frontDoor } = getRegion(placement, from);
+  const { cluster, frontDoor } = getRegionPlacement(placement, from);
   const mayDisagree = cluster?.known !== true && (!frontDoor.known || frontDoor.value.result === 'ok');
   return writer === null || mayDisagree ? undefined : null;
 }

@@ -67,7 +67,7 @@ function getRestartCapacity(
   observed: ServiceObserved,
 ): Capacity | undefined {
   const change = (['fence', 'stop-writes'] as const)
-    .flatMap((step) => steps.get(step)?.acted ?? [])
+    .flatMap((step) => steps.get(step)?.acts ?? [])
     .find((entry) => entry.change !== undefined && isSameResource(entry.change.resource, service))?.change;
   if (change === undefined || isWorker(service) || observed.desired > 0) return undefined;
   const { min, max, suspended = [] } = getPreviousCapacity(change);

@@ -18,11 +18,11 @@ export type ArgumentParser<Args extends object> = (input: CommandInput) => Resul
 const accept = <Args extends object>(value: Args) => ({ ok: true, value }) as const;
 const reject = (failure: Refusal) => ({ ok: false, failure }) as const;
 
-export const parseOptionalCommand: ArgumentParser<{ readonly about: string | undefined }> = ({
+export const parseOptionalCommand: ArgumentParser<{ readonly topic: string | undefined }> = ({
   command,
-  words: [about, extra],
+  words: [topic, extra],
 }) =>
-  extra === undefined ? accept({ about: about && normalizeName(about) }) : reject(refuseExtraArgument(command, extra));
+  extra === undefined ? accept({ topic: topic && normalizeName(topic) }) : reject(refuseExtraArgument(command, extra));
 
 export const parseOptionalApplication: ArgumentParser<{ readonly application: string | undefined }> = (input) => {
   const [application, extra] = input.words;
@@ -143,25 +143,26 @@ export const matchDrillMode = (word: string): (typeof DRILL_MODES)[number] | und
   DRILL_MODES.find((mode) => mode === normalizeName(word));
 
 /**
- * `whose` is a person's name as the caller typed it, or '' if there is none. With one application, every word belongs
+ * `personName` is a person's name as the caller typed it, or '' if there is none. With one application, every word belongs
  * to the name.
  */
-export const parseApplicationAndPerson: ArgumentParser<{ readonly application: string; readonly whose: string }> = (
-  input,
-) => {
+export const parseApplicationAndPerson: ArgumentParser<{
+  readonly application: string;
+  readonly personName: string;
+}> = (input) => {
   const [first = '', ...rest] = input.words;
   const [soleApplication, ...others] = input.applications;
   if (soleApplication !== undefined && others.length === 0 && matchName(first, [soleApplication]) === undefined)
-    return accept({ application: soleApplication, whose: input.words.join(' ') });
+    return accept({ application: soleApplication, personName: input.words.join(' ') });
   const result = parseApplicationAndReason(input);
-  return result.ok ? accept({ application: result.value.application, whose: rest.join(' ') }) : result;
+  return result.ok ? accept({ application: result.value.application, personName: rest.join(' ') }) : result;
 };
 
 export const parseApplicationAndEntry: ArgumentParser<{ readonly application: string; readonly entry: string }> = (
   input,
 ) => {
   const result = parseApplicationAndPerson(input);
-  return result.ok ? accept({ application: result.value.application, entry: result.value.whose }) : result;
+  return result.ok ? accept({ application: result.value.application, entry: result.value.personName }) : result;
 };
 
 export interface RunningTarget {

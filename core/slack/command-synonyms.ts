@@ -24,15 +24,15 @@ const toLetters = (text: string): string => normalizeName(text).replaceAll('-', 
 export function suggestCommands(
   commands: readonly string[],
   [name = '', next]: readonly string[],
-): { readonly typed: string; readonly meant: readonly string[] } {
+): { readonly typed: string; readonly suggestions: readonly string[] } {
   const commandsBySpelling = new Map<string, readonly string[]>([
     ...commands.map((command) => [toLetters(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
   ]);
   const twoWordMatch = next === undefined ? undefined : commandsBySpelling.get(toLetters(`${name}${next}`));
-  if (twoWordMatch !== undefined) return { typed: `${name} ${next}`, meant: twoWordMatch };
+  if (twoWordMatch !== undefined) return { typed: `${name} ${next}`, suggestions: twoWordMatch };
   return {
     typed: name,
-    meant: commandsBySpelling.get(findNearest(toLetters(name), [...commandsBySpelling.keys()]) ?? '') ?? [],
+    suggestions: commandsBySpelling.get(findNearest(toLetters(name), [...commandsBySpelling.keys()]) ?? '') ?? [],
   };
 }

@@ -35,22 +35,22 @@ const HELP_GROUPS = { outage: 'In an outage', quiet: 'On a quiet day' } as const
  */
 export interface CommandSpec<Name extends string = string, Args extends object = object> {
   readonly name: Name;
-  readonly form: string;
+  readonly usage: string;
   /** The command's effect, for the help. Without a capital and a full stop. */
-  readonly says: string;
+  readonly description: string;
   readonly role: Role;
   /**
    * The help explains this command in a sentence, because people need it most in an outage or on a quiet day. It only
    * names the others.
    */
-  readonly menu?: { readonly when: keyof typeof HELP_GROUPS; readonly says: string };
+  readonly menu?: { readonly when: keyof typeof HELP_GROUPS; readonly description: string };
   /**
    * The kind of operation whose plan the command shows in a dialog. Both have the same name. The command asks for a
    * change, so Slack must confirm the account as well.
    */
   readonly dialog?: OperationKind;
   /** It changes something without a dialog, so Slack must confirm the account as well. */
-  readonly changes?: true;
+  readonly changesState?: true;
   /**
    * The vote that it gives. `approve` judges it and checks the role, since refused votes are written down too. What counts
    * from a confirmation alone (`isConfirmedChoice`) opens that.
@@ -74,35 +74,37 @@ function defineCommand<const Name extends string, Args extends object>(spec: Com
 export const COMMANDS = [
   defineCommand({
     name: 'status',
-    form: '/dr status [application or page] [details]',
-    says: 'shows where an application runs and whether it can move; `details` shows all facts; without a name it lists all applications',
+    usage: '/dr status [application or page] [details]',
+    description:
+      'shows where an application runs and whether it can move; `details` shows all facts; without a name it lists all applications',
     // Guests and strangers can type commands too, and where things run is not for them.
-    menu: { when: 'outage', says: 'Who serves users, and can it move?' },
+    menu: { when: 'outage', description: 'Who serves users, and can it move?' },
     role: 'listed',
     takesGroup: true,
     parse: parseApplicationOrPage,
   }),
   defineCommand({
     name: 'plan',
-    form: '/dr plan [application]',
-    says: 'shows the plan of a promote or a failback with every AWS call; starts nothing',
+    usage: '/dr plan [application]',
+    description: 'shows the plan of a promote or a failback with every AWS call; starts nothing',
     role: 'listed',
     takesGroup: true,
     parse: parseOneApplication,
   }),
   defineCommand({
     name: 'readiness',
-    form: '/dr readiness [application]',
-    says: 'lists what would stop a promote, worst first, and the command that fixes it',
-    menu: { when: 'quiet', says: 'What would stop a promote, and how to fix it.' },
+    usage: '/dr readiness [application]',
+    description: 'lists what would stop a promote, worst first, and the command that fixes it',
+    menu: { when: 'quiet', description: 'What would stop a promote, and how to fix it.' },
     role: 'listed',
     parse: parseOptionalApplication,
   }),
   defineCommand({
     name: 'promote',
-    form: '/dr promote [application] [reason]',
-    says: 'moves an application, or a group of them, to its standby region; shows the plan and asks for approval first',
-    menu: { when: 'outage', says: 'Move to the standby region. People approve first.' },
+    usage: '/dr promote [application] [reason]',
+    description:
+      'moves an application, or a group of them, to its standby region; shows the plan and asks for approval first',
+    menu: { when: 'outage', description: 'Move to the standby region. People approve first.' },
     role: 'listed',
     dialog: 'promote',
     takesGroup: true,
@@ -110,144 +112,149 @@ export const COMMANDS = [
   }),
   defineCommand({
     name: 'failback',
-    form: '/dr failback [application] [reason]',
-    says: 'moves an application back to its home region; asks for approval first, and again before users notice',
-    menu: { when: 'outage', says: 'Move home again.' },
+    usage: '/dr failback [application] [reason]',
+    description: 'moves an application back to its home region; asks for approval first, and again before users notice',
+    menu: { when: 'outage', description: 'Move home again.' },
     role: 'listed',
     dialog: 'failback',
     parse: parseApplicationAndReason,
   }),
   defineCommand({
     name: 'approve',
-    form: '/dr approve [application or operation]',
-    says: 'approves the open request; shows the decision first',
+    usage: '/dr approve [application or operation]',
+    description: 'approves the open request; shows the decision first',
     role: 'approver',
     vote: 'approve',
     parse: parseRunningTarget,
   }),
   defineCommand({
     name: 'approve-alone',
-    form: '/dr approve-alone [application or operation]',
-    says: 'approves a promote alone, if muster.yaml allows it and no one else has answered for long enough; pages all approvers',
+    usage: '/dr approve-alone [application or operation]',
+    description:
+      'approves a promote alone, if muster.yaml allows it and no one else has answered for long enough; pages all approvers',
     role: 'approver',
     vote: 'approve-alone',
     parse: parseRunningTarget,
   }),
   defineCommand({
     name: 'decline',
-    form: '/dr decline [application or operation] [reason]',
-    says: 'declines the open request',
+    usage: '/dr decline [application or operation] [reason]',
+    description: 'declines the open request',
     role: 'approver',
     vote: 'decline',
     parse: parseRunningTarget,
   }),
   defineCommand({
     name: 'retry',
-    form: '/dr retry [application or operation] [step]',
-    says: 'tries a paused step again; shows the reason for the pause first',
+    usage: '/dr retry [application or operation] [step]',
+    description: 'tries a paused step again; shows the reason for the pause first',
     role: 'approver',
     vote: 'retry',
     parse: parseRunningTarget,
   }),
   defineCommand({
     name: 'skip',
-    form: '/dr skip [application or operation] [step]',
-    says: 'continues without a paused step; shows the reason for the pause first',
+    usage: '/dr skip [application or operation] [step]',
+    description: 'continues without a paused step; shows the reason for the pause first',
     role: 'approver',
     vote: 'skip',
     parse: parseRunningTarget,
   }),
   defineCommand({
     name: 'watch',
-    form: '/dr watch [application or operation]',
-    says: 'shows the progress of an operation and everything that happened in it',
+    usage: '/dr watch [application or operation]',
+    description: 'shows the progress of an operation and everything that happened in it',
     role: 'listed',
     takesGroup: true,
     parse: parseWatchArguments,
   }),
   defineCommand({
     name: 'abort',
-    form: '/dr abort [application or operation] [reason]',
-    says: 'stops an operation, or those of a group, before its point of no return; the requester and every approver can do this',
-    menu: { when: 'outage', says: 'Stop a move before the point of no return.' },
+    usage: '/dr abort [application or operation] [reason]',
+    description:
+      'stops an operation, or those of a group, before its point of no return; the requester and every approver can do this',
+    menu: { when: 'outage', description: 'Stop a move before the point of no return.' },
     role: 'approver',
     vote: 'abort',
     parse: parseRunningTarget,
   }),
   defineCommand({
     name: 'unfence',
-    form: '/dr unfence [application] [reason]',
-    says: 'ends the fence of the home region and restores what Muster stopped there; shows the risk, and asks for approval if another region may write',
+    usage: '/dr unfence [application] [reason]',
+    description:
+      'ends the fence of the home region and restores what Muster stopped there; shows the risk, and asks for approval if another region may write',
     role: 'approver',
     dialog: 'unfence',
     parse: parseApplicationAndReason,
   }),
   defineCommand({
     name: 'drill',
-    form: '/dr drill [application] [rehearsal|live] [reason]',
-    says: 'tests the standby without moving users; `live` moves them for practice, and then home again',
-    menu: { when: 'quiet', says: 'Test the standby. Users are not moved.' },
+    usage: '/dr drill [application] [rehearsal|live] [reason]',
+    description: 'tests the standby without moving users; `live` moves them for practice, and then home again',
+    menu: { when: 'quiet', description: 'Test the standby. Users are not moved.' },
     role: 'listed',
     dialog: 'drill',
     parse: parseDrillArguments,
   }),
   defineCommand({
     name: 'report',
-    form: '/dr report [operation or application]',
-    says: 'sums up the report of an operation: people, downtime and lost writes; links to the full report',
+    usage: '/dr report [operation or application]',
+    description: 'sums up the report of an operation: people, downtime and lost writes; links to the full report',
     role: 'listed',
     parse: parseOperationSelector,
   }),
   defineCommand({
     name: 'history',
-    form: '/dr history [application] [page]',
-    says: 'lists past operations, newest first, with their result, people and duration',
+    usage: '/dr history [application] [page]',
+    description: 'lists past operations, newest first, with their result, people and duration',
     role: 'listed',
     parse: parseApplicationAndPage,
   }),
   defineCommand({
     name: 'cost',
-    form: '/dr cost [application]',
-    says: 'estimates the cost of an outage and whether to promote now or wait; on quiet days, the value of the standby',
+    usage: '/dr cost [application]',
+    description:
+      'estimates the cost of an outage and whether to promote now or wait; on quiet days, the value of the standby',
     role: 'listed',
     parse: parseOptionalApplication,
   }),
   defineCommand({
     name: 'lock',
-    form: '/dr lock [application] <reason>',
-    says: 'announces a deploy freeze or maintenance; pipelines wait, and a person who starts a move must give a reason',
-    menu: { when: 'quiet', says: 'Announce a deploy freeze or maintenance.' },
+    usage: '/dr lock [application] <reason>',
+    description:
+      'announces a deploy freeze or maintenance; pipelines wait, and a person who starts a move must give a reason',
+    menu: { when: 'quiet', description: 'Announce a deploy freeze or maintenance.' },
     role: 'listed',
-    changes: true,
+    changesState: true,
     parse: parseApplicationAndReason,
   }),
   defineCommand({
     name: 'unlock',
-    form: '/dr unlock [application] [whose]',
-    says: 'removes your lock, or the lock of the person you name',
+    usage: '/dr unlock [application] [whose]',
+    description: 'removes your lock, or the lock of the person you name',
     role: 'listed',
-    changes: true,
+    changesState: true,
     parse: parseApplicationAndPerson,
   }),
   defineCommand({
     name: 'dismiss',
-    form: '/dr dismiss [application] <entry>',
-    says: 'takes an entry off the list of what is left to do after a move; `/dr status` names the entries',
+    usage: '/dr dismiss [application] <entry>',
+    description: 'takes an entry off the list of what is left to do after a move; `/dr status` names the entries',
     role: 'approver',
-    changes: true,
+    changesState: true,
     parse: parseApplicationAndEntry,
   }),
   defineCommand({
     name: 'may-deploy',
-    form: '/dr may-deploy [application]',
-    says: 'tells a pipeline whether it may deploy now; not during an operation, a fence or a lock',
+    usage: '/dr may-deploy [application]',
+    description: 'tells a pipeline whether it may deploy now; not during an operation, a fence or a lock',
     role: 'listed',
     parse: parseOptionalApplication,
   }),
   defineCommand({
     name: 'help',
-    form: '/dr help [command]',
-    says: 'lists the commands, or explains one',
+    usage: '/dr help [command]',
+    description: 'lists the commands, or explains one',
     role: 'anyone',
     parse: parseOptionalCommand,
   }),
@@ -322,16 +329,16 @@ function checkFreeText(input: CommandInput, spec: CommandSpec, command: Command)
 const COMMAND_NAMES = COMMANDS.map(({ name }) => name);
 
 function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
-  const { typed, meant } = suggestCommands(COMMAND_NAMES, [name, ...words]);
-  const choices = meant.map((suggestion) => {
+  const { typed, suggestions } = suggestCommands(COMMAND_NAMES, [name, ...words]);
+  const choices = suggestions.map((suggestion) => {
     const spec: CommandSpec | undefined = findCommand(suggestion);
-    return meant.length > 1
-      ? `\`/dr ${suggestion}\` (${spec?.menu?.says.replace(/\.$/, '').toLowerCase()})`
+    return suggestions.length > 1
+      ? `\`/dr ${suggestion}\` (${spec?.menu?.description.replace(/\.$/, '').toLowerCase()})`
       : `\`/dr ${suggestion}\``;
   });
   return refuse('unknown-command', {
     word: sanitizeWord(typed),
-    nearest: meant.length === 0 ? '' : ` Did you mean ${choices.join(' or ')}?`,
+    nearest: suggestions.length === 0 ? '' : ` Did you mean ${choices.join(' or ')}?`,
   });
 }
 
@@ -341,16 +348,20 @@ function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
  */
 export function formatHelp(about: string | undefined, application = 'shop'): string {
   const suggestedCommands =
-    about === undefined ? [] : suggestCommands(COMMAND_NAMES, [about]).meant.flatMap((name) => findCommand(name) ?? []);
+    about === undefined
+      ? []
+      : suggestCommands(COMMAND_NAMES, [about]).suggestions.flatMap((name) => findCommand(name) ?? []);
   if (suggestedCommands.length > 0)
-    return suggestedCommands.map(({ form, says }) => `\`${form}\`: ${says}.`).join('\n');
+    return suggestedCommands.map(({ usage, description }) => `\`${usage}\`: ${description}.`).join('\n');
   const rows: readonly CommandSpec[] = COMMANDS;
   const groups = Object.entries(HELP_GROUPS).flatMap(([group, title]) => [
     `*${title}*`,
-    ...rows.flatMap(({ name, form, menu }) => {
-      const requiredArgument = /<.*>/.exec(form)?.[0];
+    ...rows.flatMap(({ name, usage, menu }) => {
+      const requiredArgument = /<.*>/.exec(usage)?.[0];
       return menu?.when === group
-        ? [`\`/dr ${name} ${application}${requiredArgument === undefined ? '' : ` ${requiredArgument}`}\` ${menu.says}`]
+        ? [
+            `\`/dr ${name} ${application}${requiredArgument === undefined ? '' : ` ${requiredArgument}`}\` ${menu.description}`,
+          ]
         : [];
     }),
   ]);

@@ -4,8 +4,8 @@ import { CONFIRM_MODAL } from './inbound.ts';
 
 /** The only requests that the self-test's key may sign. */
 export type SelfTestRequest =
-  | { readonly ask: 'start'; readonly triggerId: string }
-  | { readonly ask: 'approve'; readonly operation: string };
+  | { readonly kind: 'start'; readonly triggerId: string }
+  | { readonly kind: 'approve'; readonly operation: string };
 
 /** `typed` are the words after the command. `submitted` is a dialog, with the content of its ids. */
 export function parseSelfTestRequest(
@@ -16,8 +16,8 @@ export function parseSelfTestRequest(
 ): SelfTestRequest | undefined {
   if (user !== SELF_TEST_USER) return undefined;
   if ('typed' in request)
-    return request.typed === SELF_TEST ? { ask: 'start', triggerId: request.triggerId } : undefined;
+    return request.typed === SELF_TEST ? { kind: 'start', triggerId: request.triggerId } : undefined;
   const { submitted, choice, operation } = request;
   const isApproval = submitted === CONFIRM_MODAL && choice === 'approve';
-  return isApproval && parseOperationKind(operation) === SELF_TEST ? { ask: 'approve', operation } : undefined;
+  return isApproval && parseOperationKind(operation) === SELF_TEST ? { kind: 'approve', operation } : undefined;
 }

@@ -8,7 +8,7 @@ import type { Operation } from '../engine/operation.ts';
 import { secondsSince } from '../engine/waiting.ts';
 import {
   canWrite,
-  getRegion,
+  getRegionPlacement,
   getUserAccess,
   isRegionLost,
   listUserRegions,
@@ -27,7 +27,7 @@ export type GuardedChange = { readonly region: string } & (
   /** Closes listeners and stops everything. */
   | { readonly kind: 'fence'; readonly holder: Operation }
   | { readonly kind: 'route-users' }
-  | { readonly kind: 'start-worker'; readonly of: 'services' | 'workers'; readonly name: string }
+  | { readonly kind: 'start-worker'; readonly target: 'services' | 'workers'; readonly name: string }
   | { readonly kind: 'stop-worker' }
 );
 
@@ -122,11 +122,11 @@ function checkRoute(region: string, placement: Placement): GuardRefusal | undefi
 }
 
 function checkStoppedInOtherRegion(
-  { region, of, name }: Extract<GuardedChange, { kind: 'start-worker' }>,
+  { region, target, name }: Extract<GuardedChange, { kind: 'start-worker' }>,
   { app, holder, placement }: GuardFacts,
 ): GuardRefusal | undefined {
   const otherRegion = region === app.home ? app.standby : app.home;
-  const observed = getRegion(placement, otherRegion)[of][name];
+  const observed = getRegionPlacement(placement, otherRegion)[target][name];
   if (observed?.known === true) {
     const { value } = observed;
     const isOff = 'isEnabled' in value ? !value.isEnabled : value.desired === 0 && value.running === 0;
@@ -171,7 +171,7 @@ function checkFenceWithoutDatabase(
   if (holder.ended === undefined && !hasReachedGoal(holder, 'switch-traffic')) return undefined;
   const refusal = canRouteAutomatically(holder, app, placement) ? undefined : checkUnused(region, placement);
   const last = getLatestFenceVerdict(holder);
-  if (refusal !== undefined || last?.later !== true) return refusal;
+  if (refusal !== undefined || last?.isFromReconciler !== true) return refusal;
   // The reconciler records this refusal as its verdict, which starts the time.
   const isWaiting =
     last.atWork?.includes('moved') === true && secondsSince(last.at, Date.parse(placement.at)) < PARTIAL_MOVE_GRACE_S;

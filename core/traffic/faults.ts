@@ -2,10 +2,10 @@ import { listAddressTypes, listRecordNames } from '../aws/alias.ts';
 import { listSetsOf, type RecordSetSummary } from '../aws/record-sets.ts';
 import type { TrafficConfig } from '../base/config/schema.ts';
 
-/** `stops` means that the switch would not move users to the standby. */
+/** `isBlocking` means that the switch would not move users to the standby. */
 export interface RecordSetProblem {
-  readonly says: string;
-  readonly stops?: true;
+  readonly description: string;
+  readonly isBlocking?: true;
 }
 
 export function findMissingNames(traffic: TrafficConfig, sets: readonly RecordSetSummary[]): string | undefined {
@@ -23,8 +23,10 @@ export function findRecordSetBlocker<Traffic extends TrafficConfig>(
   const problems = listRecordNames(traffic).flatMap((name) =>
     listAddressTypes(traffic).flatMap((type) => {
       const setsOfType = listSetsOf(name, sets).filter((set) => set.type === type);
-      const blocking = listProblems(traffic, setsOfType).filter(({ stops }) => stops === true);
-      return blocking.length === 0 ? [] : [`${name} (${type}): ${blocking.map(({ says }) => says).join('; ')}`];
+      const blocking = listProblems(traffic, setsOfType).filter(({ isBlocking }) => isBlocking === true);
+      return blocking.length === 0
+        ? []
+        : [`${name} (${type}): ${blocking.map(({ description }) => description).join('; ')}`];
     }),
   );
   return findMissingNames(traffic, sets) ?? (problems.length === 0 ? undefined : problems.join('; '));

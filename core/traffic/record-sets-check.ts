@@ -33,7 +33,7 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
     listNameProblems(name, listSetsOf(name, sets), traffic, hooks),
   );
   if (problems.length === 0 && blocker !== undefined) return [fail('not-movable', blocker, listCommand)];
-  const foreignSetOutcomes = rules.listElsewhere(sets).map((set) => {
+  const foreignSetOutcomes = rules.listForeignSets(sets).map((set) => {
     const id = `elsewhere ${set.name} ${set.type} ${set.target}`;
     return shouldMoveSet(set, traffic)
       ? fail(
@@ -67,7 +67,7 @@ function listNameProblems(
     const setsOfType = sets.filter((set) => set.type === type);
     if (setsOfType.length === 0 && !listAddressTypes(traffic).includes(type)) return [];
     if (setsOfType.length === 0 && !isCname) return [`${name} has no ${type} record in ${traffic.hostedZoneId}`];
-    const problems = (listFaults?.(setsOfType) ?? []).map(({ says }) => says);
+    const problems = (listFaults?.(setsOfType) ?? []).map(({ description }) => description);
     return problems.length === 0 ? [] : [`${name} (${type}): ${problems.join('; ')}`];
   });
 }

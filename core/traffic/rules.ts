@@ -59,8 +59,8 @@ interface TrafficKey {
 
 /** The rules of one application's strategy. All are pure. */
 export interface TrafficRules {
-  /** What a move writes to beside the names, and no second application may name. One resource has one `thing`. */
-  readonly resources: readonly (TrafficKey & { readonly thing: string })[];
+  /** What a move writes to beside the names, and no second application may name. One resource has one `label`. */
+  readonly resources: readonly (TrafficKey & { readonly label: string })[];
   /** What belongs to one account beside the hosted zone. Applications of that account may share it. */
   readonly accountResources: readonly TrafficKey[];
   /** Their paths begin below `traffic`. */
@@ -72,13 +72,13 @@ export interface TrafficRules {
   /** What the plan of a failback stores and says beyond that of any strategy. */
   readonly failback: { readonly fields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
   /** Returns whether the switch still leads home. Null if the record sets do not show that. */
-  readonly leadsHome: ((sets: readonly RecordSetSummary[]) => boolean) | null;
+  readonly routesHome: ((sets: readonly RecordSetSummary[]) => boolean) | null;
   /** Returns the configuration with its sides exchanged. */
   reverse(): TrafficConfig;
   /** Returns why users of these record sets would not follow a move, or undefined if they would. */
   findFault(sets: readonly RecordSetSummary[]): string | undefined;
   /** Returns the sets that lead to no load balancer of muster.yaml, although they are no fault. */
-  listElsewhere(sets: readonly RecordSetSummary[]): readonly RecordSetSummary[];
+  listForeignSets(sets: readonly RecordSetSummary[]): readonly RecordSetSummary[];
   /** Returns what the plan of a promote tells approvers. */
   listNotices(from: string, to: string, facts: TrafficFacts): TrafficNotices;
 }
@@ -88,7 +88,7 @@ export interface TrafficRunbook {
   /** Lines for bash, with the real names. */
   readonly commands: readonly string[];
   /** What people do if users do not arrive. */
-  readonly otherwise: string;
+  readonly troubleshooting: string;
   /**
    * Defines `check_traffic`, `route_to_standby` and `route_home`, and for a lost standby `is_routed_home` and
    * `force_route_home`. It takes values of muster.yaml only from the next two.

@@ -23,9 +23,9 @@ type AlarmKind = keyof typeof RUNBOOK_HEADINGS;
 export interface AlarmSpec {
   readonly kind: AlarmKind;
   /** Distinguishes alarms of one kind, such as the function's name. */
-  readonly of?: string;
+  readonly subject?: string;
   /** The event that raises the alarm, in one sentence. */
-  readonly says: string;
+  readonly description: string;
   readonly metric: IMetric;
   readonly threshold: number;
   /** How many periods in a row; 1 when left out. */
@@ -34,7 +34,7 @@ export interface AlarmSpec {
   /** No data means that something is wrong. */
   readonly isMissingDataBreaching?: boolean;
   /** People must act at once, so `paging.topicArn` gets it too. */
-  readonly pages?: boolean;
+  readonly shouldPage?: boolean;
 }
 
 /** Alarms that notify the topic, each with its section of the runbook in its description. */
@@ -52,10 +52,10 @@ export class Alarms extends Construct {
   }
 
   add(spec: AlarmSpec): void {
-    const name = [this.#deployment.prefix, spec.kind, ...(spec.of === undefined ? [] : [spec.of])].join('-');
+    const name = [this.#deployment.prefix, spec.kind, ...(spec.subject === undefined ? [] : [spec.subject])].join('-');
     const alarm = new Alarm(this, name, {
       alarmName: name,
-      alarmDescription: `${spec.says} ${this.#runbook}#${toHeadingAnchor(RUNBOOK_HEADINGS[spec.kind])}`,
+      alarmDescription: `${spec.description} ${this.#runbook}#${toHeadingAnchor(RUNBOOK_HEADINGS[spec.kind])}`,
       metric: spec.metric,
       threshold: spec.threshold,
       evaluationPeriods: spec.periods ?? 1,
@@ -63,7 +63,7 @@ export class Alarms extends Construct {
       treatMissingData:
         spec.isMissingDataBreaching === true ? TreatMissingData.BREACHING : TreatMissingData.NOT_BREACHING,
     });
-    for (const topic of [this.#topic, ...(spec.pages === true ? this.#pager(name) : [])]) {
+    for (const topic of [this.#topic, ...(spec.shouldPage === true ? this.#pager(name) : [])]) {
       alarm.addAlarmAction(new SnsAction(topic));
       alarm.addOkAction(new SnsAction(topic));
     }

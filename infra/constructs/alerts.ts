@@ -37,13 +37,13 @@ export function addAlarmRule(scope: Construct, { config }: DeploymentTarget, wat
 
 interface WebhookProps {
   readonly deployment: DeploymentTarget;
-  readonly own: OwnArns;
+  readonly ownArns: OwnArns;
   readonly environment: Readonly<Record<string, string>>;
   readonly alarms: Alarms;
 }
 
 /** Creates the webhook for incident tools: a function, its public URL, and the secrets that the tools sign with. */
-export function addWebhook(scope: Construct, { deployment, own, environment, alarms }: WebhookProps): void {
+export function addWebhook(scope: Construct, { deployment, ownArns, environment, alarms }: WebhookProps): void {
   const name = webhookSecretName(deployment.prefix);
   const secret = new CfnSecret(scope, 'SecretWebhooks', {
     name,
@@ -54,13 +54,13 @@ export function addWebhook(scope: Construct, { deployment, own, environment, ala
   const { lambda } = new MusterFunction(scope, 'Webhook', {
     deployment,
     spec: WEBHOOK,
-    grants: getFunctionGrants(WEBHOOK, deployment, { ...own, webhookSecretArn: secret.ref }),
+    grants: getFunctionGrants(WEBHOOK, deployment, { ...ownArns, webhookSecretArn: secret.ref }),
     environment,
   });
   alarms.add({
     kind: 'errors',
-    of: WEBHOOK.name,
-    says: `${WEBHOOK.name} failed.`,
+    subject: WEBHOOK.name,
+    description: `${WEBHOOK.name} failed.`,
     metric: lambdaMetric(deployment, WEBHOOK.name, 'Errors'),
     threshold: 1,
   });

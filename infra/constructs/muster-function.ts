@@ -25,9 +25,9 @@ export interface MusterFunctionProps {
   readonly roleName?: string;
   readonly environment: Readonly<Record<string, string>>;
   /** The destination of asynchronous events that Lambda gave up on. Missing if the function gets none. */
-  readonly givenUpTo?: string;
+  readonly failureDestination?: string;
   /** Called so often that Lambda's own lines about each call would cost more than the calls. */
-  readonly quiet?: boolean;
+  readonly hasQuietLogs?: boolean;
 }
 
 /** A line of core/operations/functions.ts as a Lambda function: its own role, its own log group, its bundle. */
@@ -57,18 +57,18 @@ export class MusterFunction extends Construct {
       memorySize: spec.memory_mb,
       logGroup,
       loggingFormat: LoggingFormat.JSON,
-      ...(props.quiet === true ? { systemLogLevelV2: SystemLogLevel.WARN } : {}),
+      ...(props.hasQuietLogs === true ? { systemLogLevelV2: SystemLogLevel.WARN } : {}),
       environment: { ...props.environment, ...spec.environment },
       ...(spec.reservedConcurrency === undefined ? {} : { reservedConcurrentExecutions: spec.reservedConcurrency }),
     });
-    if (props.givenUpTo === undefined) return;
+    if (props.failureDestination === undefined) return;
     // Without it Lambda tries twice more, for up to six hours (Lambda developer guide, "Asynchronous invocation").
     this.events = new CfnEventInvokeConfig(this, 'Events', {
       functionName: this.lambda.functionName,
       qualifier: '$LATEST',
       maximumRetryAttempts: spec.retries,
       maximumEventAgeInSeconds: spec.maximumAge_s,
-      destinationConfig: { onFailure: { destination: props.givenUpTo } },
+      destinationConfig: { onFailure: { destination: props.failureDestination } },
     });
   }
 }

@@ -59,7 +59,7 @@ export class StopSwitch extends Construct {
       deployment,
       spec,
       grants: getFlagEndpointGrants(deployment, spec.name, traffic.flag),
-      quiet: true,
+      hasQuietLogs: true,
       environment: { FLAG_BUCKET: traffic.flag.bucket, FLAG_KEY: traffic.flag.key },
     });
     lambda.node.addDependency(props.bucket);

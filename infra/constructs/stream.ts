@@ -8,7 +8,7 @@ import type { Construct } from 'constructs';
 export function addStreamMapping(
   scope: Construct,
   id: string,
-  props: { readonly lambda: LambdaFunction; readonly streamArn: string; readonly droppedTo: string },
+  props: { readonly lambda: LambdaFunction; readonly streamArn: string; readonly failureDestination: string },
 ): CfnEventSourceMapping {
   const mapping = new CfnEventSourceMapping(scope, id, {
     functionName: props.lambda.functionName,
@@ -18,7 +18,7 @@ export function addStreamMapping(
     // Slack may be down for a while; the newest state is drawn whenever it is back, older records are worth nothing.
     maximumRetryAttempts: 100,
     maximumRecordAgeInSeconds: 3600,
-    destinationConfig: { onFailure: { destination: props.droppedTo } },
+    destinationConfig: { onFailure: { destination: props.failureDestination } },
   });
   // Lambda tries the role's rights when the mapping is made.
   mapping.node.addDependency(props.lambda);

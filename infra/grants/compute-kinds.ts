@@ -36,7 +36,7 @@ export const allowReadScalingActivities = allowForAllKinds('readActivities');
 export const allowReadSchedules = allowForAllKinds('readSchedules');
 export const allowSetCapacity = allowForAllKinds('set');
 /** Sets capacity back without reading it first. */
-export const allowRestoreCapacity = allowForAllKinds('set', 'setUnread');
+export const allowRestoreCapacity = allowForAllKinds('set', 'setWithoutRead');
 export const allowSuspendScaling = allowForAllKinds('suspend');
 export const allowReplaceTasks = allowForAllKinds('restart');
 export const allowComputeChecks = allowForAllKinds('check');

@@ -15,7 +15,7 @@ export interface ComputeGrants {
   /** Min, max and desired. */
   readonly set: Allow;
   /** What AWS demands of a caller of `set` that has no `readCounts`. */
-  readonly setUnread: Allow | null;
+  readonly setWithoutRead: Allow | null;
   readonly suspend: Allow | null;
   readonly restart: Allow | null;
   /** What the kind's checks read beyond infra/grants/readiness.ts. */

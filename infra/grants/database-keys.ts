@@ -1,5 +1,5 @@
 import type { Side } from '../../core/base/side.ts';
-import type { Regions } from '../../core/data/database-rules.ts';
+import type { AppRegions } from '../../core/data/database-rules.ts';
 import { arn } from '../deployment-target.ts';
 import { type Grant, grantIfAny, unique } from './grant.ts';
 
@@ -7,7 +7,7 @@ import { type Grant, grantIfAny, unique } from './grant.ts';
  * RDS uses a customer key with the caller's rights, to create a cluster and to copy a snapshot (Aurora User Guide, "AWS
  * KMS key management").
  */
-export function allowDatabaseKeys(apps: readonly Regions[], sides: readonly Side[]): readonly Grant[] {
+export function allowDatabaseKeys(apps: readonly AppRegions[], sides: readonly Side[]): readonly Grant[] {
   const regions = unique(apps.flatMap((app) => sides.map((side) => app[side])));
   return grantIfAny({
     sid: 'UseKeys',

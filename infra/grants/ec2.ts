@@ -28,7 +28,7 @@ export const EC2_GRANTS: ComputeGrants = {
   readActivities: allowUnscoped('SeeGroupActivities', 'autoscaling:DescribeScalingActivities', listGroupArns),
   readSchedules: allowUnscoped('SeeGroupSchedules', 'autoscaling:DescribeScheduledActions', listGroupArns),
   set: allowOnGroups('SetGroups', ['autoscaling:UpdateAutoScalingGroup']),
-  setUnread: null,
+  setWithoutRead: null,
   suspend: allowOnGroups('SuspendGroups', ['autoscaling:SuspendProcesses', 'autoscaling:ResumeProcesses']),
   restart: null,
   check: (deployment, sides) => {

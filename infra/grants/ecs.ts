@@ -45,7 +45,7 @@ export const ECS_GRANTS: ComputeGrants = {
       pattern: 'a scalable target’s ARN holds an id that AWS makes up',
     }),
   ],
-  setUnread: (deployment, sides) =>
+  setWithoutRead: (deployment, sides) =>
     grantIfAny({
       sid: 'SetScalingNeeds',
       actions: listDependentActions('application-autoscaling:RegisterScalableTarget').filter(

@@ -14,13 +14,13 @@ const SILENT_MINUTES = 10;
 const MAX_ITERATOR_AGE_MS = 5 * 60_000;
 
 /** Creates the alarms that report a broken Muster before a team needs it. */
-export function addOperationalAlarms(alarms: Alarms, { deployment, dropped }: OperationalAlarmProps): void {
+export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQueue }: OperationalAlarmProps): void {
   // A step that fails is tried again by its state machine, which then asks people: it needs no alarm.
   for (const { name } of FUNCTIONS.filter((spec) => !spec.name.startsWith('step-'))) {
     alarms.add({
       kind: 'errors',
-      of: name,
-      says: `${name} failed.`,
+      subject: name,
+      description: `${name} failed.`,
       metric: lambdaMetric(deployment, name, 'Errors'),
       threshold: 1,
     });
@@ -32,49 +32,52 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, dropped }: Op
         : `more than the ${reservedConcurrency} requests that it may answer at once, as in a flood`;
     alarms.add({
       kind: 'throttles',
-      of: name,
-      says: `${name} was throttled: ${why}.`,
+      subject: name,
+      description: `${name} was throttled: ${why}.`,
       metric: lambdaMetric(deployment, name, 'Throttles'),
       threshold: 1,
     });
   }
   alarms.add({
     kind: 'dropped',
-    says: 'An event could not be processed and waits in the queue of dropped events.',
-    metric: dropped.metricApproximateNumberOfMessagesVisible({ period: Duration.minutes(5), statistic: 'Maximum' }),
+    description: 'An event could not be processed and waits in the queue of dropped events.',
+    metric: deadLetterQueue.metricApproximateNumberOfMessagesVisible({
+      period: Duration.minutes(5),
+      statistic: 'Maximum',
+    }),
     threshold: 1,
   });
   for (const name of STREAM_READERS) {
     alarms.add({
       kind: 'stream-age',
-      of: name,
-      says: `${name} is more than five minutes behind the ledger.`,
+      subject: name,
+      description: `${name} is more than five minutes behind the ledger.`,
       metric: lambdaMetric(deployment, name, 'IteratorAge'),
       threshold: MAX_ITERATOR_AGE_MS,
     });
   }
   alarms.add({
     kind: 'tampered',
-    says: 'An event of the ledger was changed, removed or cut off. Muster itself never does that.',
+    description: 'An event of the ledger was changed, removed or cut off. Muster itself never does that.',
     metric: ownMetric(deployment, 'LedgerChanged', Duration.minutes(1)),
     threshold: 1,
   });
   alarms.add({
     kind: 'machine',
-    says: 'An execution of a state machine failed, timed out or was aborted outside Muster.',
+    description: 'An execution of a state machine failed, timed out or was aborted outside Muster.',
     metric: ownMetric(deployment, 'ExecutionDied', Duration.minutes(5)),
     threshold: 1,
   });
   alarms.add({
     kind: 'stuck',
-    says: 'An operation is stuck: it waits for a decision, or a step takes far too long.',
+    description: 'An operation is stuck: it waits for a decision, or a step takes far too long.',
     metric: ownMetric(deployment, 'OperationStuck', Duration.minutes(5)),
     threshold: 1,
-    pages: true,
+    shouldPage: true,
   });
   alarms.add({
     kind: 'self-test',
-    says: `No self-test has passed for ${SELF_TEST_OVERDUE_HOURS} hours: Muster may be dead.`,
+    description: `No self-test has passed for ${SELF_TEST_OVERDUE_HOURS} hours: Muster may be dead.`,
     metric: ownMetric(deployment, 'SelfTestPassed', Duration.hours(1)),
     threshold: 1,
     periods: SELF_TEST_OVERDUE_HOURS,
@@ -83,7 +86,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, dropped }: Op
   });
   alarms.add({
     kind: 'reconciler',
-    says: `The reconciler has not run for ${SILENT_MINUTES} minutes.`,
+    description: `The reconciler has not run for ${SILENT_MINUTES} minutes.`,
     metric: lambdaMetric(deployment, 'reconciler', 'Invocations'),
     threshold: 1,
     periods: SILENT_MINUTES / 5,
@@ -94,7 +97,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, dropped }: Op
 
 interface OperationalAlarmProps {
   readonly deployment: DeploymentTarget;
-  readonly dropped: Queue;
+  readonly deadLetterQueue: Queue;
 }
 
 /** Returns a metric that the functions write to their logs (lambdas/base/metric.ts). */

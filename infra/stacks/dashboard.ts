@@ -21,14 +21,14 @@ interface DashboardProps {
   readonly deployment: DeploymentTarget;
   readonly alarms: readonly Alarm[];
   readonly machines: readonly MusterMachine[];
-  readonly dropped: Queue;
+  readonly deadLetterQueue: Queue;
   readonly runbook: string;
 }
 
 /** One page that says whether Muster is well and what it does now; what it did is in the ledger and in Slack. */
 export function addDashboard(
   scope: Construct,
-  { deployment, alarms, machines, dropped, runbook }: DashboardProps,
+  { deployment, alarms, machines, deadLetterQueue, runbook }: DashboardProps,
 ): void {
   const { prefix, region } = deployment;
   const executionMetrics = (metricName: string): IMetric[] =>
@@ -59,7 +59,7 @@ export function addDashboard(
           label: 'minutes in which people were waited for too long',
         }),
         ownMetric(deployment, 'ExecutionDied', day).with({ label: 'executions that died' }),
-        dropped
+        deadLetterQueue
           .metricApproximateNumberOfMessagesVisible({ statistic: 'Maximum', period: day })
           .with({ label: 'dropped events' }),
       ],

@@ -113,7 +113,7 @@ export class MusterStack extends OwnStack {
         grants: getFunctionGrants(spec, deployment, ownArns),
         roleName: functionRoleName(deployment, spec.name),
         environment: { ...environment, ...ownVariables },
-        ...(isAsynchronous(spec) ? { givenUpTo: getFailureDestination(deployment, spec, droppedQueue) } : {}),
+        ...(isAsynchronous(spec) ? { failureDestination: getFailureDestination(deployment, spec, droppedQueue) } : {}),
       });
       functions.set(spec.name, lambda);
       if (leases !== undefined && needsLease(spec, deployment.config)) lambda.node.addDependency(leases);
@@ -127,7 +127,7 @@ export class MusterStack extends OwnStack {
       addStreamMapping(this, `${toPascalCase(name)}Stream`, {
         lambda: getFunction(name),
         streamArn,
-        droppedTo: droppedQueue.queueArn,
+        failureDestination: droppedQueue.queueArn,
       });
     }
     allowRelayFromHome(this, inOwnAccount, getFunction('relay'));
@@ -135,11 +135,11 @@ export class MusterStack extends OwnStack {
     subscribeToAurora(this, inOwnAccount, deployment.region, topic);
     const { runbook } = props;
     const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook });
-    addOperationalAlarms(alarms, { deployment, dropped: droppedQueue });
+    addOperationalAlarms(alarms, { deployment, deadLetterQueue: droppedQueue });
     addAlarmRule(this, deployment, getFunction('watch'));
-    if (deployment.config.deployment.webhooks) addWebhook(this, { deployment, own: ownArns, environment, alarms });
+    if (deployment.config.deployment.webhooks) addWebhook(this, { deployment, ownArns, environment, alarms });
     if (deployment.config.deployment.dashboard)
-      addDashboard(this, { deployment, alarms: alarms.alarms, machines, dropped: droppedQueue, runbook });
+      addDashboard(this, { deployment, alarms: alarms.alarms, machines, deadLetterQueue: droppedQueue, runbook });
     const url = addReceiverUrl(this, getFunction('slack'), props.warm);
     getFunction(SELF_TEST).addEnvironment('MUSTER_RECEIVER_URL', url);
     const addOutput = (id: string, value: string, description: string) =>

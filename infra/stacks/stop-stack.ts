@@ -54,8 +54,8 @@ export class StopStack extends OwnStack {
       });
       alarms.add({
         kind: 'flag',
-        of: name,
-        says: `The endpoint that the health check of ${name} asks fails, is throttled, or is not asked.`,
+        subject: name,
+        description: `The endpoint that the health check of ${name} asks fails, is throttled, or is not asked.`,
         metric: createEndpointErrorMetric(deployment, stop.functionName),
         threshold: 1,
         isMissingDataBreaching: true,

@@ -3,7 +3,7 @@ import type { ClientOptions } from '../base/clients.ts';
 import { getMetricsClient } from './metric-data.ts';
 
 export interface AlarmsObservation {
-  readonly ringing: readonly string[];
+  readonly firing: readonly string[];
   /** Alarms in the configuration that do not exist. Muster does not check what they should watch. */
   readonly missing: readonly string[];
 }
@@ -28,7 +28,7 @@ export async function observeAlarms(
 ): Promise<AlarmsObservation> {
   const alarms = names.length === 0 ? [] : await readAlarms(region, clientOptions, names);
   return {
-    ringing: alarms.flatMap((alarm) => (alarm.StateValue === 'ALARM' ? [alarm.AlarmName ?? ''] : [])),
+    firing: alarms.flatMap((alarm) => (alarm.StateValue === 'ALARM' ? [alarm.AlarmName ?? ''] : [])),
     missing: names.filter((name) => !alarms.some((alarm) => alarm.AlarmName === name)),
   };
 }

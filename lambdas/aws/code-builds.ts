@@ -21,10 +21,10 @@ export interface BuildKey {
 /** The builds of one region that Muster started. */
 export interface BuildClient {
   /** Returns the builds, newest first. Known and empty if none was started so far. */
-  of(key: BuildKey): Promise<Observed<readonly BuildObserved[]>>;
+  list(key: BuildKey): Promise<Observed<readonly BuildObserved[]>>;
   /**
    * Starts a build, with more variables for its buildspec. `attempt` counts from 1. The same attempt within 5 minutes
-   * is the same build (CodeBuild API reference, StartBuild, `idempotencyToken`). After that, `of` finds it.
+   * is the same build (CodeBuild API reference, StartBuild, `idempotencyToken`). After that, `list` finds it.
    */
   start(key: BuildKey, attempt: number, variables?: Readonly<Record<string, string>>): Promise<void>;
   /** Returns the last lines of the build's log, oldest first. Empty if it has none so far. */
@@ -38,7 +38,7 @@ const getLogsClient = cachePerRegion(
   (region, clientOptions: ClientOptions) => new CloudWatchLogsClient(createClientConfig(region, clientOptions)),
 );
 
-export function buildClient(region: string, clientOptions: ClientOptions): BuildClient {
+export function createBuildClient(region: string, clientOptions: ClientOptions): BuildClient {
   const codeBuild = getCodeBuildClient(region, clientOptions);
   const listBuilds = async ({ project, operation, purpose }: BuildKey): Promise<readonly BuildObserved[]> => {
     // The newest 100: an operation's own builds are among them.
@@ -56,7 +56,7 @@ export function buildClient(region: string, clientOptions: ClientOptions): Build
       .toSorted((a, b) => ((a.startedAt ?? '') < (b.startedAt ?? '') ? 1 : -1));
   };
   return {
-    of: async (key) => {
+    list: async (key) => {
       const result = await tryCall(listBuilds(key));
       return toObserved(result);
     },

@@ -4,7 +4,7 @@ import {
   type HealthCheckConfig,
   type Route53Client,
 } from '@aws-sdk/client-route-53';
-import { type CheckerReport, extendStreak, isStreakSettled, type Streak } from '../../core/aws/checkers.ts';
+import { type CheckerReport, type CheckerStreak, extendStreak, isStreakSettled } from '../../core/aws/checkers.ts';
 import { createNotFoundError, toCallFailure } from '../base/errors.ts';
 
 export type Route53Api = Pick<Route53Client, 'send'>;
@@ -45,7 +45,7 @@ export async function waitForStableStatus(
   timer: Timer,
 ): Promise<readonly CheckerReport[] | undefined> {
   const until_ms = timer.now_ms() + SETTLE_TIMEOUT_MINUTES * 60_000;
-  let streak: Streak | undefined;
+  let streak: CheckerStreak | undefined;
   while (timer.now_ms() < until_ms) {
     try {
       const reports = await readCheckers(route53, id);

@@ -13,7 +13,7 @@ export interface ListenerObserved {
   /** The target group that gets all requests. Undefined if there is no single one. */
   readonly targetGroupArn: string | undefined;
   /** Every target group that gets requests. Left out if there is none. */
-  readonly groups?: readonly string[];
+  readonly targetGroups?: readonly string[];
   /** The action that decides all this. Only `observe` of the client returns it. */
   readonly action?: Action | undefined;
 }
@@ -26,7 +26,7 @@ export interface ListenerClient {
   restore(arn: string, action: Action): Promise<void>;
 }
 
-export function listenerClient(region: string, clientOptions: ClientOptions): ListenerClient {
+export function createListenerClient(region: string, clientOptions: ClientOptions): ListenerClient {
   const elb = new ElasticLoadBalancingV2Client(createClientConfig(region, clientOptions));
   const defaultActions = async (arn: string): Promise<readonly Action[]> => {
     const answer = await elb.send(new DescribeListenersCommand({ ListenerArns: [arn] }));
@@ -80,7 +80,7 @@ function toForwardObservation(action: Action): ListenerObserved {
   return {
     leads: groups.length === 1 ? `forward to ${groups[0]?.TargetGroupArn ?? '?'}` : `forward to ${groupsText}`,
     targetGroupArn: weightedGroups.length === 1 ? weightedGroups[0]?.TargetGroupArn : undefined,
-    groups: weightedGroups.flatMap((group) => group.TargetGroupArn ?? []),
+    targetGroups: weightedGroups.flatMap((group) => group.TargetGroupArn ?? []),
   };
 }
 

@@ -2,11 +2,11 @@ import { PublishCommand, SNSClient } from '@aws-sdk/client-sns';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 
 export interface Page {
-  /** Pages with the same name are one incident. The page with `over` ends it. */
+  /** Pages with the same name are one incident. The page with `isResolved` ends it. */
   readonly name: string;
   readonly subject: string;
   readonly text: string;
-  readonly over?: true;
+  readonly isResolved?: true;
 }
 
 /** "UTF-8 text with no line breaks or control characters, and less than 100 characters long" (SNS API reference, Publish). */
@@ -28,7 +28,7 @@ export async function publishPage(
   retryPolicy: RetryPolicy = STANDARD_RETRY,
 ): Promise<void> {
   const [, , , region = '', account = ''] = topicArn.split(':');
-  const state = page.over === true ? 'OK' : 'ALARM';
+  const state = page.isResolved === true ? 'OK' : 'ALARM';
   const subject = [...`${state}: ${page.subject}`.replace(/\p{C}/gu, ' ')].slice(0, MAX_SUBJECT_LENGTH).join('');
   const alarm = JSON.stringify({
     AlarmName: page.name,
@@ -38,7 +38,7 @@ export async function publishPage(
     NewStateReason: page.text,
     StateChangeTime: new Date().toISOString().replace('Z', '+0000'),
     Region: region,
-    OldStateValue: page.over === true ? 'ALARM' : 'OK',
+    OldStateValue: page.isResolved === true ? 'ALARM' : 'OK',
   });
   const message = { default: page.text, http: alarm, https: alarm, sms: truncateForSms(subject) };
   await new SNSClient(createClientConfig(region, retryPolicy)).send(

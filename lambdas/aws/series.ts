@@ -8,7 +8,7 @@ export interface SeriesSelector {
   readonly name: string;
   readonly dimensions: Readonly<Record<string, string>>;
   /** Further dimensions of the metric, whose values Muster does not know. */
-  readonly others?: readonly string[];
+  readonly otherDimensions?: readonly string[];
   readonly statistic: 'Maximum' | 'Sum';
   /** Left out: the last 30 minutes. */
   readonly since_ms?: number;
@@ -79,14 +79,14 @@ const choosePeriod_s = (span_ms: number): number =>
   span_ms <= 3 * HOUR_MS ? 60 : span_ms <= 63 * 24 * HOUR_MS ? 300 : 3600;
 
 function buildQuery(
-  { namespace, name, dimensions, others = [], statistic, period_s }: SeriesSelector,
+  { namespace, name, dimensions, otherDimensions = [], statistic, period_s }: SeriesSelector,
   queryIndex: number,
   span_ms: number,
 ) {
   const Id = `m${queryIndex}`;
   const Period = period_s ?? choosePeriod_s(span_ms);
   const dimensionEntries = Object.entries(dimensions);
-  if (others.length === 0) {
+  if (otherDimensions.length === 0) {
     const Metric = {
       Namespace: namespace,
       MetricName: name,
@@ -95,7 +95,7 @@ function buildQuery(
     return { Id, MetricStat: { Metric, Period, Stat: statistic } } satisfies MetricDataQuery;
   }
   // CloudWatch user guide, "CloudWatch search expression syntax".
-  const schema = [namespace, ...dimensionEntries.map(([key]) => key), ...others].join(',');
+  const schema = [namespace, ...dimensionEntries.map(([key]) => key), ...otherDimensions].join(',');
   const terms = dimensionEntries.map(([key, value]) => `${key}="${value}"`).join(' ');
   const Expression = `SEARCH('{${schema}} MetricName="${name}" ${terms}', '${statistic}', ${Period})`;
   return { Id, Expression } satisfies MetricDataQuery;

@@ -19,10 +19,9 @@ import { type ClientOptions, createClientConfig } from '../base/clients.ts';
 /** The state of a worker. `changing` means that a change is under way, and that AWS refuses another one meanwhile. */
 export interface WorkerObserved {
   readonly state: 'enabled' | 'disabled' | 'changing';
-  /** The state as AWS names it. */
-  readonly raw: string;
+  readonly awsState: string;
   /** Why its state cannot be set, with what to fix. Undefined if it can. */
-  readonly barred?: string;
+  readonly blocker?: string;
 }
 
 /** Workers of one side of an application, in that side's region. */
@@ -32,7 +31,7 @@ export interface WorkerClient {
   set(worker: WorkerConfig, enabled: boolean, now_ms: number): Promise<void>;
 }
 
-export function workerClient(region: string, side: Side, clientOptions: ClientOptions): WorkerClient {
+export function createWorkerClient(region: string, side: Side, clientOptions: ClientOptions): WorkerClient {
   const settings = createClientConfig(region, clientOptions);
   const rules = new EventBridgeClient(settings);
   const schedules = new SchedulerClient(settings);
@@ -40,7 +39,7 @@ export function workerClient(region: string, side: Side, clientOptions: ClientOp
 
   const schedule = async (ref: ScheduleRef): Promise<FetchedSchedule> => {
     const definition = await schedules.send(new GetScheduleCommand({ Name: ref.name, GroupName: ref.group }));
-    return { found: definition, barred: findScheduleRoleMismatch(ref, definition, side) };
+    return { schedule: definition, blocker: findScheduleRoleMismatch(ref, definition, side) };
   };
 
   return {
@@ -68,8 +67,8 @@ export function workerClient(region: string, side: Side, clientOptions: ClientOp
           return;
         }
         case 'schedule': {
-          const { found, barred } = await schedule(worker[side]);
-          if (barred !== undefined) throw new Error(barred);
+          const { schedule: found, blocker } = await schedule(worker[side]);
+          if (blocker !== undefined) throw new Error(blocker);
           await schedules.send(new UpdateScheduleCommand(toUpdateScheduleInput(found, enabled, now_ms)));
           return;
         }
@@ -83,13 +82,13 @@ export function workerClient(region: string, side: Side, clientOptions: ClientOp
 
 type ScheduleRef = Extract<WorkerConfig, { kind: 'schedule' }>['home'];
 interface FetchedSchedule {
-  readonly found: GetScheduleOutput;
-  readonly barred: string | undefined;
+  readonly schedule: GetScheduleOutput;
+  readonly blocker: string | undefined;
 }
 
-const toScheduleObservation = ({ found, barred }: FetchedSchedule): WorkerObserved => ({
-  ...toWorkerObservation(found.State),
-  ...(barred === undefined ? {} : { barred }),
+const toScheduleObservation = ({ schedule, blocker }: FetchedSchedule): WorkerObserved => ({
+  ...toWorkerObservation(schedule.State),
+  ...(blocker === undefined ? {} : { blocker }),
 });
 
 /**
@@ -120,8 +119,8 @@ export const parseRoleName = (arn: string | undefined): string | undefined => /:
  */
 export function toWorkerObservation(raw: string | undefined): WorkerObserved {
   const name = raw ?? 'unknown';
-  if (/^enabled/i.test(name)) return { state: 'enabled', raw: name };
-  return { state: /^disabled$/i.test(name) ? 'disabled' : 'changing', raw: name };
+  if (/^enabled/i.test(name)) return { state: 'enabled', awsState: name };
+  return { state: /^disabled$/i.test(name) ? 'disabled' : 'changing', awsState: name };
 }
 
 /**

@@ -41,7 +41,7 @@ interface CredentialCacheEntry {
   /** Unix milliseconds: not renewed before. */
   renewAt_ms: number;
   /** Why STS refused, if its last answer was a refusal. Undefined if it gave credentials, or did not answer. */
-  refused: string | undefined;
+  refusalReason: string | undefined;
 }
 const credentialCache = new Map<string, CredentialCacheEntry>();
 
@@ -76,7 +76,7 @@ function getCacheEntry(id: string): CredentialCacheEntry {
     credentials: undefined,
     pending: undefined,
     renewAt_ms: 0,
-    refused: undefined,
+    refusalReason: undefined,
   };
   credentialCache.set(id, entry);
   return entry;
@@ -87,14 +87,14 @@ function refreshCredentials(entry: CredentialCacheEntry, assume: () => Promise<C
     .then(
       (credentials) => {
         entry.credentials = credentials;
-        entry.refused = undefined;
+        entry.refusalReason = undefined;
         return credentials;
       },
       (error: { readonly name?: string; readonly message?: string }) => {
         entry.renewAt_ms = Date.now() + RENEW_RETRY_MS;
         // A refused renewal counts only once the old credentials have ended.
         const isExpired = (entry.credentials?.expiration?.getTime() ?? 0) - Date.now() < EXPIRY_MARGIN_MS;
-        entry.refused = isExpired && error.name === NO_ACCESS ? error.message : undefined;
+        entry.refusalReason = isExpired && error.name === NO_ACCESS ? error.message : undefined;
         throw error;
       },
     )
@@ -130,7 +130,7 @@ async function assume(
  * answer.
  */
 export const findAccessRefusal = (account: AccountConfig | undefined): string | undefined =>
-  account === undefined ? undefined : credentialCache.get(account.id)?.refused;
+  account === undefined ? undefined : credentialCache.get(account.id)?.refusalReason;
 
 /**
  * Returns the result of `promise`, or fails after `wait_ms`. A best-effort call waits no longer for its credentials

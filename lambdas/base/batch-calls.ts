@@ -7,22 +7,22 @@ export function batchCalls<Input, Output>(
   maxBatchSize: number,
   callBatch: (inputs: readonly Input[]) => Promise<readonly (Output | Error)[]>,
 ): (input: Input) => Promise<Output> {
-  let queue: { readonly question: Input; readonly answer: (result: Output | PromiseLike<Output>) => void }[] = [];
+  let queue: { readonly input: Input; readonly resolve: (result: Output | PromiseLike<Output>) => void }[] = [];
   const send = (): void => {
     const queued = queue;
     queue = [];
     for (let offset = 0; offset < queued.length; offset += maxBatchSize) {
       const batch = queued.slice(offset, offset + maxBatchSize);
-      const outputs = callBatch(batch.map(({ question }) => question));
+      const outputs = callBatch(batch.map(({ input }) => input));
       for (const [index, pending] of batch.entries())
-        pending.answer(outputs.then((result) => unwrapResult(result[index])));
+        pending.resolve(outputs.then((result) => unwrapResult(result[index])));
     }
   };
   return (input) =>
     new Promise((resolve) => {
       // Waits a moment, because callers that also wait for credentials ask some steps later.
       if (queue.length === 0) setTimeout(send, BATCH_WINDOW_MS);
-      queue.push({ question: input, answer: resolve });
+      queue.push({ input, resolve });
     });
 }
 

@@ -20,7 +20,7 @@ export interface CacheClient {
 }
 
 /** Asks in the region that takes over, whose cache stands under `standby` (core/plan/direction.ts). */
-export function cacheClient(region: string, clientOptions: ClientOptions): CacheClient {
+export function createCacheClient(region: string, clientOptions: ClientOptions): CacheClient {
   const elasticache = new ElastiCacheClient(createClientConfig(region, clientOptions));
   return {
     observe: async ({ globalDatastore }) => {

@@ -88,15 +88,15 @@ const backoff_ms = (tries: number): number => Math.random() * Math.min(MAX_BACKO
  * call is made only once. Muster's calls are few and bounded by their attempts, so each retry begins with a full budget.
  */
 class UnbudgetedRetryStrategy extends ConfiguredRetryStrategy {
-  readonly #patience: RetryPolicy;
+  readonly #policy: RetryPolicy;
 
   constructor(policy: RetryPolicy) {
     super(policy.attempts, backoff_ms);
-    this.#patience = policy;
+    this.#policy = policy;
   }
 
   override refreshRetryTokenForRetry(token: StandardRetryToken, error: RetryErrorInfo): Promise<StandardRetryToken> {
-    const { attempts, throttledAttempts = attempts } = this.#patience;
+    const { attempts, throttledAttempts = attempts } = this.#policy;
     const maxAttempts = error.errorType === 'THROTTLING' ? throttledAttempts : attempts;
     return new ConfiguredRetryStrategy(maxAttempts, backoff_ms).refreshRetryTokenForRetry(token, error);
   }

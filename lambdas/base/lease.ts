@@ -21,11 +21,11 @@ const getDynamoClient = cachePerRegion(
  * end its holder, so a crash blocks no longer than a hang.
  *
  * `whenBusy` applies after the wait: `skip` if the next run does the same work, `fail` if the event must not be lost
- * in silence. `forget` is called if another execution environment may have run since this one did.
+ * in silence. `clearCaches` is called if another execution environment may have run since this one did.
  */
 export function withLease<Event>(
   run: (event: Event) => Promise<void>,
-  { whenBusy, forget }: { readonly whenBusy: 'skip' | 'fail'; readonly forget?: () => void },
+  { whenBusy, clearCaches }: { readonly whenBusy: 'skip' | 'fail'; readonly clearCaches?: () => void },
 ): (event?: Event, context?: Invocation) => Promise<void> {
   let lastHolder: string | undefined;
   return async (event, context) => {
@@ -44,7 +44,7 @@ export function withLease<Event>(
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
       acquisition = await lease.holdUntil(until_ms);
     }
-    if (acquisition.from !== lastHolder) forget?.();
+    if (acquisition.from !== lastHolder) clearCaches?.();
     lastHolder = lease.holder;
     try {
       await run(event as Event);

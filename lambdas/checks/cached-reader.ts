@@ -15,8 +15,7 @@ const MAX_CONSECUTIVE_TIMEOUTS = 2;
 
 export interface CachedReader {
   readonly read: ReadAws;
-  /** Returns the number of calls made. */
-  readonly calls: () => number;
+  readonly countCalls: () => number;
 }
 
 /** Shared by everything that is asked in the same account, so that its rates are kept. */
@@ -42,7 +41,7 @@ interface ReaderOptions {
   /** Returns what to do if the caller lacks a permission. */
   readonly suggestPermissionFix: (action: ReadAction, region: string) => string;
   /** Returns what to do if AWS gave no answer, or refused for another reason. */
-  readonly retry: (region: string) => string;
+  readonly suggestRetry: (region: string) => string;
 }
 
 /**
@@ -55,7 +54,7 @@ export function createCachedReader({
   rateLimiter,
   until_ms,
   suggestPermissionFix,
-  retry,
+  suggestRetry,
 }: ReaderOptions): CachedReader {
   const cache = new Map<string, Promise<unknown>>();
   const failuresByService = new Map<string, number>();
@@ -68,7 +67,7 @@ export function createCachedReader({
     await rateLimiter?.acquire(service, region);
     if (Date.now() > until_ms) throw createOutOfTimeError();
     if ((failuresByService.get(key) ?? 0) >= MAX_CONSECUTIVE_TIMEOUTS)
-      throw createSilentError(service, region, retry(region));
+      throw createSilentError(service, region, suggestRetry(region));
     callCount += 1;
     try {
       const answer = await send(request);
@@ -82,7 +81,7 @@ export function createCachedReader({
         action,
         region,
         input,
-        fix: isDenied(error) ? suggestPermissionFix(action, region) : retry(region),
+        fix: isDenied(error) ? suggestPermissionFix(action, region) : suggestRetry(region),
       });
     }
   };
@@ -107,7 +106,7 @@ export function createCachedReader({
       `see what it answers: ${toCliCommand(action)} --region ${region}`,
     );
   };
-  return { read, calls: () => callCount };
+  return { read, countCalls: () => callCount };
 }
 
 interface FailedRead {

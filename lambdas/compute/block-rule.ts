@@ -41,7 +41,7 @@ const formatBlockBody = (record: string): string =>
   `This region is closed while the service moves to another. Please try again in a few minutes. (${FENCE_MARKER} ${record})`;
 
 /** `neighbours` is required to create rules, so that their users are not turned away. */
-export function blockRuleClient(
+export function createBlockRuleClient(
   region: string,
   clientOptions: ClientOptions,
   app: ApplicationConfig,
@@ -66,7 +66,9 @@ export function blockRuleClient(
   const planRules = async (listener: string): Promise<BlockRulePlan> => {
     const rules = (await listRules(listener)).map((rule) => toRuleObservation(rule, record));
     const configuredGroups = listConfiguredGroups(app, region);
-    const isAllKnown = rules.every(({ groups }) => groups.every((group) => configuredGroups.includes(group)));
+    const isAllKnown = rules.every(({ targetGroups }) =>
+      targetGroups.every((group) => configuredGroups.includes(group)),
+    );
     // Blue/green deployments lead users to groups that muster.yaml does not name.
     const ownGroups = isAllKnown
       ? configuredGroups
@@ -75,11 +77,11 @@ export function blockRuleClient(
   };
   return {
     observe: async (arn) => {
-      const { missing, barred } = await planRules(arn);
-      return { arn, isClosed: missing.length === 0 && barred === undefined, barred };
+      const { missingRules, blocker } = await planRules(arn);
+      return { arn, isClosed: missingRules.length === 0 && blocker === undefined, blocker };
     },
     close: async (listener) => {
-      for (const { priority, conditions } of (await planRules(listener)).missing) {
+      for (const { priority, conditions } of (await planRules(listener)).missingRules) {
         const fixedResponse = { StatusCode: '503', ContentType: 'text/plain', MessageBody: formatBlockBody(record) };
         await elb.send(
           new CreateRuleCommand({
@@ -126,7 +128,7 @@ const isOurRule = (rule: Rule, record: string): boolean =>
 const toRuleObservation = (rule: Rule, record: string): ListenerRule => ({
   priority: rule.IsDefault === true || rule.Priority === 'default' ? undefined : Number(rule.Priority),
   conditions: (rule.Conditions ?? []).map(toWritableCondition),
-  groups: (rule.Actions ?? []).flatMap(listActionTargetGroups),
+  targetGroups: (rule.Actions ?? []).flatMap(listActionTargetGroups),
   isOurs: isOurRule(rule, record),
 });
 

@@ -28,12 +28,12 @@ export interface CapacityClient {
   /** Sends no count, because scaling may just have raised it. */
   setBounds(service: ServiceConfig, bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
   /** The scheduled actions of its scaling. */
-  schedules(service: ServiceConfig): Promise<readonly ScheduledObserved[]>;
+  listSchedules(service: ServiceConfig): Promise<readonly ScheduledObserved[]>;
   /** Returns the last scaling activity since that time, in AWS's words, or undefined if there was none. */
-  lastActivity(service: ServiceConfig, since_ms: number): Promise<string | undefined>;
+  findLastActivity(service: ServiceConfig, since_ms: number): Promise<string | undefined>;
 }
 
-export function capacityClient(region: string, side: Side, clientOptions: ClientOptions): CapacityClient {
+export function createCapacityClient(region: string, side: Side, clientOptions: ClientOptions): CapacityClient {
   const clientFor = (service: ServiceConfig) => getComputeClient(service, region, side, clientOptions);
   return {
     observe: (service) => clientFor(service).observe('all'),
@@ -41,9 +41,9 @@ export function capacityClient(region: string, side: Side, clientOptions: Client
     observeRemaining: (service) => clientFor(service).observe('left'),
     set: (service, capacity) => clientFor(service).set(capacity),
     setBounds: (service, bounds) => clientFor(service).setBounds(bounds),
-    schedules: (service) => clientFor(service).schedules(),
-    lastActivity: async (service, since_ms) => {
-      const activities = await clientFor(service).activities(MAX_ACTIVITIES);
+    listSchedules: (service) => clientFor(service).listSchedules(),
+    findLastActivity: async (service, since_ms) => {
+      const activities = await clientFor(service).listActivities(MAX_ACTIVITIES);
       const recent = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
       // Both services return the newest first. An activity that only carried out another's bounds explains less.
       const causingActivity =

@@ -8,12 +8,12 @@ import { tryCall } from '../base/errors.ts';
 export interface ComputeClient {
   observe(scope: ObservationScope, previous?: ServiceObserved): Promise<ServiceObserved>;
   /** Observes at least the counts, with one call for all services that share `batches`, if the API allows it. */
-  observeInBatch(batches: Batches): Promise<ServiceObserved>;
+  observeInBatch(batches: ComputeBatches): Promise<ServiceObserved>;
   set(capacity: Capacity): Promise<void>;
   setBounds(bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
-  schedules(): Promise<readonly ScheduledObserved[]>;
+  listSchedules(): Promise<readonly ScheduledObserved[]>;
   /** The newest activities of its scaling, the newest first. */
-  activities(max: number): Promise<readonly Activity[]>;
+  listActivities(max: number): Promise<readonly Activity[]>;
   /** Null if no deployment moves the service out of the target group that muster.yaml names. */
   readonly deployments: {
     listTargetGroups(): Promise<readonly string[]>;
@@ -23,7 +23,7 @@ export interface ComputeClient {
 }
 
 /** The open batches of one region and account, by a key of the kind's choice. Each takes the name of a service. */
-export type Batches = Map<string, (name: string) => Promise<ServiceObserved>>;
+export type ComputeBatches = Map<string, (name: string) => Promise<ServiceObserved>>;
 
 /** A task that ECS keeps. Draining or stopping tasks are not listed. */
 export interface TaskObserved {
@@ -70,7 +70,7 @@ export function createOptionalReader(scope: ObservationScope) {
       missing[part] = result.failure.text;
       return undefined;
     },
-    untold: () => (scope === 'count' && Object.keys(missing).length > 0 ? { untold: missing } : {}),
+    unreadParts: () => (scope === 'count' && Object.keys(missing).length > 0 ? { unreadParts: missing } : {}),
   };
 }
 

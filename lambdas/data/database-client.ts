@@ -24,7 +24,7 @@ export interface CallCache {
 }
 
 /** What the clients of many applications share, so that one call answers for all. */
-export type Batches = Map<string, unknown>;
+export type DatabaseBatches = Map<string, unknown>;
 
 export interface ObserveOptions {
   /** Left out: the lag is not read. */

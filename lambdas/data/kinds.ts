@@ -1,35 +1,36 @@
 import { type ByKind, bindKind } from '../../core/base/by-kind.ts';
 import type { ApplicationConfig, DatabaseConfig } from '../../core/base/config/schema.ts';
-import type { Regions } from '../../core/data/database-rules.ts';
+import type { AppRegions } from '../../core/data/database-rules.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { createAddedInstanceClient } from './aurora-global/added-instance.ts';
 import { createAuroraClient } from './aurora-global/client.ts';
 import { createAuroraRebuild } from './aurora-global/rebuild.ts';
-import type { AddedInstanceClient, Batches, DatabaseClient, RebuildClient } from './database-client.ts';
+import type { AddedInstanceClient, DatabaseBatches, DatabaseClient, RebuildClient } from './database-client.ts';
 import { NO_DATABASE_CLIENT } from './none/client.ts';
 import { createReplicaClient } from './rds-replica/client.ts';
 import { createReplicaRebuild } from './rds-replica/rebuild.ts';
 
-const DATABASE_CLIENTS: ByKind<DatabaseConfig, 'kind', DatabaseClient, [Regions, Batches | undefined]> = {
+const DATABASE_CLIENTS: ByKind<DatabaseConfig, 'kind', DatabaseClient, [AppRegions, DatabaseBatches | undefined]> = {
   'aurora-global': createAuroraClient,
   'rds-replica': createReplicaClient,
   none: () => NO_DATABASE_CLIENT,
 };
 
 /** A table of its own, so that a bundle that only observes has no code that deletes. */
-const REBUILD_CLIENTS: ByKind<DatabaseConfig, 'kind', RebuildClient | null, [Regions, ClientOptions]> = {
+const REBUILD_CLIENTS: ByKind<DatabaseConfig, 'kind', RebuildClient | null, [AppRegions, ClientOptions]> = {
   'aurora-global': createAuroraRebuild,
   'rds-replica': createReplicaRebuild,
   none: () => null,
 };
 
-const ADDED_INSTANCE_CLIENTS: ByKind<DatabaseConfig, 'kind', AddedInstanceClient | null, [Regions, ClientOptions]> = {
-  'aurora-global': createAddedInstanceClient,
-  'rds-replica': () => null,
-  none: () => null,
-};
+const ADDED_INSTANCE_CLIENTS: ByKind<DatabaseConfig, 'kind', AddedInstanceClient | null, [AppRegions, ClientOptions]> =
+  {
+    'aurora-global': createAddedInstanceClient,
+    'rds-replica': () => null,
+    none: () => null,
+  };
 
-export const getDatabaseClient = (app: ApplicationConfig, batches?: Batches): DatabaseClient =>
+export const getDatabaseClient = (app: ApplicationConfig, batches?: DatabaseBatches): DatabaseClient =>
   bindKind(DATABASE_CLIENTS, 'kind', app.database, app, batches);
 
 /** `app` is as in muster.yaml, never with its sides exchanged. */

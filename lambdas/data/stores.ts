@@ -2,7 +2,7 @@ import type { StoreObserved } from '../../core/aws/stores.ts';
 import type { StoreConfig } from '../../core/base/config/data.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
-import type { Direction } from '../../core/data/store.ts';
+import type { ReplicationDirection } from '../../core/data/store.ts';
 import { getMetricsClient } from '../aws/metric-data.ts';
 import { readSeriesGroups, type SeriesSelector } from '../aws/series.ts';
 import { getClientOptions } from '../base/client-options.ts';
@@ -29,7 +29,7 @@ interface StoreTimeouts {
 export async function observeStores(
   stores: readonly StoreConfig[],
   app: ApplicationConfig,
-  direction: Direction,
+  direction: ReplicationDirection,
   now_ms: number,
   { source_ms, targetRetry, until_ms, since_ms }: StoreTimeouts,
 ): Promise<readonly Observed<StoreObserved>[]> {
@@ -55,7 +55,7 @@ export async function observeStores(
   );
   const observeBucket = async (store: BucketConfig, index: number): Promise<StoreObserved> => {
     const copy = getBucketCopy(store, app, from);
-    const sourceContext = { app, region: from, reach: clientOptions.from, now_ms };
+    const sourceContext = { app, region: from, clientOptions: clientOptions.from, now_ms };
     const failed = sourceMetrics(index).then((observedSeries) =>
       countFailedCopies(copy.source, failureSelector(store), observedSeries, sourceContext),
     );

@@ -6,11 +6,11 @@ import type { Ledger } from './ledger.ts';
 
 /** Returns what the watch last knew of the copies out of home's buckets. A watch that is off keeps nothing up to date. */
 export async function readKnownFaults(
-  ledger: Pick<Ledger, 'newest' | 'watch'>,
+  ledger: Pick<Ledger, 'readNewest' | 'watch'>,
   application: string,
   app: ApplicationConfig,
 ): Promise<readonly KnownFaults[]> {
   if (!app.watch || listStoresOfKind(app, 's3-bucket').length === 0) return [];
-  const [lastRecord] = await ledger.newest(ledger.watch(getFaultsStreamName(application)), 1);
+  const [lastRecord] = await ledger.readNewest(ledger.watch(getFaultsStreamName(application)), 1);
   return lastRecord?.event.type === 'copy-faults-observed' ? lastRecord.event.data.stores : [];
 }

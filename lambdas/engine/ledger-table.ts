@@ -22,13 +22,13 @@ interface StreamPosition {
 /** The ledger's table in one region. Every read is consistent. */
 export interface LedgerTable {
   /** Returns all records of a stream from this place on, in order. */
-  from(position: StreamPosition): Promise<readonly LedgerRecord[]>;
+  readFrom(position: StreamPosition): Promise<readonly LedgerRecord[]>;
   /** Returns the newest records of a stream, at most `count`, oldest first. With `before`, only those ahead of it. */
-  newest(stream: Stream, count: number, beforeSeq?: number): Promise<readonly LedgerRecord[]>;
+  readNewest(stream: Stream, count: number, beforeSeq?: number): Promise<readonly LedgerRecord[]>;
   /** Returns the items at these places, in no order, and the streams of which DynamoDB did not read all places. */
-  at(
+  readAt(
     positions: readonly StreamPosition[],
-  ): Promise<{ readonly items: readonly TableItem[]; readonly unread: ReadonlySet<string> }>;
+  ): Promise<{ readonly items: readonly TableItem[]; readonly unreadStreams: ReadonlySet<string> }>;
   /**
    * Returns undefined if the record was written. Otherwise returns the item that another writer put there, as far as
    * DynamoDB shows it.
@@ -40,12 +40,12 @@ const getDynamoClient = cachePerRegion(
   (region, retryPolicy) => new DynamoDBClient(createClientConfig(region, retryPolicy)),
 );
 
-export function ledgerTable({ region, table: TableName }: Pick<Environment, 'region' | 'table'>): LedgerTable {
+export function createLedgerTable({ region, table: TableName }: Pick<Environment, 'region' | 'table'>): LedgerTable {
   const dynamo = getDynamoClient(region, STANDARD_RETRY);
   const streamQuery = { TableName, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
   const positionQuery = { ...streamQuery, ExpressionAttributeNames: { '#stream': 'stream', '#seq': 'seq' } };
   return {
-    from: async ({ stream, seq }) => {
+    readFrom: async ({ stream, seq }) => {
       const records: LedgerRecord[] = [];
       const input = {
         ...positionQuery,
@@ -62,7 +62,7 @@ export function ledgerTable({ region, table: TableName }: Pick<Environment, 'reg
       } while (start !== undefined);
       return records;
     },
-    newest: async (stream, count, beforeSeq) => {
+    readNewest: async (stream, count, beforeSeq) => {
       const values = { ':stream': { S: stream } };
       const keyCondition =
         beforeSeq === undefined
@@ -75,13 +75,13 @@ export function ledgerTable({ region, table: TableName }: Pick<Environment, 'reg
       const page = await dynamo.send(new QueryCommand({ ...keyCondition, ScanIndexForward: false, Limit: count }));
       return (page.Items ?? []).map((item) => parseRecord(stream, item)).toReversed();
     },
-    at: async (positions) => {
+    readAt: async (positions) => {
       const Keys = positions.map(({ stream, seq }) => ({ stream: { S: stream }, seq: { N: String(seq) } }));
       const { Responses, UnprocessedKeys } = await dynamo.send(
         new BatchGetItemCommand({ RequestItems: { [TableName]: { Keys, ConsistentRead: true } } }),
       );
       const unprocessed = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
-      return { items: Responses?.[TableName] ?? [], unread: new Set(unprocessed) };
+      return { items: Responses?.[TableName] ?? [], unreadStreams: new Set(unprocessed) };
     },
     put: async ({ event, body, mac }) => {
       try {

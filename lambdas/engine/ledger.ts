@@ -12,9 +12,9 @@ import { findNewerVersionProblem, foldIfSupported } from '../../core/engine/newe
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { cachePerRegion, createClientConfig, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
-import { ledgerTable, parseRecord } from './ledger-table.ts';
+import { createLedgerTable, parseRecord } from './ledger-table.ts';
 import { signBody, verifyMac } from './macs.ts';
-import { type StreamCache, streamReader } from './stream-cache.ts';
+import { createStreamReader, type StreamCache } from './stream-cache.ts';
 
 /** The ledger as this region writes it. `op`, `vote`, `view` and `app` name its streams. */
 export interface Ledger extends StreamNames {
@@ -29,7 +29,7 @@ export interface Ledger extends StreamNames {
    * Returns the newest records of a stream, at most `count`, oldest first, with a consistent read. With `before`, only
    * those ahead of that place. `newer` is as for `readAll`.
    */
-  newest(stream: Stream, count: number, before?: number, newer?: 'newer-too'): Promise<readonly LedgerRecord[]>;
+  readNewest(stream: Stream, count: number, before?: number, newer?: 'newer-too'): Promise<readonly LedgerRecord[]>;
   /** Returns whether this record was signed with the ledger's key. Throws if KMS does not answer. */
   isGenuine(record: LedgerRecord): Promise<boolean>;
   /**
@@ -58,8 +58,8 @@ const getKmsClient = cachePerRegion((region, retryPolicy) => new KMSClient(creat
  */
 export function createLedger(environment: Environment, cache: StreamCache = new Map()): Ledger {
   const kms = getKmsClient(environment.region, STANDARD_RETRY);
-  const table = ledgerTable(environment);
-  const { remember, ...reader } = streamReader(table, cache);
+  const table = createLedgerTable(environment);
+  const { remember, ...reader } = createStreamReader(table, cache);
   const read = async (stream: Stream): Promise<readonly LedgerRecord[]> =>
     requireSupportedVersion(await reader.read(stream));
 
@@ -70,8 +70,8 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
       const recordsByStream = await reader.readAll(streams);
       return newer === undefined ? recordsByStream.map(requireSupportedVersion) : recordsByStream;
     },
-    newest: async (stream, count, before, newer) => {
-      const records = await table.newest(stream, count, before);
+    readNewest: async (stream, count, before, newer) => {
+      const records = await table.readNewest(stream, count, before);
       return newer === undefined ? requireSupportedVersion(records) : records;
     },
     isGenuine: (record) => verifyMac(kms, environment.macKeyId, record),
@@ -82,7 +82,7 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
       for (let round = 0; round < MAX_APPEND_ATTEMPTS; round += 1) {
         // The condition on the place proves of what is appended that nothing came between. Nothing proves it of what is not.
         let records = requireSupportedVersion(
-          before ?? (await (readMode === undefined ? read(stream) : table.newest(stream, 1))),
+          before ?? (await (readMode === undefined ? read(stream) : table.readNewest(stream, 1))),
         );
         let newEvent = await decide(records);
         if (newEvent === undefined && before !== undefined) {

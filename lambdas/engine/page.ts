@@ -22,9 +22,9 @@ interface Page {
 
 /** What a pager shows. The function's entry point passes it in, because it is made like the messages in Slack. */
 interface PageFormatter {
-  due(operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]): Page;
-  alone(operation: Operation, config: Config, vote: Vote): Page;
-  cleared(operation: Operation, config: Config): Page;
+  formatDue(operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]): Page;
+  formatSoloApproval(operation: Operation, config: Config, vote: Vote): Page;
+  formatResolved(operation: Operation, config: Config): Page;
 }
 export type PagingDependencies = StepDependencies & { readonly pageFormatter: PageFormatter };
 
@@ -54,7 +54,7 @@ export function findDuePage(
   const stageMinutes = armed?.minutes ?? (isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes);
   const elapsed_minutes = (now_ms - Date.parse(round.askedAt)) / 60_000;
   const stage = stageMinutes.filter((after_minutes) => elapsed_minutes >= after_minutes).length;
-  if (stage <= round.paged) return undefined;
+  if (stage <= round.pagedStage) return undefined;
   const after_minutes = stageMinutes[stage - 1] ?? 0;
   const why =
     after_minutes === 0
@@ -91,7 +91,7 @@ export async function recordAnnouncement(
 
 const shouldPageAtOnce = (operation: Operation, round: ApprovalRound): boolean =>
   isApprovedByMuster(operation) ||
-  operation.rounds.find((approvalRound) => approvalRound.round === round.round - 1)?.decision?.what === 'expired';
+  operation.rounds.find((approvalRound) => approvalRound.round === round.round - 1)?.decision?.outcome === 'expired';
 
 /** A request is in the channel within seconds. */
 const POST_GRACE_MS = 20_000;
@@ -102,7 +102,8 @@ async function findPostingProblem(
   { ledger, config, now_ms }: StepDependencies,
 ): Promise<string | undefined> {
   const round = rounds.at(-1);
-  if (round === undefined || round.paged > 0 || now_ms() - Date.parse(round.askedAt) < POST_GRACE_MS) return undefined;
+  if (round === undefined || round.pagedStage > 0 || now_ms() - Date.parse(round.askedAt) < POST_GRACE_MS)
+    return undefined;
   const posted = (await ledger.read(ledger.view(id))).findLast(({ event }) => event.type === 'message-posted')?.event;
   if (posted?.type !== 'message-posted') return 'Slack has not taken the request for approval';
   return posted.data.channel === config.slack.channel ? undefined : 'Muster cannot write in its Slack channel';
@@ -135,7 +136,7 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   );
   if (appended === undefined) return;
   const now = new Date(deps.now_ms()).toISOString();
-  const { subject, text } = deps.pageFormatter.due(operation, deps.config, now, due.why, members);
+  const { subject, text } = deps.pageFormatter.formatDue(operation, deps.config, now, due.why, members);
   try {
     await publishPage(topicArn, withSlashCommand({ name: operation.id, subject, text }, deps.config.slack.command));
   } catch (error) {
@@ -163,7 +164,7 @@ const PAGE_RETRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, bestEffort: fa
 
 /** Returns whether people were paged for the last decision, or for the unanswered requests before it. Pure. */
 export const wasPaged = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
-  listUnansweredRounds(rounds, rounds.at(-1)).some(({ paged }) => paged > 0);
+  listUnansweredRounds(rounds, rounds.at(-1)).some(({ pagedStage }) => pagedStage > 0);
 
 /** Opens a separate incident when one person has decided alone. Only people can close it. */
 export async function pageSoloApproval(operation: Operation, deps: PagingDependencies): Promise<void> {
@@ -177,7 +178,7 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
     await publishPage(
       topicArn,
       withSlashCommand(
-        { name: `${operation.id}-alone`, ...pageFormatter.alone(operation, config, vote) },
+        { name: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
         config.slack.command,
       ),
       PAGE_RETRY,
@@ -199,7 +200,7 @@ export async function clearPage(operation: Operation, { config, pageFormatter }:
     await publishPage(
       topicArn,
       withSlashCommand(
-        { name: operation.id, ...pageFormatter.cleared(operation, config), over: true },
+        { name: operation.id, ...pageFormatter.formatResolved(operation, config), isResolved: true },
         config.slack.command,
       ),
       PAGE_RETRY,

@@ -18,7 +18,7 @@ export const readPlacements = async (
   application: string,
   count: number,
 ): Promise<readonly RecordedPlacement[]> =>
-  listPlacements(toEvents(await ledger.newest(ledger.placement(application), count)));
+  listPlacements(toEvents(await ledger.readNewest(ledger.placement(application), count)));
 
 /** Returns where the watch last observed the application, with one read. Undefined if the watch does not run. */
 export async function readPlacement(ledger: Ledger, application: string): Promise<RecordedPlacement | undefined> {

@@ -13,7 +13,8 @@ export const readReadinessHistory = async (
   ledger: Ledger,
   application: string,
   count: number,
-): Promise<readonly ReadinessSnapshot[]> => toReadinessSnapshots(await ledger.newest(ledger.ready(application), count));
+): Promise<readonly ReadinessSnapshot[]> =>
+  toReadinessSnapshots(await ledger.readNewest(ledger.ready(application), count));
 
 export const toReadinessSnapshots = (records: readonly LedgerRecord[]): readonly ReadinessSnapshot[] =>
   records.flatMap(({ event }) =>
@@ -25,13 +26,13 @@ export const getLatestReadiness = (states: readonly ReadinessSnapshot[]): Readin
 
 /** Returns when the last check of all applications ended, UTC, ISO 8601. Undefined if there was none. */
 export async function readLastCheckTime(ledger: Ledger): Promise<string | undefined> {
-  const [lastRecord] = await ledger.newest(ledger.ready(READINESS_RUNS_STREAM), 1);
+  const [lastRecord] = await ledger.readNewest(ledger.ready(READINESS_RUNS_STREAM), 1);
   return lastRecord?.event.at;
 }
 
 /** Returns when the last check ended, and what it noted of an application. */
 export async function readLastRun(ledger: Ledger, application: string) {
-  const [lastRecord] = await ledger.newest(ledger.ready(READINESS_RUNS_STREAM), 1);
+  const [lastRecord] = await ledger.readNewest(ledger.ready(READINESS_RUNS_STREAM), 1);
   const data = lastRecord?.event.type === 'readiness-looked' ? lastRecord.event.data : undefined;
   return {
     at: lastRecord?.event.at,

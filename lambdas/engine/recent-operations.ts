@@ -52,7 +52,7 @@ async function readLockEntries(
   beforeSeq?: number,
 ): Promise<LockEntry[]> {
   // The lock's stream holds nothing else, so the newest of it are the newest operations.
-  const entries = (await ledger.newest(ledger.app(application), max, beforeSeq)).flatMap(({ event }) =>
+  const entries = (await ledger.readNewest(ledger.app(application), max, beforeSeq)).flatMap(({ event }) =>
     event.type === 'operation-started' ? [{ id: event.data.operation, at: event.at, seq: event.seq }] : [],
   );
   return entries.toReversed();
@@ -89,22 +89,25 @@ const isNotDrill = (id: string): boolean => findKindTraits(id)?.changes !== 'rol
 
 /**
  * Returns the newest operations, back to the one for which `isLast` returns true. The operation that decided where the
- * application runs, and whose fence stands, may be long ago, with many failed requests since. After the first `first`
- * operations, it includes only those that `counts` selects by their id.
+ * application runs, and whose fence stands, may be long ago, with many failed requests since. After the first `initialCount`
+ * operations, it includes only those that `isRelevant` selects by their id.
  */
 export async function loadOperationsBackTo(
   ledger: Ledger,
   application: string,
   isLast: (operation: Operation) => boolean = isDecisive,
-  { first = MAX_RECENT, counts = isNotDrill }: { readonly first?: number; readonly counts?: typeof isNotDrill } = {},
+  {
+    initialCount = MAX_RECENT,
+    isRelevant = isNotDrill,
+  }: { readonly initialCount?: number; readonly isRelevant?: typeof isNotDrill } = {},
 ): Promise<RecentOperations> {
-  const newest = await readLockEntries(ledger, application, first);
+  const newest = await readLockEntries(ledger, application, initialCount);
   const recent = [...(await loadStartedOperations(ledger, newest))];
   let oldestSeq = newest.at(-1)?.seq ?? 1;
   while (oldestSeq > 1 && !recent.some(isLast)) {
     const older = await readLockEntries(ledger, application, IDS_PER_READ, oldestSeq);
     oldestSeq = older.at(-1)?.seq ?? 1;
-    const relevant = older.filter(({ id }) => counts(id));
+    const relevant = older.filter(({ id }) => isRelevant(id));
     for (let offset = 0; offset < relevant.length && !recent.some(isLast); offset += OPERATIONS_PER_READ)
       recent.push(...(await loadStartedOperations(ledger, relevant.slice(offset, offset + OPERATIONS_PER_READ))));
   }
@@ -122,6 +125,6 @@ export async function isStillNewest(ledger: Ledger, history: ApplicationHistory)
 
 /** Returns the operation that took the application's lock last, or undefined if none ever did. */
 export async function readNewestOperationId(ledger: Ledger, application: string): Promise<string | undefined> {
-  const [lastEvent] = toEvents(await ledger.newest(ledger.app(application), 1));
+  const [lastEvent] = toEvents(await ledger.readNewest(ledger.app(application), 1));
   return lastEvent?.type === 'operation-started' ? lastEvent.data.operation : undefined;
 }

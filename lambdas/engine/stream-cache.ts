@@ -26,7 +26,7 @@ export interface StreamReader {
   remember(stream: Stream, records: Records): Records;
 }
 
-export function streamReader(table: LedgerTable, cache: StreamCache): StreamReader {
+export function createStreamReader(table: LedgerTable, cache: StreamCache): StreamReader {
   const remember = (stream: Stream, records: Records): Records => {
     const cached = cache.get(stream);
     if (cached !== undefined && cached.length >= records.length) return cached;
@@ -36,7 +36,7 @@ export function streamReader(table: LedgerTable, cache: StreamCache): StreamRead
 
   const read = async (stream: Stream): Promise<Records> => {
     const cached = cache.get(stream) ?? [];
-    return remember(stream, [...cached, ...(await table.from({ stream, seq: nextSeq(cached) }))]);
+    return remember(stream, [...cached, ...(await table.readFrom({ stream, seq: nextSeq(cached) }))]);
   };
 
   /** Returns the known streams with their new records. Leaves out a stream if DynamoDB did not return all of it. */
@@ -47,7 +47,7 @@ export function streamReader(table: LedgerTable, cache: StreamCache): StreamRead
       const next = nextSeq(records);
       return Array.from({ length: READ_AHEAD }, (_, ahead) => ({ stream, seq: next + ahead }));
     });
-    const { items, unread } = await table.at(positions);
+    const { items, unreadStreams } = await table.readAt(positions);
     const complete = new Map<Stream, Records>();
     for (const [stream, known] of knownBefore) {
       const records = [...known];
@@ -58,7 +58,7 @@ export function streamReader(table: LedgerTable, cache: StreamCache): StreamRead
         if (Number(item['seq']?.N) === nextSeq(records)) records.push(parseRecord(stream, item));
       }
       const longest = remember(stream, records);
-      if (records.length < known.length + READ_AHEAD && !unread.has(stream)) complete.set(stream, longest);
+      if (records.length < known.length + READ_AHEAD && !unreadStreams.has(stream)) complete.set(stream, longest);
     }
     return complete;
   };

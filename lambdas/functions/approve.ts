@@ -50,7 +50,7 @@ export async function handler(inbound: InboundRequest | VetoPoll): Promise<Submi
   }
   const verified = await verifyRequest(config, environment, inbound.signed, Date.now());
   const response = await dispatch(verified, inbound);
-  return withSlashCommand(verified.context.terminal?.shown(response) ?? response, config.slack.command);
+  return withSlashCommand(verified.context.terminal?.getResponse(response) ?? response, config.slack.command);
 }
 
 async function dispatch(

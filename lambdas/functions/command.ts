@@ -55,7 +55,7 @@ export async function handler(
   const now_ms = Date.now();
   const verified = await verifyRequest(config, environment, inbound.signed, now_ms);
   const answer = await dispatch(verified, inbound, now_ms);
-  return withSlashCommand(verified.context.terminal?.shown(answer) ?? answer, config.slack.command);
+  return withSlashCommand(verified.context.terminal?.getResponse(answer) ?? answer, config.slack.command);
 }
 
 async function dispatch(
@@ -64,7 +64,7 @@ async function dispatch(
   now_ms: number,
 ): Promise<SubmissionResponse> {
   if (selfTest !== undefined) {
-    if (selfTest.ask !== 'start') throw new Error('the self-test’s vote belongs to approve: nothing was done');
+    if (selfTest.kind !== 'start') throw new Error('the self-test’s vote belongs to approve: nothing was done');
     await startSelfTest(context, { at_s: Number(inbound.signed.timestamp), triggerId: selfTest.triggerId });
     return null;
   }
@@ -116,7 +116,7 @@ async function authorizeCommand(
   user: string,
 ): Promise<Result<Identity | undefined, Refusal>> {
   if (spec.role === 'anyone' || spec.vote !== undefined) return ok(undefined);
-  return spec.dialog === undefined && spec.changes === undefined
+  return spec.dialog === undefined && spec.changesState === undefined
     ? requireRole(context.config, spec.role, findIdentity(context.config, user))
     : identifyPerson(context, user, spec.role);
 }

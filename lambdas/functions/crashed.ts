@@ -14,6 +14,6 @@ export async function handler(input: StepInput): Promise<StepResult> {
     environment: env,
     ledger: createLedger(env),
     now_ms: () => Date.now(),
-    nonce: randomUUID,
+    createNonce: randomUUID,
   });
 }

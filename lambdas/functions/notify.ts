@@ -41,7 +41,7 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
     config,
     now: () => Date.now(),
     sleep: (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms)),
-    memory: publishedCache,
+    publishedCache,
     parts: MESSAGE_PARTS,
     groups: new Map<string, GroupRequest>(),
   };
@@ -69,4 +69,4 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 
-export const handler = withLease(run, { whenBusy: 'fail', forget: () => publishedCache.clear() });
+export const handler = withLease(run, { whenBusy: 'fail', clearCaches: () => publishedCache.clear() });

@@ -48,11 +48,11 @@ export async function handler(): Promise<void> {
 }
 
 const toReminderEntry = (
-  entry: Omit<ReminderContent, 'passed' | 'measured' | 'openFindings'>,
+  entry: Omit<ReminderContent, 'lastPassedDrill' | 'lastRecovery' | 'openFindings'>,
   rehearsalHistory: RehearsalHistory,
 ): ReminderContent => {
-  const { passed, measured, openFindings } = rehearsalHistory;
-  return { ...entry, passed, measured, openFindings };
+  const { lastPassedDrill, lastRecovery, openFindings } = rehearsalHistory;
+  return { ...entry, lastPassedDrill, lastRecovery, openFindings };
 };
 
 async function settleAll<T>(

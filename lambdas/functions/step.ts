@@ -24,7 +24,7 @@ import { close } from '../steps/close/step.ts';
 import { confirm } from '../steps/confirm/step.ts';
 import { deleteStale } from '../steps/delete-stale/step.ts';
 import { earlyTraffic } from '../steps/early-traffic/step.ts';
-import { afterInstance } from '../steps/fence/await-instance.ts';
+import { withInstanceWait } from '../steps/fence/await-instance.ts';
 import { fence } from '../steps/fence/step.ts';
 import { healthChecks } from '../steps/health-checks/step.ts';
 import { isolate } from '../steps/isolate/step.ts';
@@ -65,7 +65,7 @@ const STEPS: Readonly<Record<StepId, StepFunction>> = {
   'request-approval': requestApproval,
   'read-approval': readApproval,
   preflight: toStepFunction(preflight),
-  fence: toStepFunction(afterInstance(fence)),
+  fence: toStepFunction(withInstanceWait(fence)),
   'snapshot-stale': toStepFunction(snapshotStale),
   'delete-stale': toStepFunction(deleteStale),
   'recreate-home': toStepFunction(recreateHome),
@@ -119,7 +119,7 @@ export async function handler(input: StepInput): Promise<StepResult> {
     now_ms: () => Date.now(),
     sleep: (delay_ms) => new Promise((resolve) => setTimeout(resolve, delay_ms)),
     random: Math.random,
-    nonce: randomUUID,
+    createNonce: randomUUID,
     pageFormatter: GROUP_PAGE_FORMATTERS,
   });
   logInfo('the step answered', { step: input.step, ...result });

@@ -37,7 +37,7 @@ export async function handler(record: FailureRecord): Promise<void> {
   }
   const slack = createSlack(await readBotToken(env), config.slack.command);
   if (inbound.kind !== 'submission' && inbound.viewId !== undefined) {
-    const why = undelivered.ran ? 'Muster failed while it worked on it' : 'it waited too long';
+    const why = undelivered.hasRun ? 'Muster failed while it worked on it' : 'it waited too long';
     const view = renderRefusalModal(refuse('not-delivered', { why }));
     // The dialog may be closed by now, so the message in the channel is the one that counts.
     await slack.viewsUpdate(inbound.viewId, view);
@@ -60,10 +60,10 @@ function parseUndelivered(record: FailureRecord, signingSecret: string): Undeliv
   if (payload === undefined || !matchesConfiguredApp(payload, config.slack)) return undefined;
   return {
     slackUser: payload.user,
-    what: describeRequest(payload),
+    description: describeRequest(payload),
     at: new Date(sent_s * 1000).toISOString(),
     operation: payload.kind === 'command' ? undefined : payload.ids?.operation,
-    ran: record.requestContext.approximateInvokeCount > 0,
+    hasRun: record.requestContext.approximateInvokeCount > 0,
     error: record.responsePayload?.errorMessage ?? '',
   };
 }

@@ -40,12 +40,12 @@ export async function handler(event: UrlEvent & { readonly rawPath?: string }): 
   } catch {
     return textResponse(400, `This is not what ${sender.by} sends.`);
   }
-  const { sentAt_ms, says } = incident;
+  const { sentAt_ms, summary } = incident;
   const now_ms = Date.now();
   if (!(now_ms - sentAt_ms <= MAX_AGE_MS && sentAt_ms - now_ms <= MAX_CLOCK_SKEW_MS)) {
     return textResponse(400, 'Its time is more than five minutes from now, so Muster ignores it.');
   }
-  if (says === undefined) return textResponse(200, 'Ignored: this is no new incident.');
+  if (summary === undefined) return textResponse(200, 'Ignored: this is no new incident.');
   const application = (event.rawPath ?? '').replace(/^\/|\/$/g, '');
   if (!Object.hasOwn(config.applications, application)) {
     const paths = Object.keys(config.applications).map((name) => `/${name}`);
@@ -53,7 +53,7 @@ export async function handler(event: UrlEvent & { readonly rawPath?: string }): 
   }
   if (now_ms - (lastAlertTimes.get(application) ?? 0) < MIN_ALERT_INTERVAL_MS)
     return textResponse(200, `The watch looks at ${application} already.`);
-  const alert: Alert = { application, by: sender.by, says, sentAt: new Date(sentAt_ms).toISOString() };
+  const alert: Alert = { application, by: sender.by, says: summary, sentAt: new Date(sentAt_ms).toISOString() };
   await invokeAsync(env, 'watch', alert);
   lastAlertTimes.set(application, now_ms);
   return textResponse(202, `The watch looks at ${application}, and tells people if they do not know yet.`);

@@ -91,7 +91,7 @@ async function planDraft(
   const firstChoices = planFrom(topology);
   // One time-out is no reason to refuse a failback.
   const shouldResample =
-    !firstChoices.ok && firstChoices.failure.code === 'home-unreachable' && topology.noAccess === undefined;
+    !firstChoices.ok && firstChoices.failure.code === 'home-unreachable' && topology.accessError === undefined;
   if (shouldResample) for await (const later of resampleHome(application, app, topology, observe)) topology = later;
   const choices = shouldResample ? planFrom(topology) : firstChoices;
   if (!choices.ok) return choices;
@@ -99,7 +99,7 @@ async function planDraft(
     let [shownChoice] = choices.value;
     let newest: Result<PlanChoices, Refusal> = choices;
     for await (const observedTopology of resampleHome(application, app, topology, observe)) {
-      newest = planFrom({ ...observedTopology, keptLoad: choices.value[0].facts.load ?? NO_GROWTH });
+      newest = planFrom({ ...observedTopology, draftLoad: choices.value[0].facts.load ?? NO_GROWTH });
       const result = await recordRecheck(deps, id, newest);
       if (result === 'over') return undefined;
       if (newest.ok) [shownChoice] = newest.value;

@@ -22,12 +22,12 @@ export async function readHistory(ledger: Ledger, application: string, app: Appl
     // A plan does not fail for its samples: it takes what it has, and says so.
     tryCall(readLastRun(ledger, application)).then(toObserved),
   ]);
-  const samples = lastRun.known ? known(lastRun.value.samples) : lastRun;
+  const loadSamples = lastRun.known ? known(lastRun.value.samples) : lastRun;
   return {
     ...lastMove,
     since,
     knownFaults,
-    samples,
+    loadSamples,
     homeInstance: lastRun.known ? lastRun.value.homeInstance : undefined,
   };
 }
@@ -41,13 +41,13 @@ async function readLastMove(
   application: string,
   app: ApplicationConfig,
   kind: OperationKind,
-): Promise<Pick<Topology, 'moved' | 'intended' | 'flag' | 'isEndpointVerified'>> {
+): Promise<Pick<Topology, 'lastMove' | 'intendedRegion' | 'flag' | 'isEndpointVerified'>> {
   if (app.database.kind !== 'none' && KIND_TRAITS[kind].moves.to !== 'home') return {};
   const [{ recent }, flag] = await Promise.all([loadOperationsBackTo(ledger, application), observeFlag(app)]);
   const holder = findIntentHolder(recent);
   return {
-    moved: findLastMove(recent),
-    intended: holder && getIntent(holder).users,
+    lastMove: findLastMove(recent),
+    intendedRegion: holder && getIntent(holder).users,
     flag,
     isEndpointVerified: isEndpointVerified(recent),
   };

@@ -13,10 +13,10 @@ export interface OverrideInput {
 }
 
 type LockPassResult =
-  | { readonly how: 'passed'; readonly override: LockOverride | null }
+  | { readonly kind: 'passed'; readonly override: LockOverride | null }
   /** The requester has not seen these locks yet, or one of them is new. */
-  | { readonly how: 'unread'; readonly locks: readonly PersonLock[] }
-  | { readonly how: 'no-reason' };
+  | { readonly kind: 'unread'; readonly locks: readonly PersonLock[] }
+  | { readonly kind: 'no-reason' };
 
 /**
  * Takes an operation past people's locks. Both are events in one stream, so their order decides. An earlier lock needs
@@ -28,16 +28,16 @@ export async function passLocks(
   by: string,
   input: OverrideInput | undefined,
 ): Promise<LockPassResult> {
-  let result: LockPassResult = { how: 'passed', override: null };
+  let result: LockPassResult = { kind: 'passed', override: null };
   await ledger.append(ledger.lock(application), (records) => {
     const events = toEvents(records);
     const earlierPass = events.find((event) => event.type === 'lock-passed' && event.data.operation === id);
     if (earlierPass?.type === 'lock-passed') {
-      result = { how: 'passed', override: earlierPass.data.override };
+      result = { kind: 'passed', override: earlierPass.data.override };
       return undefined;
     }
     result = checkOverride(listActiveLocks(events), input);
-    if (result.how !== 'passed') return undefined;
+    if (result.kind !== 'passed') return undefined;
     const data: EventData['lock-passed'] = { operation: id, override: result.override };
     return { type: 'lock-passed', by, data };
   });
@@ -45,7 +45,7 @@ export async function passLocks(
 }
 
 function checkOverride(locks: readonly PersonLock[], input: OverrideInput | undefined): LockPassResult {
-  if (locks.length === 0) return { how: 'passed', override: null };
-  if (input === undefined || locks.some(({ seq }) => seq > input.seq)) return { how: 'unread', locks };
-  return input.reason === '' ? { how: 'no-reason' } : { how: 'passed', override: { locks, reason: input.reason } };
+  if (locks.length === 0) return { kind: 'passed', override: null };
+  if (input === undefined || locks.some(({ seq }) => seq > input.seq)) return { kind: 'unread', locks };
+  return input.reason === '' ? { kind: 'no-reason' } : { kind: 'passed', override: { locks, reason: input.reason } };
 }

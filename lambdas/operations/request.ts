@@ -4,7 +4,7 @@ import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../core/base/result.ts';
 import { checkConfirmation } from '../../core/engine/approvals.ts';
-import { isAwaitingRecheck, STAY } from '../../core/engine/drafts.ts';
+import { isAwaitingRecheck, STAY_CHOICE } from '../../core/engine/drafts.ts';
 import type { GroupRequest } from '../../core/engine/group-request.ts';
 import type { EventData, PersonLock } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
@@ -28,8 +28,8 @@ const CHECKS_TIMEOUT_S = 60;
 export interface RequestInput {
   /** The caller has proved this identity and its role. */
   readonly requester: string;
-  /** `replaced` of the draft that the requester has read. Null if it had no plan yet. */
-  readonly shown: number | null;
+  /** The `revision` of the draft that the requester has read. Null if it had no plan yet. */
+  readonly shownRevision: number | null;
   /** The requester confirms the target region, which prevents a move to the wrong one. */
   readonly region: string;
   readonly reason: string;
@@ -42,7 +42,7 @@ export interface RequestInput {
 }
 
 interface RefusedRequest {
-  readonly how: 'refused';
+  readonly kind: 'refused';
   readonly refusal: Refusal;
   /** The input that is wrong, or the operation that holds the lock. */
   readonly field?: 'region' | 'reason' | 'choice' | 'override' | undefined;
@@ -50,13 +50,13 @@ interface RefusedRequest {
 }
 
 export type RequestResult =
-  | { readonly how: 'started' }
+  | { readonly kind: 'started' }
   /** The plan or people's locks have changed. The requester has to read them before people are asked. */
-  | { readonly how: 'unread'; readonly locks: readonly PersonLock[] }
+  | { readonly kind: 'unread'; readonly locks: readonly PersonLock[] }
   | RefusedRequest;
 
 const reject = (refusal: Refusal, field?: RefusedRequest['field']): RefusedRequest => ({
-  how: 'refused',
+  kind: 'refused',
   refusal,
   field,
 });
@@ -80,15 +80,15 @@ export async function requestOperation(
   const age_s = (now_ms - Date.parse(request.draftedAt)) / 1000;
   const draftRefusal = checkDraft(deps.config, operation, input, age_s);
   if (draftRefusal !== undefined) return draftRefusal;
-  if (request.requestedAt === undefined && input.shown !== request.replaced) {
-    return { how: 'unread', locks: await loadActiveLocks(ledger, application) };
+  if (request.requestedAt === undefined && input.shownRevision !== request.revision) {
+    return { kind: 'unread', locks: await loadActiveLocks(ledger, application) };
   }
   const checkedInput = checkInput(operation, input, age_s);
   if (!checkedInput.ok) return checkedInput.failure;
   const lockPass =
     KIND_TRAITS[plan.kind].changes === 'none' ? undefined : await passLocks(ledger, operation, by, input.override);
-  if (lockPass?.how === 'unread') return lockPass;
-  if (lockPass?.how === 'no-reason') return reject(refuse('reason-missing'), 'override');
+  if (lockPass?.kind === 'unread') return lockPass;
+  if (lockPass?.kind === 'no-reason') return reject(refuse('reason-missing'), 'override');
   const holder = await acquireLock(deps, application, id, by);
   if (holder !== undefined) return { ...reject(refuseAlreadyRunning(deps, holder)), holder: holder.id };
   const data = {
@@ -101,7 +101,7 @@ export async function requestOperation(
     records.some((r) => r.event.type === 'operation-requested') ? undefined : { type: 'operation-requested', by, data },
   );
   const isClosed = (await startExecution(deps.environment, id)) === 'closed';
-  return isClosed ? rejectStaleDraft(operation, 'its operation is already over') : { how: 'started' };
+  return isClosed ? rejectStaleDraft(operation, 'its operation is already over') : { kind: 'started' };
 }
 
 /** Returns what `requestOperation` would refuse in the draft or the input. It changes nothing. */
@@ -138,7 +138,7 @@ function checkDraft(
     }
     if (age_s > DRAFT_TTL_S) return rejectStaleDraft(operation, `its plan is ${Math.round(age_s / 60)} minutes old`);
   }
-  if (input.shown !== null || !isAwaitingRecheck(operation)) return undefined;
+  if (input.shownRevision !== null || !isAwaitingRecheck(operation)) return undefined;
   return age_s > CHECKS_TIMEOUT_S
     ? rejectStaleDraft(operation, 'its checks of home did not finish')
     : reject(refuse('seen-once'));
@@ -157,8 +157,8 @@ function checkInput(
   if (wrongRegion !== undefined) return err(reject(wrongRegion, 'region'));
   const reason = input.reason.trim();
   if (reason === '') return err(reject(refuse('reason-missing'), 'reason'));
-  const method = input.choice || (facts.stay === undefined ? 'proposed' : STAY);
-  if (method === STAY) return err(reject(refuse('stays'), 'choice'));
+  const method = input.choice || (facts.stay === undefined ? 'proposed' : STAY_CHOICE);
+  if (method === STAY_CHOICE) return err(reject(refuse('stays'), 'choice'));
   const chosen = request.choices.find(({ choice }) => choice === method);
   if (chosen === undefined) return err(rejectStaleDraft(operation, 'it offers another method now'));
   // A method that gives up data needs a second check of home, which runs while the requester reads. So a fast requester

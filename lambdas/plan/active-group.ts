@@ -8,7 +8,7 @@ export interface ActiveGroup {
   /** The target group that holds the tasks. */
   readonly arn: string;
   /** The other groups that ECS's next blue/green deployment needs in the listener, with the weight 0. */
-  readonly others: readonly string[];
+  readonly alternates: readonly string[];
 }
 
 /**
@@ -23,9 +23,9 @@ export async function observeActiveGroup(
 ): Promise<ActiveGroup> {
   const service = services.find((candidate) => candidate.standby.targetGroupArn === configuredArn);
   const deployments = service && getComputeClient(service, region, 'standby', clientOptions).deployments;
-  if (!deployments) return { arn: configuredArn, others: [] };
+  if (!deployments) return { arn: configuredArn, alternates: [] };
   const { groups, needsAll } = await deployments.findAlternates(configuredArn);
-  if (groups.length === 1) return { arn: groups[0] ?? configuredArn, others: [] };
+  if (groups.length === 1) return { arn: groups[0] ?? configuredArn, alternates: [] };
   const arn = findFullestGroup(await observeTargets(region, clientOptions, groups)) ?? configuredArn;
-  return { arn, others: needsAll ? groups.filter((group) => group !== arn) : [] };
+  return { arn, alternates: needsAll ? groups.filter((group) => group !== arn) : [] };
 }

@@ -2,7 +2,7 @@ import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/sc
 import type { Side } from '../../core/base/side.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
-import type { Batches } from '../compute/client.ts';
+import type { ComputeBatches } from '../compute/client.ts';
 import { getComputeClient } from '../compute/kinds.ts';
 import type { DatabaseClient } from '../data/database-client.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
@@ -14,7 +14,7 @@ export interface ObservationClients {
     region: string,
     side: Side,
     clientOptions: ClientOptions,
-  ) => Pick<CapacityClient, 'observe' | 'observeCount' | 'schedules'>;
+  ) => Pick<CapacityClient, 'observe' | 'observeCount' | 'listSchedules'>;
 }
 
 /**
@@ -23,7 +23,7 @@ export interface ObservationClients {
  */
 export function createFleetClients(): ObservationClients {
   const databases = new Map<string, unknown>();
-  const services = new Map<string, Batches>();
+  const services = new Map<string, ComputeBatches>();
   const getOrCreate = <T>(cache: Map<string, T>, key: string, make: () => T): T => {
     const value = cache.get(key) ?? make();
     cache.set(key, value);
@@ -34,10 +34,10 @@ export function createFleetClients(): ObservationClients {
   return {
     database: (app) => getDatabaseClient(app, databases),
     capacity: (region, side, clientOptions) => {
-      const batches = getOrCreate(services, batchKey(region, clientOptions), (): Batches => new Map());
+      const batches = getOrCreate(services, batchKey(region, clientOptions), (): ComputeBatches => new Map());
       const observe = (service: ServiceConfig) =>
         getComputeClient(service, region, side, clientOptions).observeInBatch(batches);
-      return { schedules: () => Promise.resolve([]), observe, observeCount: observe };
+      return { listSchedules: () => Promise.resolve([]), observe, observeCount: observe };
     },
   };
 }

@@ -1,5 +1,5 @@
 import { type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
-import { capacityClient } from '../compute/capacity.ts';
+import { createCapacityClient } from '../compute/capacity.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
 
@@ -22,7 +22,7 @@ export interface ObservationLimits {
   readonly clients?: ObservationClients;
 }
 
-export const UNBATCHED_CLIENTS: ObservationClients = { database: getDatabaseClient, capacity: capacityClient };
+export const UNBATCHED_CLIENTS: ObservationClients = { database: getDatabaseClient, capacity: createCapacityClient };
 
 /** Muster makes a plan without home rather than late. It asks a throttled standby again. */
 export const PLAN_LIMITS: ObservationLimits = {

@@ -25,7 +25,7 @@ export async function observeFailback(
   const now_ms = Date.now();
   const deadline = startDeadline(all_ms);
   const homeRetry = bestEffort(home_ms);
-  const [topology, failbackDatabase, storesHome] = await Promise.all([
+  const [topology, failbackDatabase, homeStores] = await Promise.all([
     observeTopology(name, app, limits),
     withDeadline(deadline, homeDatabase, timedOut),
     observeStores(listStores(app), app, { from: app.standby, to: app.home }, now_ms, {
@@ -36,7 +36,7 @@ export async function observeFailback(
   ]);
   return {
     ...topology,
-    ...(failbackDatabase === undefined ? {} : { wayHome: failbackDatabase }),
-    storesHome,
+    ...(failbackDatabase === undefined ? {} : { homeDatabase: failbackDatabase }),
+    homeStores,
   };
 }

@@ -3,7 +3,7 @@ import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { HealthAnswer } from '../../core/plan/placement.ts';
 import type { Topology } from '../../core/plan/topology.ts';
-import { listenerClient } from '../aws/listener.ts';
+import { createListenerClient } from '../aws/listener.ts';
 import { findSideByHeader } from '../aws/traffic.ts';
 import { resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
@@ -34,10 +34,10 @@ async function isShowingPage(
   listener: ListenerConfig,
   clientOptions: ClientOptions,
 ): Promise<boolean> {
-  const { groups = [] } = await listenerClient(app.standby, clientOptions).observe(listener.arn);
-  if (groups.length === 0) return true;
-  if (groups.includes(listener.activeTargetGroupArn)) return false;
-  return !groups.includes((await observeActiveGroup(app, listener, app.standby, clientOptions)).arn);
+  const { targetGroups = [] } = await createListenerClient(app.standby, clientOptions).observe(listener.arn);
+  if (targetGroups.length === 0) return true;
+  if (targetGroups.includes(listener.activeTargetGroupArn)) return false;
+  return !targetGroups.includes((await observeActiveGroup(app, listener, app.standby, clientOptions)).arn);
 }
 
 /** Asks for the health page at one side's load balancer, or without a side where the users' name leads. */

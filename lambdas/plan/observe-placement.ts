@@ -4,10 +4,10 @@ import { unknown } from '../../core/base/observed.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { isUnpromotable, NO_GLOBAL_CLUSTER } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
-import type { Placement, RegionPlacement, Timed, Writer } from '../../core/plan/placement.ts';
+import type { Placement, RegionPlacement, TimedObservation, Writer } from '../../core/plan/placement.ts';
 import { mapKnown, toRouting, toWriter } from '../../core/plan/to-placement.ts';
 import { observeTraffic } from '../aws/traffic.ts';
-import { workerClient } from '../aws/workers.ts';
+import { createWorkerClient } from '../aws/workers.ts';
 import { assumeRole, getClientOptions } from '../base/client-options.ts';
 import { bestEffort } from '../base/clients.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
@@ -21,7 +21,7 @@ const CALL_TIMEOUT_MS = 3_000;
 interface PlacementReader {
   readonly app: ApplicationConfig;
   readonly clients: ObservationClients;
-  readonly read: <T>(call: () => Promise<T>) => Promise<Timed<T>>;
+  readonly read: <T>(call: () => Promise<T>) => Promise<TimedObservation<T>>;
 }
 
 /**
@@ -65,7 +65,7 @@ export async function observePlacement(
   };
 }
 
-type PendingCluster = Promise<Timed<ClusterObserved>> | undefined;
+type PendingCluster = Promise<TimedObservation<ClusterObserved>> | undefined;
 
 function observeCluster({ app, clients, read }: PlacementReader, side: Side): PendingCluster {
   const part = getDatabaseRules(app).parts.find((resource) => resource.side === side);
@@ -78,7 +78,7 @@ function observeCluster({ app, clients, read }: PlacementReader, side: Side): Pe
 async function observeWriter(
   { app, clients, read }: PlacementReader,
   clusters: readonly PendingCluster[],
-): Promise<Timed<Writer> | undefined> {
+): Promise<TimedObservation<Writer> | undefined> {
   const { standby } = app;
   const [global, homeCluster, standbyCluster] = await Promise.all([
     read(() => clients.database(app).observeMembers(standby, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)))),
@@ -123,7 +123,7 @@ async function observeRunning(
       return { desired, running };
     }),
     observeByName(app.workers, async (worker) => {
-      const { state } = await workerClient(app[side], side, clientOptions).observe(worker);
+      const { state } = await createWorkerClient(app[side], side, clientOptions).observe(worker);
       return { isEnabled: state !== 'disabled' };
     }),
   ]);

@@ -76,9 +76,9 @@ export async function* resampleHome(
   limits: ObservationLimits = RECHECK_LIMITS,
 ): AsyncGenerator<Topology> {
   let current = topology;
-  while (current.home.looks.length < MAX_HOME_SAMPLES && !doSamplesAgree(current.home)) {
+  while (current.home.samples.length < MAX_HOME_SAMPLES && !doSamplesAgree(current.home)) {
     await new Promise((resolve) => setTimeout(resolve, SAMPLE_INTERVAL_S * 1000));
-    if (current.home.looks.length > 1) {
+    if (current.home.samples.length > 1) {
       // From the third check on, home differs from the first one, so everything else is observed again too.
       const later = await observeAll(name, app, { ...limits, all_ms: PLAN_LIMITS.all_ms });
       current = { ...withEarlierLag(current, later), home: mergeHomeSamples(current, later.home) };
@@ -95,8 +95,8 @@ export async function* resampleHome(
 /** Observes everything that a plan relies on. */
 type ObserveTopology = (name: string, app: ApplicationConfig, limits?: ObservationLimits) => Promise<Topology>;
 
-const mergeHomeSamples = (earlier: Topology, { looks }: HomeObservation): HomeObservation =>
-  evaluateHomeSamples([...earlier.home.looks, ...looks]);
+const mergeHomeSamples = (earlier: Topology, { samples }: HomeObservation): HomeObservation =>
+  evaluateHomeSamples([...earlier.home.samples, ...samples]);
 
 /**
  * Observes both regions for people who are asked again. If home is as it was when they were asked, one check is enough.
@@ -109,9 +109,9 @@ export async function observeForNewRound(
   observeAll: ObserveTopology = observeTopology,
 ): Promise<Topology> {
   let topology = await observeAll(name, app);
-  const { home, noAccess } = topology;
+  const { home, accessError } = topology;
   const isUnchanged = home.verdict === previous.verdict && findChangedPart(previous.home, home) === undefined;
-  if (noAccess !== undefined) return topology;
+  if (accessError !== undefined) return topology;
   if (isUnchanged) {
     const isLagLate = topology.database?.known === true && isUnanswered(getLag(topology.database));
     return isLagLate ? fillUnknown(topology, await observeAll(name, app, RECHECK_LIMITS)) : topology;
@@ -162,8 +162,11 @@ export async function observeTopology(
       observeServicesWith(homeClient.observe),
       observeRouting(),
       beforeDeadline(observeFronts(app, limits.home_ms), undefined),
-      beforeDeadline(tryCall(Promise.all(app.services.map((service) => standbyClient.schedules(service)))), timedOut),
-      limits.records === 'every' || (limits.records === 'moved' && getTrafficRules(app.traffic).leadsHome !== null)
+      beforeDeadline(
+        tryCall(Promise.all(app.services.map((service) => standbyClient.listSchedules(service)))),
+        timedOut,
+      ),
+      limits.records === 'every' || (limits.records === 'moved' && getTrafficRules(app.traffic).routesHome !== null)
         ? beforeDeadline(tryCall(observeRecordSets(app, bestEffort(limits.home_ms))), timedOut)
         : undefined,
     ]);
@@ -200,7 +203,7 @@ function createNoAccessTopology(
   return {
     application: name,
     at,
-    noAccess: why,
+    accessError: why,
     home: evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, why) }]),
     database: app.database.kind === 'none' ? undefined : unknown(why),
     standbyServices: services,

@@ -4,14 +4,14 @@ import { getSide } from '../../core/base/side.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { type DesiredSetting, isHomeBackToNormal, planHomeRestore, planRollback } from '../../core/engine/undo.ts';
-import { getRegion } from '../../core/plan/placement.ts';
+import { getRegionPlacement } from '../../core/plan/placement.ts';
 import { findDueHomeRestore, findDueRollback, findDueScaleIn } from '../../core/reconciler/due.ts';
 import { planScaleIn } from '../../core/slack/bake.ts';
 import { isRefusedByGuard } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffort } from '../base/clients.ts';
 import { toFailureCause, toObserved, tryCall } from '../base/errors.ts';
-import { capacityClient } from '../compute/capacity.ts';
+import { createCapacityClient } from '../compute/capacity.ts';
 import {
   type ApplicationHistory,
   loadOperationsBackTo,
@@ -91,7 +91,7 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
   const { ledger } = deps;
   const { scaledIn } = operation.home;
   const region = operation.plan.from;
-  const client = capacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
+  const client = createCapacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
   const results = await Promise.all(app.services.map((service) => tryCall(client.observe(service))));
   const pageSettings = region === app.standby ? await findStandbyPageSetting(history, deps, guard) : [];
   const settings = listPendingSettings(
@@ -115,9 +115,9 @@ async function findStandbyPageSetting(
   guard: Guard,
 ): Promise<readonly DesiredSetting[]> {
   if (app.listener === undefined) return [];
-  const { showsPage } = getRegion(await guard.observe(), app.standby);
+  const { showsPage } = getRegionPlacement(await guard.observe(), app.standby);
   if (showsPage?.known === true && showsPage.value) return [];
-  const getChange = ({ steps }: Operation) => steps.get('switch-listener')?.acted[0]?.change;
+  const getChange = ({ steps }: Operation) => steps.get('switch-listener')?.acts[0]?.change;
   const { recent } = await loadOperationsBackTo(ledger, name, (operation) => getChange(operation) !== undefined);
   const change = recent.map(getChange).find((entry) => entry !== undefined);
   return change?.resource.name === app.listener.arn ? [{ kind: 'page', role: 'idle', side: 'standby', change }] : [];

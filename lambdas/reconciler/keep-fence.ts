@@ -138,7 +138,7 @@ export async function applyFenceChanges(
   if (changes.length === 0 || refusal !== undefined) return refusal;
   for (const { action: _, ...data } of changes) {
     // The act is recorded before the change, with the old state. A second try of the same change needs no second entry.
-    if (operation.home.fenceActed.some((entry) => isSameAct(entry.act, data.act))) continue;
+    if (operation.home.fenceActs.some((entry) => isSameAct(entry.act, data.act))) continue;
     await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-acting', by: 'muster:reconciler', data }));
   }
   // A request may have taken the lock while that was written.
@@ -170,6 +170,6 @@ function isFenceStateRecorded(
   atWork: readonly string[],
 ): boolean {
   // The reported loss relies on this verdict, so a result of a step does not count as a check by the reconciler.
-  if (previous?.fence !== fence || !previous.later) return false;
+  if (previous?.fence !== fence || !previous.isFromReconciler) return false;
   return fence === 'fenced' || fence === 'unreachable' || isSameData(previous.atWork ?? [], atWork);
 }

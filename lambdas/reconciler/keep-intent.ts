@@ -104,6 +104,6 @@ async function stopWorkers(
   const left = findWorkersToStop({ ...facts, placement: await guard.observe() });
   if (left === undefined) return toStop;
   // Lambda needs some seconds to disable a mapping.
-  const isFirstTry = changes.some(({ act }) => !operation.home.fenceActed.some((done) => isSameAct(done.act, act)));
+  const isFirstTry = changes.some(({ act }) => !operation.home.fenceActs.some((done) => isSameAct(done.act, act)));
   return isFirstTry && left.workers.some(({ kind }) => kind === 'event-source-mapping') ? 'stopping' : undefined;
 }

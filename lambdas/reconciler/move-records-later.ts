@@ -30,7 +30,7 @@ export async function retryRecordMove(
     (await guard.check({ kind: 'route-users', region: getIntent(operation).users })) === undefined;
   if (!(await isAllowed())) return;
   // The old sets are recorded before the change. A second try of the same change needs no second entry.
-  if (!operation.home.fenceActed.some((entry) => isSameAct(entry.act, act))) {
+  if (!operation.home.fenceActs.some((entry) => isSameAct(entry.act, act))) {
     await ledger.append(ledger.op(operation.id), () => ({
       type: 'fence-acting',
       by: 'muster:reconciler',

@@ -16,7 +16,7 @@ import { getClientOptions } from '../base/client-options.ts';
 import { bestEffort } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
 import { isRetryable } from '../base/retryable.ts';
-import { capacityClient } from '../compute/capacity.ts';
+import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { recordNoteOnce } from './rollback-log.ts';
@@ -38,7 +38,7 @@ export async function retryScalingBounds(
   const { plan } = operation;
   const configured = getApprovedAppOr(history.app, operation);
   const app = applyPlanToApp(plan, configured);
-  const client = capacityClient(plan.to, 'standby', getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
+  const client = createCapacityClient(plan.to, 'standby', getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
   const services = app.services.filter(
     (service) => getComputeRules(service).hasSeparateBounds && plan.without?.includes(service.name) !== true,
   );
@@ -59,7 +59,7 @@ export async function retryScalingBounds(
   }
   for (const { service, capacity } of raises) {
     const change = isWorker(service)
-      ? ({ kind: 'start-worker', of: 'services', name: service.name } as const)
+      ? ({ kind: 'start-worker', target: 'services', name: service.name } as const)
       : ({ kind: 'keep-capacity' } as const);
     if ((await guard.check({ ...change, region: plan.to })) !== undefined) continue;
     const result = await tryCall(client.set(service, capacity));
@@ -84,7 +84,7 @@ export async function releaseMinimums(
   const { app } = history;
   const { region } = getIntent(operation).capacity;
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
-  const client = capacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
+  const client = createCapacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
   const release = async ({ service: name, held, min }: HeldMinimum): Promise<void> => {
     const service = app.services.find((candidate) => candidate.name === name);
     const observation = service && (await client.observe(service));

@@ -2,13 +2,13 @@ import { planRaise } from '../../core/aws/capacity.ts';
 import { getSide } from '../../core/base/side.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import { isWorker } from '../../core/plan/capacity-calls.ts';
-import { getRegion } from '../../core/plan/placement.ts';
+import { getRegionPlacement } from '../../core/plan/placement.ts';
 import { hasUnstartedWorkers } from '../../core/reconciler/due.ts';
-import { workerClient } from '../aws/workers.ts';
+import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffort } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
-import { capacityClient } from '../compute/capacity.ts';
+import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { recordNoteOnce } from './rollback-log.ts';
@@ -27,7 +27,7 @@ export async function retryWorkerStart(
   const operation = findIntentHolder(recent);
   if (operation === undefined || !hasUnstartedWorkers(operation, deps.now_ms)) return;
   const region = getIntent(operation).workers;
-  const regionPlacement = getRegion(await guard.observe(), region);
+  const regionPlacement = getRegionPlacement(await guard.observe(), region);
   const clientArguments = [region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS))] as const;
   const workers = app.workers.filter(({ name }) => {
     const observation = regionPlacement.workers[name];
@@ -41,13 +41,13 @@ export async function retryWorkerStart(
     return recordNoteOnce(deps.ledger, operation.id, 'switch-workers', { kind: 'workers-started' });
   }
   const canStart = async (section: 'services' | 'workers', name: string): Promise<boolean> =>
-    (await guard.check({ kind: 'start-worker', region, of: section, name })) === undefined;
+    (await guard.check({ kind: 'start-worker', region, target: section, name })) === undefined;
   for (const worker of workers) {
     if (await canStart('workers', worker.name))
-      await tryCall(workerClient(...clientArguments).set(worker, true, deps.now_ms));
+      await tryCall(createWorkerClient(...clientArguments).set(worker, true, deps.now_ms));
   }
   for (const service of services) {
-    const observation = await tryCall(capacityClient(...clientArguments).observeCount(service));
+    const observation = await tryCall(createCapacityClient(...clientArguments).observeCount(service));
     // The count may have followed the load. No one would give back a minimum that is raised now.
     const desired =
       getIntent(operation).capacity.services.find((entry) => entry.service === service.name)?.desired ?? 0;
@@ -57,6 +57,6 @@ export async function retryWorkerStart(
     };
     const capacity = observation.ok ? planRaise(observation.value, targetCapacity) : undefined;
     if (capacity !== undefined && (await canStart('services', service.name)))
-      await tryCall(capacityClient(...clientArguments).set(service, capacity));
+      await tryCall(createCapacityClient(...clientArguments).set(service, capacity));
   }
 }

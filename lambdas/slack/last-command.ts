@@ -21,6 +21,6 @@ export async function recordCommandArrival(ledger: Ledger, now_ms: number): Prom
 
 /** Returns null if no command has arrived yet. */
 export async function readLastCommandTime(ledger: Ledger): Promise<string | null> {
-  const [lastRecord] = await ledger.newest(ledger.drill(SELF_TEST), 1);
+  const [lastRecord] = await ledger.readNewest(ledger.drill(SELF_TEST), 1);
   return lastRecord?.event.at ?? null;
 }

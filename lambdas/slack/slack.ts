@@ -36,7 +36,7 @@ export interface PostOptions {
   /** The channel shows the reply and notifies of it, too. */
   readonly isLoud?: boolean;
   /** Names what the message tells, so that it is there once, however often it is sent. */
-  readonly once?: string;
+  readonly dedupeKey?: string;
 }
 
 /** A text file. */
@@ -91,7 +91,7 @@ export function createSlack(
   const call = (method: string, body: Readonly<Record<string, unknown>>): Promise<SlackResult<JsonObject>> =>
     toSlackResult(client.apiCall(method, withSlashCommand({ ...body }, command)));
   return {
-    postMessage: async (channel, message, { thread, isLoud = false, once } = {}) => {
+    postMessage: async (channel, message, { thread, isLoud = false, dedupeKey } = {}) => {
       const body = {
         channel,
         ...toMessageBody(thread === undefined ? message : addChannelHint(message)),
@@ -100,7 +100,7 @@ export function createSlack(
         unfurl_links: false,
         unfurl_media: false,
       };
-      const client_msg_id = once === undefined ? randomUUID() : createStableUuid(`${channel}/${once}`);
+      const client_msg_id = dedupeKey === undefined ? randomUUID() : createStableUuid(`${channel}/${dedupeKey}`);
       const firstResult = await call('chat.postMessage', { ...body, client_msg_id });
       const posted = isDeletedSince(firstResult) ? await call('chat.postMessage', body) : firstResult;
       return mapResult(posted, (data) => ({

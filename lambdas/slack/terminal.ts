@@ -21,7 +21,7 @@ export class CliResponder implements Responder {
   readonly #slack: Responder;
   readonly #config: Config;
   readonly #person: Identity | undefined;
-  readonly #said: string[] = [];
+  readonly #texts: string[] = [];
   #view: ModalView | undefined;
   #data: object | undefined;
 
@@ -31,9 +31,9 @@ export class CliResponder implements Responder {
     this.#person = person;
   }
 
-  shown(answer: SubmissionResponse): CliResponse {
+  getResponse(answer: SubmissionResponse): CliResponse {
     return {
-      said: this.#said,
+      said: this.#texts,
       answer,
       ...(this.#view === undefined ? {} : { view: this.#view }),
       ...(this.#data === undefined ? {} : { data: this.#data }),
@@ -42,7 +42,7 @@ export class CliResponder implements Responder {
 
   setResult({ data, text }: QueryResult): void {
     this.#data = data;
-    this.#said.push(text);
+    this.#texts.push(text);
   }
 
   async viewsUpdate(_: string, view: ModalView): Promise<SlackResult<null>> {
@@ -51,12 +51,12 @@ export class CliResponder implements Responder {
   }
 
   async respond(_: string, text: string): Promise<SlackResult<null>> {
-    this.#said.push(text);
+    this.#texts.push(text);
     return OK;
   }
 
   async postEphemeral(_channel: string, _user: string, text: string): Promise<SlackResult<null>> {
-    this.#said.push(text);
+    this.#texts.push(text);
     return OK;
   }
 

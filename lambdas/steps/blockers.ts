@@ -80,7 +80,7 @@ export const decideBlocked = (
   elapsed_s: number,
   options: PauseOptions = {},
 ): Decision<never, never> =>
-  isTransient === true && elapsed_s < TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why, more: options };
+  isTransient === true && elapsed_s < TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why, options };
 
 async function findTrafficBlocker(context: StepContext): Promise<Blocker | undefined> {
   const { app, operation } = context;
@@ -91,7 +91,10 @@ async function findTrafficBlocker(context: StepContext): Promise<Blocker | undef
     const why = `Users could not follow the move: the Route 53 API does not answer. ${sets.failure.text}`;
     return needsApi ? { why, isTransient: true } : undefined;
   }
-  const { fault, leading, failsOverEarly } = await getTrafficClient(app).preview(sets.value, getUserMove(context));
+  const { fault, candidateSets, failsOverEarly } = await getTrafficClient(app).preview(
+    sets.value,
+    getUserMove(context),
+  );
   if (fault !== undefined) return { why: `Users could not follow the move. ${fault}. Correct that in Route 53` };
   // A health check defeats `writes: one-region`. A closed listener keeps its users out until that is safe.
   if (failsOverEarly && oneRegion !== undefined && app.listener === undefined) {
@@ -100,14 +103,14 @@ async function findTrafficBlocker(context: StepContext): Promise<Blocker | undef
       why: `Both regions would write to ${oneRegion.join(', ')}. ${cause}. A listener in muster.yaml would keep users out`,
     };
   }
-  const targets = leading.map((set) => summarizeRecordSet(set).target);
+  const targets = candidateSets.map((set) => summarizeRecordSet(set).target);
   for (const target of new Set(targets.filter((candidate) => isAtHome(candidate, { home: app.traffic.standby })))) {
     const address = await tryCall(resolveFirstAddress(app.verify.resolvers, target, CALL_MS));
     if (address.ok && address.value === undefined) {
       return { why: `Users would be sent to ${target}, which does not exist. Correct Route 53 or muster.yaml` };
     }
   }
-  return isInPreflight(context) ? toBlocker(await findDeletedHealthCheck(context, leading)) : undefined;
+  return isInPreflight(context) ? toBlocker(await findDeletedHealthCheck(context, candidateSets)) : undefined;
 }
 
 /** Without a switchover, users are served while `stop-writes` waits for the tables. */

@@ -15,7 +15,7 @@ export interface CapacityAction {
 export interface CapacityGap {
   readonly change?: StepChange<CapacityAction>;
   /** Why its scaling bounds are not set. Left out if they are. No user waits for them. */
-  readonly bounds?: string;
+  readonly boundsProblem?: string;
   /** The bounds were tried in vain, so the old ones may hold the count down: users get the tasks that run. */
   readonly isHeld?: true;
 }
@@ -32,15 +32,20 @@ export function findCapacityGap(
   revertedBy?: string,
 ): CapacityGap {
   const next = planRaise(observation, withHeldMinimum(required));
-  const boundsProblem = observation.untold?.bounds;
-  if (next === undefined) return boundsProblem === undefined ? {} : { bounds: `${service.name} (${boundsProblem})` };
+  const boundsProblem = observation.unreadParts?.bounds;
+  if (next === undefined)
+    return boundsProblem === undefined ? {} : { boundsProblem: `${service.name} (${boundsProblem})` };
   const change = createCapacityChange(service, observation, next, revertedBy);
-  if (state?.acted.some(({ act }) => isSameAct(act, change.act)) !== true) return { change };
+  if (state?.acts.some(({ act }) => isSameAct(act, change.act)) !== true) return { change };
   const areBoundsPending = next.min !== observation.min || next.max !== observation.max || next.suspended !== undefined;
   if (boundsProblem === undefined && !areBoundsPending) return { change };
   const bounds = `${service.name} (${boundsProblem ?? 'AWS has not taken them'})`;
   const isUpToScaling = next.desired === observation.desired;
-  return { ...(isUpToScaling ? {} : { change }), bounds, ...(isServiceUp(observation, 1) ? { isHeld: true } : {}) };
+  return {
+    ...(isUpToScaling ? {} : { change }),
+    boundsProblem: bounds,
+    ...(isServiceUp(observation, 1) ? { isHeld: true } : {}),
+  };
 }
 
 /** What people read of them behind a step's result. */

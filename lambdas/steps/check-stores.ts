@@ -11,7 +11,7 @@ import type { StoreConfig } from '../../core/base/config/data.ts';
 import { storeName } from '../../core/base/config/data-rules.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { evaluateStoreReplication } from '../../core/data/evaluate.ts';
-import type { Direction } from '../../core/data/store.ts';
+import type { ReplicationDirection } from '../../core/data/store.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
 import { formatStoreName } from '../../core/engine/format/stores.ts';
 import type { StepDefinition } from '../../core/engine/step-definition.ts';
@@ -57,7 +57,7 @@ export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'
 export function checkStore(
   store: StoreConfig,
   observation: Observed<StoreObserved> | undefined,
-  direction: Direction,
+  direction: ReplicationDirection,
 ): StepCheck {
   const name = `copy of ${formatStoreName({ kind: store.kind, name: storeName(store) })}`;
   if (observation?.known !== true) return unmeasuredCheck(name, observation?.why ?? 'Muster did not read it');

@@ -7,12 +7,12 @@ import { getStepData } from '../../core/engine/step-result.ts';
 import { getStartingStep } from '../../core/plan/capacity-calls.ts';
 import { switchTraffic } from '../../core/steps/switch-traffic/definition.ts';
 import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
-import { listenerClient } from '../aws/listener.ts';
-import { workerClient } from '../aws/workers.ts';
+import { createListenerClient } from '../aws/listener.ts';
+import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
-import { capacityClient } from '../compute/capacity.ts';
+import { createCapacityClient } from '../compute/capacity.ts';
 import type { StepContext } from '../engine/runner/step.ts';
 import { observeActiveGroup } from '../plan/active-group.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
@@ -35,7 +35,7 @@ export interface GoalObservation {
   /** Other parts that fell back, one sentence each. Muster cannot tell why. */
   readonly regressions: readonly string[];
   /** Parts that Muster could not check, each with the reason. */
-  readonly unseen: readonly string[];
+  readonly unobserved: readonly string[];
 }
 
 /** Resolves to the fault that a check found, or undefined if it found none. */
@@ -63,7 +63,7 @@ export async function observeGoal(context: StepContext): Promise<GoalObservation
     capacity,
     loweredBy: await findScaleInCauses(context, capacity),
     regressions: results.flatMap(({ result }) => (result.ok && result.value !== undefined ? [result.value] : [])),
-    unseen: results.flatMap(({ what, result }) => (result.ok ? [] : [`${what} (${result.failure.text})`])),
+    unobserved: results.flatMap(({ what, result }) => (result.ok ? [] : [`${what} (${result.failure.text})`])),
   };
 }
 
@@ -81,7 +81,7 @@ async function findScaleInCauses(
   capacity: GoalObservation['capacity'],
 ): Promise<Readonly<Record<string, string>>> {
   const { app, operation } = context;
-  const client = capacityClient(operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));
+  const client = createCapacityClient(operation.plan.to, 'standby', getClientOptions(app, STANDARD_RETRY));
   const since_ms = Date.parse(operation.steps.get('scale-out')?.startedAt ?? operation.request.draftedAt);
   const results = await Promise.all(
     app.services.map(async (service, index) => {
@@ -91,7 +91,7 @@ async function findScaleInCauses(
         planRaise(serviceObservation.value, withHeldMinimum(service.active)) === undefined
       )
         return [];
-      const said = await tryCall(client.lastActivity(service, since_ms));
+      const said = await tryCall(client.findLastActivity(service, since_ms));
       return said.ok && said.value !== undefined ? [[service.name, said.value] as const] : [];
     }),
   );
@@ -113,7 +113,7 @@ async function checkListener({ app, operation }: StepContext): GoalCheck {
   const { to } = operation.plan;
   const clientOptions = getClientOptions(app, STANDARD_RETRY);
   const [{ leads, targetGroupArn }, group] = await Promise.all([
-    listenerClient(to, clientOptions).observe(arn),
+    createListenerClient(to, clientOptions).observe(arn),
     observeActiveGroup(app, app.listener, to, clientOptions),
   ]);
   return targetGroupArn === group.arn ? undefined : `listener ${arn} leads to ${leads} again`;
@@ -124,14 +124,14 @@ function checkWorkers({ app, operation }: StepContext): readonly (readonly [stri
   const idle = getStepData(operation, switchWorkers)?.idle;
   if (idle === undefined) return [];
   const { to } = operation.plan;
-  const client = workerClient(to, 'standby', getClientOptions(app, STANDARD_RETRY));
+  const client = createWorkerClient(to, 'standby', getClientOptions(app, STANDARD_RETRY));
   return app.workers
     .filter(({ name }) => !idle.some(({ worker }) => worker === name))
     .map((worker) => {
       const check = client
         .observe(worker)
-        .then(({ state, raw }) =>
-          state === 'disabled' ? `worker ${worker.name} in ${to} is ${raw} again` : undefined,
+        .then(({ state, awsState }) =>
+          state === 'disabled' ? `worker ${worker.name} in ${to} is ${awsState} again` : undefined,
         );
       return [`worker ${worker.name}`, check] as const;
     });
@@ -161,4 +161,4 @@ function checkNames({ app, operation }: StepContext): readonly (readonly [string
   return [[`the names ${said}`, check]];
 }
 
-export const EMPTY_GOAL_OBSERVATION: GoalObservation = { capacity: [], loweredBy: {}, regressions: [], unseen: [] };
+export const EMPTY_GOAL_OBSERVATION: GoalObservation = { capacity: [], loweredBy: {}, regressions: [], unobserved: [] };

@@ -4,7 +4,7 @@ import type { Placement } from '../../core/plan/placement.ts';
 import { checkChange, type GuardedChange, type GuardRefusal } from '../../core/steps/guard.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { loadOperation } from '../engine/ledger.ts';
-import { OBSERVER } from '../engine/observer.ts';
+import { AWS_OBSERVER } from '../engine/observer.ts';
 import { type ApplicationHistory, readNewestOperationId } from '../engine/recent-operations.ts';
 
 /** Changes that follow each other within this time share one observation. */
@@ -24,7 +24,7 @@ export interface Guard {
 
 /** `self` is the operation that asks, if it rolls back its own changes. */
 export function createGuard(
-  { ledger, observer = OBSERVER }: Dependencies,
+  { ledger, observer = AWS_OBSERVER }: Dependencies,
   { name, app, recent }: Omit<ApplicationHistory, 'lockedAt'>,
   ownOperationId?: string,
 ): Guard {

@@ -31,11 +31,11 @@ export function writerEvents(goal: Goal, context: Context): readonly NewEvent[] 
  * without an approval. An abort is possible from then on.
  */
 export function decideIfMovedBack(goal: Goal, context: Context): Extract<Decision<never>, { do: 'pause' }> | undefined {
-  const { closedBy, database, plan } = context.operation;
+  const { openNoReturns, database, plan } = context.operation;
   if (!isWriterBack(goal, context) || goal.database?.known !== true || getMovement(goal.database.value) !== 'settled')
     return;
   if (database?.writer !== plan.from || secondsSince(database.at, context) < CERTAIN_AFTER_S) return undefined;
-  const calledAct = closedBy.find(({ how }) => how === 'called')?.act;
+  const calledAct = openNoReturns.find(({ how }) => how === 'called')?.act;
   return {
     do: 'pause',
     why: `the writer is in ${plan.from} again. Abort, then run ${formatReverseCommand(plan)} to send users there. Or move the writer to ${plan.to} again, and press Retry`,

@@ -28,7 +28,7 @@ export function planAgain(
     ...(isStillLost ? { since } : {}),
     knownFaults: facts.data,
     homeInstance: facts.homeInstance,
-    keptLoad: facts.load ?? NO_GROWTH,
+    draftLoad: facts.load ?? NO_GROWTH,
   };
   const { choice = 'proposed' } =
     operation.request.choices.find((planChoice) => planChoice.planHash === operation.planHash) ?? {};
@@ -45,29 +45,29 @@ export function planAgain(
 
 /**
  * Returns the plan for the next round after an unanswered one. The plan stays the same if the present state still
- * allows it. `seen` tells the approvers what Muster observed. Pure.
+ * allows it. `observationText` tells the approvers what Muster observed. Pure.
  */
 export function planRepeatedRound(
   operation: Operation,
   round: ApprovalRound,
   app: ApplicationConfig,
   topology: Topology,
-): { readonly plan: Plan; readonly planHash: string; readonly facts: PlanFacts; readonly seen: string } {
+): { readonly plan: Plan; readonly planHash: string; readonly facts: PlanFacts; readonly observationText: string } {
   const unchanged = { plan: round.plan, planHash: round.planHash, facts: round.facts };
   const changeText = describeChangeSince(round, app, topology);
   const { verdict } = topology.home;
   if (changeText === undefined)
-    return { ...unchanged, seen: `observed again: home is ${verdict}, and the plan still holds` };
+    return { ...unchanged, observationText: `observed again: home is ${verdict}, and the plan still holds` };
   const replanned = planAgain({ ...operation, planHash: round.planHash }, app, topology);
   if (!replanned.ok)
-    return { ...unchanged, seen: `observed again: ${changeText}. ${formatRefusal(replanned.failure)}` };
+    return { ...unchanged, observationText: `observed again: ${changeText}. ${formatRefusal(replanned.failure)}` };
   const hash = hashPlan(replanned.value.plan, digest);
   const planNote = hash === round.planHash ? 'the plan is the same' : 'this is another plan, read it again';
   return {
     plan: replanned.value.plan,
     planHash: hash,
     facts: replanned.value.facts,
-    seen: `observed again: ${changeText}; ${planNote}`,
+    observationText: `observed again: ${changeText}; ${planNote}`,
   };
 }
 

@@ -4,16 +4,16 @@ import type { Adjustment, Adjustments, FailedAdjustment } from '../../core/aws/c
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { type DesiredSetting, getPreviousCapacity, type RestoreTarget } from '../../core/engine/undo.ts';
 import { isWorker } from '../../core/plan/capacity-calls.ts';
-import { getRegion } from '../../core/plan/placement.ts';
+import { getRegionPlacement } from '../../core/plan/placement.ts';
 import type { GuardedChange } from '../../core/steps/guard.ts';
-import { listenerClient } from '../aws/listener.ts';
+import { createListenerClient } from '../aws/listener.ts';
 import { removeTestRecord } from '../aws/test-record.ts';
-import { toWorkerObservation, workerClient } from '../aws/workers.ts';
+import { createWorkerClient, toWorkerObservation } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffort, STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
-import { blockRuleClient } from '../compute/block-rule.ts';
-import { capacityClient } from '../compute/capacity.ts';
+import { createBlockRuleClient } from '../compute/block-rule.ts';
+import { createCapacityClient } from '../compute/capacity.ts';
 import { getTrafficClient } from '../traffic/kinds.ts';
 import type { Guard } from './guard.ts';
 import { undoOwnCall } from './own/call.ts';
@@ -63,7 +63,7 @@ async function applyGuardedSetting(
   let target: Exclude<RestoreTarget, { kind: 'instance' }> = setting;
   if (setting.kind === 'service' && setting.role === 'active') {
     // People or scaling may have started more than Muster had stopped.
-    const current = getRegion(await guard.observe(), setting.change.region).services[setting.service.name];
+    const current = getRegionPlacement(await guard.observe(), setting.change.region).services[setting.service.name];
     if (current?.known === false) return { code: current.code ?? 'failing', says: 'its count cannot be read' };
     target = {
       ...setting,
@@ -91,12 +91,12 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
       if (setting.role !== 'active') return { kind: setting.role === 'off' ? 'stop-worker' : 'lower-capacity', region };
       const startsWorker = isWorker(setting.service) && getPreviousCapacity(setting.change).desired > 0;
       return startsWorker
-        ? { kind: 'start-worker', region, of: 'services', name: setting.service.name }
+        ? { kind: 'start-worker', region, target: 'services', name: setting.service.name }
         : { kind: 'keep-capacity', region };
     }
     case 'worker':
       return toWorkerObservation(String(before)).state === 'enabled'
-        ? { kind: 'start-worker', region, of: 'workers', name: setting.worker.name }
+        ? { kind: 'start-worker', region, target: 'workers', name: setting.worker.name }
         : { kind: 'stop-worker', region };
     case 'users':
       return { kind: 'keep-capacity', region };
@@ -120,18 +120,21 @@ async function restoreSetting(
   const clientOptions = getClientOptions(app, side === 'home' ? bestEffort(HOME_TIMEOUT_MS) : STANDARD_RETRY);
   switch (setting.kind) {
     case 'service':
-      return capacityClient(app[side], side, clientOptions).set(setting.service, getPreviousCapacity(change));
+      return createCapacityClient(app[side], side, clientOptions).set(setting.service, getPreviousCapacity(change));
     case 'users':
-      return blockRuleClient(app[side], clientOptions, app).open(setting.listener);
+      return createBlockRuleClient(app[side], clientOptions, app).open(setting.listener);
     case 'worker':
-      return workerClient(app[side], side, clientOptions).set(
+      return createWorkerClient(app[side], side, clientOptions).set(
         setting.worker,
         toWorkerObservation(String(change.before)).state === 'enabled',
         now_ms,
       );
     case 'page':
       if (change.listenerAction === undefined) throw new Error('an older Muster opened it, and kept no copy');
-      return listenerClient(app[side], clientOptions).restore(change.resource.name, change.listenerAction as Action);
+      return createListenerClient(app[side], clientOptions).restore(
+        change.resource.name,
+        change.listenerAction as Action,
+      );
     case 'traffic':
       return getTrafficClient(app).routeHome(change);
     case 'function':

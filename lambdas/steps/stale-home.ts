@@ -45,7 +45,7 @@ export interface EarlierResults {
   /** Until when the writer has everything that home had. UTC, ISO 8601. */
   readonly copiedUntil: string | null;
   /** The result of the newest failback that kept a snapshot. */
-  readonly kept: SnapshotData | undefined;
+  readonly keptSnapshot: SnapshotData | undefined;
 }
 
 export async function loadEarlierResults(
@@ -62,12 +62,12 @@ export async function loadEarlierResults(
     .find(({ snapshot }) => snapshot !== null);
   return {
     copiedUntil: lastMoveAway === undefined ? null : (getStepData(lastMoveAway, promoteDatabase)?.copiedUntil ?? null),
-    kept: keptSnapshot,
+    keptSnapshot,
   };
 }
 
 /** Returns the shape that the reconciler recorded while the cluster existed, or undefined if it recorded none. */
 export async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {
-  const [last] = await ledger.newest(ledger.shape(operation.application), 1);
+  const [last] = await ledger.readNewest(ledger.shape(operation.application), 1);
   return last?.event.type === 'database-shaped' ? last.event.data.shape : undefined;
 }

@@ -45,7 +45,7 @@ export function decideWorkerServices(
   );
   if (unobserved.length > 0) return { do: 'wait', why: unobserved.join('; ') };
   const isStarted = observation.some(({ service }) =>
-    state?.acted.some(({ change }) => change !== undefined && isSameResource(change.resource, service)),
+    state?.acts.some(({ change }) => change !== undefined && isSameResource(change.resource, service)),
   );
   const names = observation.map(({ service }) => service.name).join(', ');
   return { do: 'done', outcome: isStarted ? 'done' : 'adopted', detail: `${names} started in ${to}` };

@@ -17,7 +17,7 @@ export interface UserMove {
 
 /** What `switch-traffic` has done so far. A strategy uses it to spare calls while users travel. */
 export interface SwitchProgress {
-  readonly tried: readonly Act[];
+  readonly attemptedActs: readonly Act[];
   /** The switch was set a moment ago. */
   readonly wasSet: boolean;
   readonly wereRoutedEarly: boolean;
@@ -49,10 +49,10 @@ export interface SwitchState {
   /** Why Muster cannot move the switch, and what people do about it. */
   readonly fault?: string | undefined;
   /** Why Route 53's API does not tell or take anything. Left out if it does, or if nothing depends on it. */
-  readonly silent?: string;
+  readonly apiProblem?: string;
 }
 
-export const SWITCH_SET: SwitchState = { isSet: true, changes: [], note: '' };
+export const SETTLED_SWITCH_STATE: SwitchState = { isSet: true, changes: [], note: '' };
 export const pendingSwitchState = (change: SwitchChange): SwitchState => ({
   isSet: false,
   changes: [change],
@@ -65,7 +65,7 @@ export interface SwitchPreview {
   /** Why users could not follow. */
   readonly fault: string | undefined;
   /** The sets that may lead users to the side that takes over. */
-  readonly leading: readonly RecordSet[];
+  readonly candidateSets: readonly RecordSet[];
   /** Route 53 moves users by itself as soon as the side that is left stops. */
   readonly failsOverEarly: boolean;
 }

@@ -14,7 +14,7 @@ export function previewSets(
   const leadsToStandby = summaries.some(({ target }) => isAtHome(target, { home: traffic.standby }));
   return {
     fault: getTrafficRules(configured.traffic).findFault(summaries),
-    leading: sets,
+    candidateSets: sets,
     failsOverEarly: leadsToStandby && summaries.some((set) => isAtHome(set.target, traffic) && isChecked(set)),
   };
 }

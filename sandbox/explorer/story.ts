@@ -109,7 +109,7 @@ class Troubles {
     const operation = this.#stage.findOpenOperation();
     if (operation === undefined) return;
     const begun: readonly string[] = ['asked', ...operation.steps.keys()];
-    this.#reach((at) => (typeof at === 'number' ? at <= operation.size : begun.includes(at)));
+    this.#reach((at) => (typeof at === 'number' ? at <= operation.eventCount : begun.includes(at)));
   }
 
   #reach(isReached: (at: PlannedTrouble['at']) => boolean): void {

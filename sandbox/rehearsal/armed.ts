@@ -1,4 +1,4 @@
-import { isApprovedByMuster, MUSTER } from '../../core/engine/armed.ts';
+import { isApprovedByMuster, MUSTER_IDENTITY } from '../../core/engine/armed.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import { HOLD_REASONS } from '../../core/features/armed/decide.ts';
 import type { World } from '../world/world.ts';
@@ -25,7 +25,10 @@ export function measureArmed(world: World, name: string, at_s: (at: string) => n
   );
   // The press of Decline is a hold, and its dialog then ends the request.
   if (refusal !== undefined && ended?.outcome !== 'declined') return { announced_s, does: 'hold', why: refusal };
-  if (abort?.identity === MUSTER || (isApprovedByMuster(operation) && steps.get('preflight')?.outcome === 'failed'))
+  if (
+    abort?.identity === MUSTER_IDENTITY ||
+    (isApprovedByMuster(operation) && steps.get('preflight')?.outcome === 'failed')
+  )
     return { announced_s, does: 'stop', why: 'home-answers' };
   if (ended?.outcome === 'declined' || ended?.outcome === 'aborted')
     return { announced_s, does: 'stop', why: ended.outcome };

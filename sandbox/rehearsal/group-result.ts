@@ -37,7 +37,7 @@ export function measureGroup(world: World, name: string, zero_ms: number, comman
     const operation = operations.findLast((candidate) => candidate.application === application);
     const running = world.applications.find((candidate) => candidate.name === application);
     const [movedAt] = [...(operation?.steps.values() ?? [])]
-      .flatMap(({ step, acted }) => (step === 'prewarm' ? [] : acted.map(({ at }) => at)))
+      .flatMap(({ step, acts }) => (step === 'prewarm' ? [] : acts.map(({ at }) => at)))
       .toSorted();
     return {
       name: application,
@@ -72,7 +72,7 @@ function listCountedVotes(world: World, { id, request, rounds }: Operation) {
     event.type === 'vote' && event.data.accepted && event.data.choice.startsWith('approve') ? [event] : [],
   );
   return rounds.flatMap(({ round: number, askedAt, decision }) =>
-    (decision?.what === 'approved' ? decision.by : []).map((by) => {
+    (decision?.outcome === 'approved' ? decision.by : []).map((by) => {
       const vote = votes.find(({ data }) => data.round === number && data.identity === by);
       const at = vote?.at ?? request.requestedAt ?? askedAt;
       return { by, at, askedAt, round: number, click: vote?.data.click ?? request.group?.id ?? id };

@@ -178,11 +178,11 @@ function getEndpointDelay_s({ environment }: World): number {
 /** Returns how long the simulated switchover took by itself, or null if there was none. */
 export function switchover_s(world: World, { plan, steps }: Operation): number | null {
   if (plan.database.method !== 'switchover') return null;
-  const isCalled = steps.get('promote-database')?.acted.some((act) => act.acceptedAt !== undefined) === true;
+  const isCalled = steps.get('promote-database')?.acts.some((act) => act.acceptedAt !== undefined) === true;
   const isReplica = plan.database.kind === 'rds-replica';
   const took_ms = world.environment.drawn(isReplica ? 'rds.promote-replica' : 'rds.switchover').at(-1) ?? 0;
   // A replica is promoted when CloudWatch shows that it has the last writes.
   const step = steps.get('promote-database');
-  const proof_ms = isReplica ? Math.min(PUBLISHED_WITHIN_MS, at(step?.acted[0]?.at) - at(step?.startedAt)) : 0;
+  const proof_ms = isReplica ? Math.min(PUBLISHED_WITHIN_MS, at(step?.acts[0]?.at) - at(step?.startedAt)) : 0;
   return isCalled ? round((took_ms + proof_ms) / 1000) : null;
 }

@@ -133,7 +133,9 @@ function lowerBound_s(
   upAt_ms: number | undefined,
 ): number {
   const { config: app } = running;
-  const votedAt_ms = Date.parse(operation.rounds.findLast((r) => r.decision?.what === 'approved')?.decision?.at ?? '');
+  const votedAt_ms = Date.parse(
+    operation.rounds.findLast((r) => r.decision?.outcome === 'approved')?.decision?.at ?? '',
+  );
   const { forced } = operation.plan;
   // Nothing waits for the fence of a home that is lost.
   const fence_s = forced && operation.facts.verdict !== 'lost' ? fenceTook_s(operation, votedAt_ms) : 0;
@@ -147,7 +149,7 @@ function lowerBound_s(
   const told_s = toldAfter_s(running, operation);
   const replaced = replaced_s(world, app, operation);
   const verify_s = (inARow - 1) * every_s;
-  if ((operation.steps.get('early-traffic')?.acted.length ?? 0) > 0) {
+  if ((operation.steps.get('early-traffic')?.acts.length ?? 0) > 0) {
     const ready_s = database_s + Math.max(replaced, told_s);
     // A planned move scales out before it switches over. Traffic stays while AWS may still refuse the switchover.
     const verified_s = seconds(world.environment.drawn('rds.switchover-verify').at(-1) ?? 0);
@@ -208,7 +210,7 @@ function fenceTook_s({ steps }: Operation, votedAt_ms: number): number {
   const acted =
     steps
       .get('promote-database')
-      ?.acted.filter(({ act, at }) => act.kind !== 'create-instance' && Date.parse(at) >= votedAt_ms) ?? [];
+      ?.acts.filter(({ act, at }) => act.kind !== 'create-instance' && Date.parse(at) >= votedAt_ms) ?? [];
   const call = acted.find(({ acceptedAt, refusedAt }) => acceptedAt !== undefined && refusedAt === undefined);
   const before_s = call === undefined ? 0 : seconds(Date.parse(call.at) - Date.parse(acted[0]?.at ?? call.at));
   return Math.min(FENCED_WITHIN_S, Math.max(own_s, before_s));
@@ -239,10 +241,10 @@ function databaseDrawn_s(world: World, running: RunningApplication, operation: O
 
 /** How long a replica's promotion could not begin: the tasks drained and CloudWatch had no proof, or AWS refused it. */
 function heldUp_s({ plan, steps }: Operation): number {
-  const acted = steps.get('promote-database')?.acted ?? [];
+  const acted = steps.get('promote-database')?.acts ?? [];
   const since = plan.forced
     ? acted.find(({ refusedAt }) => refusedAt !== undefined)?.at
-    : steps.get('fence')?.acted[0]?.at;
+    : steps.get('fence')?.acts[0]?.at;
   const acceptedAt = acted.findLast((call) => call.acceptedAt !== undefined)?.acceptedAt;
   return since === undefined || acceptedAt === undefined ? 0 : seconds(Date.parse(acceptedAt) - Date.parse(since));
 }
@@ -251,7 +253,7 @@ function heldUp_s({ plan, steps }: Operation): number {
 function tookAws_s({ services }: RunningApplication, { plan, steps }: Operation, drawn_ms: number): number {
   if (plan.database.method === 'none') return 0;
   const change = services.rds.writerChanges(plan.database.globalCluster).at(-1);
-  const took = steps.get('promote-database')?.acted.findLast((act) => act.acceptedAt !== undefined);
+  const took = steps.get('promote-database')?.acts.findLast((act) => act.acceptedAt !== undefined);
   const real_ms =
     change === undefined || took?.acceptedAt === undefined ? 0 : change.at_ms - Date.parse(took.acceptedAt);
   return seconds(Math.max(drawn_ms, real_ms));
@@ -274,7 +276,7 @@ function adopted_s({ config: { database }, services }: RunningApplication, opera
 }
 
 const approvedAt_ms = ({ rounds }: Operation): number =>
-  Date.parse(rounds.findLast((r) => r.decision?.what === 'approved')?.decision?.at ?? '');
+  Date.parse(rounds.findLast((r) => r.decision?.outcome === 'approved')?.decision?.at ?? '');
 
 /** Aurora takes no failover before it has given up a switchover of its own. */
 function givenUp_s({ services }: RunningApplication, operation: Operation): number {
@@ -301,7 +303,7 @@ export function propagation_s(
 
 /** Returns when Muster routed users away. */
 const switched = ({ steps }: Operation): string | undefined =>
-  (steps.get('early-traffic')?.acted[0] ?? steps.get('switch-traffic')?.acted[0])?.at;
+  (steps.get('early-traffic')?.acts[0] ?? steps.get('switch-traffic')?.acts[0])?.at;
 
 const seconds = (ms: number): number => round(ms / 1000);
 export const round = (value: number): number => Math.round(value * 1000) / 1000;

@@ -205,7 +205,7 @@ function measuredBy(operation: Operation | undefined): RehearsalResult['measured
 const rounded = (value: number | null | undefined): number | null => (value == null ? null : round(value));
 
 function approvalsOf(operation: Operation, at_s: (iso: string) => number): { by: string; at_s: number }[] {
-  const round_ = operation.rounds.findLast((one) => one.decision?.what === 'approved');
+  const round_ = operation.rounds.findLast((one) => one.decision?.outcome === 'approved');
   if (round_?.decision === undefined) return [];
   return round_.decision.by.map((by) => {
     const vote = round_.votes.find((v) => v.identity === by && (v.choice === 'approve' || v.choice === 'armed'));
@@ -215,7 +215,7 @@ function approvalsOf(operation: Operation, at_s: (iso: string) => number): { by:
 
 function overhead_s(operation: Operation | undefined, truth: Truth): number | null {
   if (operation === undefined || truth.lowerBound_s === null) return null;
-  const approved = operation.rounds.findLast((one) => one.decision?.what === 'approved');
+  const approved = operation.rounds.findLast((one) => one.decision?.outcome === 'approved');
   const completing = approved?.votes.findLast(
     (v) => (v.choice === 'approve' || v.choice === 'armed') && approved.decision?.by.includes(v.identity),
   );

@@ -65,7 +65,9 @@ describe('one state file a region', () => {
     }
     const found = await readTerraform(files, ESTATE);
     await rm(folder, { recursive: true });
-    expect([found.globals, found.zones, found.home.services].map(({ items }) => items.length)).toEqual([1, 1, 1]);
+    expect([found.globalClusters, found.zones, found.home.services].map(({ items }) => items.length)).toEqual([
+      1, 1, 1,
+    ]);
   });
 
   test.each(['one', 'by-layer'] as const)('the same comes of the files %s', async (files) => {

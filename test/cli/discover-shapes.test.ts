@@ -201,7 +201,7 @@ describe('what does not move', () => {
       ...APP,
       ...types.map(([type, { nameKey }]): Part => [type, { region: STANDBY, [nameKey]: `my-${type}` }]),
     );
-    for (const [type, { what }] of types) expect(notes).toContain(`does not move the ${what} my-${type}`);
+    for (const [type, { label }] of types) expect(notes).toContain(`does not move the ${label} my-${type}`);
   });
 
   test('no database is offered only if none was seen', async () => {

@@ -118,7 +118,7 @@ const drafted = async (apps: readonly App[]): Promise<readonly ApplicationDraft[
 const told = (drafts: readonly ApplicationDraft[]) =>
   drafts.map(({ name, database, services, traffic }) => ({
     name,
-    database: database.is === 'known' ? database.value.globalCluster : database.is,
+    database: database.kind === 'known' ? database.value.globalCluster : database.kind,
     services: services.items.map((one) => one.name),
     names: traffic.names,
   }));
@@ -154,7 +154,7 @@ test('of two target groups that CodeDeploy swaps, the one with the weight is wri
 
 test('without the listener rules they are one application, and the database that is left over is named', async () => {
   const found = await read([app('orders', 'acme', true), app('billing', 'acme', true)], { hasRules: false });
-  const sources = { pair: REGIONS, found, unread: [], account: undefined, files: [] };
+  const sources = { pair: REGIONS, inventory: found, failedReads: [], account: undefined, files: [] };
   const { text } = renderConfig(draftApplications(found), NO_ANSWERS, sources);
   expect(text).toContain('names: [billing.acme.example]');
   expect(text).toContain('#   Aurora global clusters that are in no application above: acme-billing');
@@ -162,5 +162,5 @@ test('without the listener rules they are one application, and the database that
 
 test('where the records are in the state of another team, the names of the listener rules are candidates', async () => {
   const [draft] = draftApplications(await read([app('orders', 'acme', true)], { hasRecords: false }));
-  expect(draft?.traffic.record).toEqual({ is: 'not seen', candidates: ['orders.ACME.example'] });
+  expect(draft?.traffic.record).toEqual({ kind: 'not seen', candidates: ['orders.ACME.example'] });
 });

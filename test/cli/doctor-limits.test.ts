@@ -9,7 +9,7 @@ import { createContext } from './doctor-checks.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const target = { prefix: 'muster', region: 'us-west-2', homes: [] };
+const target = { prefix: 'muster', region: 'us-west-2', homeRegions: [] };
 const everything = [...FUNCTIONS.map(({ name }) => name), 'flag-endpoint-shop', 'await-check'].map((name) => ({
   FunctionName: `muster-${name}`,
 }));

@@ -94,7 +94,7 @@ function region(name: string, apps: readonly string[], more: Partial<RegionInven
         host: `${app}.${name}.elb.amazonaws.com`,
         zoneId: 'Z1',
         isInternal: false,
-        certified: undefined,
+        certificates: undefined,
       })),
     ),
     ...more,
@@ -108,7 +108,7 @@ function inventory(apps: readonly string[], more: Partial<Inventory> = {}): Inve
     target: `${app}.us-east-1.elb.amazonaws.com`,
     targetZoneId: 'Z1',
     ipv6: false,
-    set: undefined,
+    setIdentifier: undefined,
     failover: undefined,
     healthCheckId: undefined,
   });
@@ -116,10 +116,10 @@ function inventory(apps: readonly string[], more: Partial<Inventory> = {}): Inve
     account: '111122223333',
     home: region('us-east-1', apps),
     standby: region('us-west-2', apps),
-    globals: completeListing(apps.map(global)),
+    globalClusters: completeListing(apps.map(global)),
     zones: completeListing([{ id: 'Z0', name: 'example.com', isPrivate: false }]),
     records: completeListing(apps.map(record)),
-    checks: completeListing([]),
+    healthChecks: completeListing([]),
     controlClusters: partialListing([]),
     stores: completeListing([]),
     caches: completeListing([]),
@@ -137,7 +137,7 @@ const only = (drafts: readonly ApplicationDraft[]): ApplicationDraft => {
 
 /** Its value; fails where it is not known. */
 function sure<T>(found: SearchResult<T> | undefined): T {
-  if (found?.is !== 'known') throw new Error(`not known: ${JSON.stringify(found)}`);
+  if (found?.kind !== 'known') throw new Error(`not known: ${JSON.stringify(found)}`);
   return found.value;
 }
 
@@ -156,8 +156,8 @@ describe('several names', () => {
   if (record === undefined) throw new Error('shop has a record');
   const check = { id: 'hc', host: 'flag', path: '/f', interval_s: 10, threshold: 3, inverted: true };
   const pair = [
-    { ...record, set: 'home', failover: 'PRIMARY', healthCheckId: 'hc' },
-    { ...record, set: 'standby', failover: 'SECONDARY', target: 'shop.us-west-2.elb.amazonaws.com' },
+    { ...record, setIdentifier: 'home', failover: 'PRIMARY', healthCheckId: 'hc' },
+    { ...record, setIdentifier: 'standby', failover: 'SECONDARY', target: 'shop.us-west-2.elb.amazonaws.com' },
   ];
   const draftOf = (records: readonly AliasRecord[], more: Partial<Inventory> = {}): ApplicationDraft =>
     only(draftApplications(inventory(['shop'], { records: completeListing(records), ...more })));
@@ -170,7 +170,7 @@ describe('several names', () => {
 
   test('that are a failover pair behind an inverted health check are moved by the flag, and by no other check', () => {
     const found = (change: object, records = pair) =>
-      draftOf(records, { checks: completeListing([{ ...check, ...change }]) }).traffic.mover;
+      draftOf(records, { healthChecks: completeListing([{ ...check, ...change }]) }).traffic.strategyDraft;
     expect(found({})).toMatchObject({ strategy: 'stop', check: { id: 'hc' } });
     expect(found({ inverted: false })).toEqual({ strategy: 'record' });
     expect(found({ id: 'another' })).toEqual({ strategy: 'record' });
@@ -178,8 +178,8 @@ describe('several names', () => {
   });
 
   test('whose health check was not read may be moved by something else than their record sets', () => {
-    const { traffic, notes } = draftOf(pair, { checks: partialListing([]) });
-    expect(traffic.mover).toEqual({ strategy: 'record' });
+    const { traffic, notes } = draftOf(pair, { healthChecks: partialListing([]) });
+    expect(traffic.strategyDraft).toEqual({ strategy: 'record' });
     expect(notes.join()).toContain('the health check hc of shop.example.com was not read');
   });
 
@@ -197,7 +197,7 @@ describe('several names', () => {
       name: 'www.shop.example.com',
       healthCheckId: each.healthCheckId && 'hc2',
     }));
-    const draft = draftOf([...www, ...pair], { checks: completeListing([check, { ...check, id: 'hc2' }]) });
+    const draft = draftOf([...www, ...pair], { healthChecks: completeListing([check, { ...check, id: 'hc2' }]) });
     expect(draft.traffic).toMatchObject({ record: { value: 'shop.example.com' }, names: [] });
     expect(draft.notes.join()).toMatch(/www\.shop\.example\.com leads to the same load balancer.*not moved/);
   });
@@ -206,7 +206,7 @@ describe('several names', () => {
     const inside = { ...record, zoneId: 'Z1' };
     const zones = [...inventory([]).zones.items, { id: 'Z1', name: 'example.com', isPrivate: true }];
     expect(sure(draftOf([inside, record], { zones: completeListing(zones) }).traffic?.zoneId)).toBe('Z0');
-    expect(draftOf([inside, record]).traffic?.zoneId).toEqual({ is: 'not seen', candidates: ['Z1', 'Z0'] });
+    expect(draftOf([inside, record]).traffic?.zoneId).toEqual({ kind: 'not seen', candidates: ['Z1', 'Z0'] });
   });
 });
 
@@ -218,7 +218,7 @@ test('services in the cluster of the front service belong to it, unless they are
   };
   const draft = only(draftApplications(inventory(['shop'], { home: both('us-east-1'), standby: both('us-west-2') })));
   expect(draft.services.items.map((each) => each.name)).toEqual(['web', 'worker']);
-  expect(draft.free).toEqual(['shop/other']);
+  expect(draft.unclaimedServices).toEqual(['shop/other']);
 });
 
 describe('a service without a counterpart', () => {
@@ -233,7 +233,8 @@ describe('a service without a counterpart', () => {
 
   test('is a question where one has another name, the likeliest first', () => {
     const draft = draftOf(completeListing([service('oregon', 'cron'), service('oregon', 'web')]));
-    expect(draft.services.items[0]?.at.standby).toEqual({ is: 'not seen', candidates: ['oregon/web', 'oregon/cron'] });
+    const candidates = ['oregon/web', 'oregon/cron'];
+    expect(draft.services.items[0]?.at.standby).toEqual({ kind: 'not seen', candidates });
     expect(draft.notes).toEqual([]);
   });
 
@@ -243,7 +244,7 @@ describe('a service without a counterpart', () => {
     const standby = region('us-west-2', [], { services: completeListing([service('shop', 'web-usw2')]) });
     const draft = only(draftApplications(inventory([], { home, standby })));
     expect(draft.services.items.map((each) => each.at.standby)).toEqual(
-      named.map(() => ({ is: 'not seen', candidates: ['shop/web-usw2'] })),
+      named.map(() => ({ kind: 'not seen', candidates: ['shop/web-usw2'] })),
     );
   });
 });
@@ -265,16 +266,17 @@ describe('bounds', () => {
   const target = { cluster: 'shop', service: 'web', min: 1, max: 9, suspended: [] };
 
   test('are those of the scaling target, the desired count where there surely is none, and else a question', () => {
-    const active = (scaling: RegionInventory['scaling']) => draftOf({ scaling }).services.items[0]?.active;
+    const active = (scalingTargets: RegionInventory['scalingTargets']) =>
+      draftOf({ scalingTargets }).services.items[0]?.active;
     expect(sure(active(partialListing([target])))).toEqual({ min: 1, desired: 2, max: 9 });
     expect(sure(active(completeListing([])))).toEqual({ min: 2, desired: 2, max: 2, isFixed: true });
-    expect(active(partialListing([]))).toMatchObject({ is: 'not seen' });
+    expect(active(partialListing([]))).toMatchObject({ kind: 'not seen' });
   });
 
   test('that are suspended, or changed by a scheduled action, are noted', () => {
     const notes = draftOf({
-      scaling: completeListing([{ ...target, suspended: ['DynamicScalingOutSuspended'] }]),
-      timed: completeListing([{ name: 'evening', of: 'shop/web' }]),
+      scalingTargets: completeListing([{ ...target, suspended: ['DynamicScalingOutSuspended'] }]),
+      scheduledActions: completeListing([{ name: 'evening', targetName: 'shop/web' }]),
     }).notes.join('\n');
     expect(notes).toContain('scaling of shop/web in us-east-1 is suspended now (DynamicScalingOutSuspended)');
     expect(notes).toContain('scheduled actions change the bounds of shop/web in us-east-1 (evening)');
@@ -282,13 +284,13 @@ describe('bounds', () => {
 });
 
 describe('the database', () => {
-  const databaseOf = (globals: Listing<GlobalCluster>, more: Partial<Inventory> = {}) =>
-    only(draftApplications(inventory(['shop'], { globals, ...more }))).database;
+  const databaseOf = (globalClusters: Listing<GlobalCluster>, more: Partial<Inventory> = {}) =>
+    only(draftApplications(inventory(['shop'], { globalClusters, ...more }))).database;
 
   test('with an unclear name is left to a person, with the candidates', () => {
-    const globals = completeListing([global('alpha'), global('beta')]);
-    for (const each of draftApplications(inventory(['shop', 'blog'], { globals })))
-      expect(each.database).toEqual({ is: 'not seen', candidates: ['alpha', 'beta'] });
+    const globalClusters = completeListing([global('alpha'), global('beta')]);
+    for (const each of draftApplications(inventory(['shop', 'blog'], { globalClusters })))
+      expect(each.database).toEqual({ kind: 'not seen', candidates: ['alpha', 'beta'] });
   });
 
   test('that is the only one belongs to the only application', () => {
@@ -299,7 +301,7 @@ describe('the database', () => {
   });
 
   test('of another engine than Aurora is none', () => {
-    expect(databaseOf(completeListing([{ ...global('shop'), engine: 'docdb' }]))).toEqual({ is: 'absent' });
+    expect(databaseOf(completeListing([{ ...global('shop'), engine: 'docdb' }]))).toEqual({ kind: 'absent' });
   });
 
   test('whose members were not seen has their clusters as candidates', () => {
@@ -307,14 +309,18 @@ describe('the database', () => {
     const home = region('us-east-1', ['shop'], { clusters });
     const empty = { ...global('shop'), members: partialListing([]), writer: undefined };
     expect(databaseOf(partialListing([empty]), { home })).toMatchObject({
-      value: { globalCluster: 'shop', home: { is: 'not seen', candidates: ['orders'] }, standby: { is: 'not seen' } },
+      value: {
+        globalCluster: 'shop',
+        home: { kind: 'not seen', candidates: ['orders'] },
+        standby: { kind: 'not seen' },
+      },
     });
   });
 
   test('whose instances at home have names of their own gets them written down', () => {
     const clusters = completeListing([{ ...member('shop-a'), instances: ['shop-a-1', 'shopstack-writer1a2b'] }]);
     const found = inventory(['shop'], {
-      globals: completeListing([global('shop')]),
+      globalClusters: completeListing([global('shop')]),
       home: region('us-east-1', ['shop'], { clusters }),
     });
     const lines = renderDatabase(only(draftApplications(found)), { home: 'us-east-1', standby: 'us-west-2' });
@@ -325,7 +331,7 @@ describe('the database', () => {
     const turned = { ...global('shop'), writer: cluster('us-west-2', 'shop-b') };
     const versions = (id: string, version: string) => ({ clusters: completeListing([member(id, version)]) });
     const found = inventory(['shop'], {
-      globals: completeListing([turned]),
+      globalClusters: completeListing([turned]),
       home: region('us-east-1', ['shop'], versions('shop-a', '8.0.1')),
       standby: region('us-west-2', ['shop'], versions('shop-b', '8.0.2')),
     });
@@ -340,8 +346,8 @@ test('an EC2 group behind the load balancer is a service of kind ec2', () => {
     completeListing([{ name, min: 1, desired: 2, max: 4, targetGroupArns: [arn], suspended: ['Launch'] }]);
   const services = completeListing<EcsService>([]);
   const found = inventory(['shop'], {
-    home: region('us-east-1', ['shop'], { services, groups: group('shop-use1', 'tg/us-east-1/shop') }),
-    standby: region('us-west-2', ['shop'], { services, groups: group('shop-usw2', 'tg/us-west-2/shop') }),
+    home: region('us-east-1', ['shop'], { services, scalingGroups: group('shop-use1', 'tg/us-east-1/shop') }),
+    standby: region('us-west-2', ['shop'], { services, scalingGroups: group('shop-usw2', 'tg/us-west-2/shop') }),
   });
   const draft = only(draftApplications(found));
   expect(draft.services.items).toMatchObject([
@@ -372,7 +378,8 @@ describe('a list that is not whole never makes anything absent', () => {
         ? { ...full, [key]: partialListing([]) }
         : { ...full, [where]: { ...full[where as 'home' | 'standby'], [key]: partialListing([]) } };
     const drafts = draftApplications(without);
-    const sources = { pair: { home: 'us-east-1', standby: 'us-west-2' }, found: without, unread: [], files: [] };
+    const pair = { home: 'us-east-1', standby: 'us-west-2' };
+    const sources = { pair, inventory: without, failedReads: [], files: [] };
     const { text } = renderConfig(drafts, NO_ANSWERS, { ...sources, account: full.account });
     expect(JSON.stringify(drafts)).not.toContain('"absent"');
     expect(text).not.toMatch(
@@ -385,7 +392,8 @@ test('a region that this version does not know is admitted by the file that name
   const written = (standby: string) => {
     const pair = { home: 'us-east-1', standby };
     const found = inventory([]);
-    return renderConfig([], NO_ANSWERS, { pair, found, unread: [], files: [], account: undefined }).text;
+    return renderConfig([], NO_ANSWERS, { pair, inventory: found, failedReads: [], files: [], account: undefined })
+      .text;
   };
   expect(written('eu-north-7')).toMatch(/^newRegions: \[eu-north-7\]/m);
   expect(written('eu-north-1')).not.toContain('newRegions');

@@ -197,7 +197,7 @@ describe('each fault is named, and the exit status is 1', () => {
       'a vote that was written without the key',
       async (id) => {
         const event = { v: 1, stream: ledger.vote(id), seq: 2, id: 'x', at: 'now', by: 'chen', type: 'vote', data: {} };
-        const [last] = await ledger.newest(ledger.vote(id), 1);
+        const [last] = await ledger.readNewest(ledger.vote(id), 1);
         const body = JSON.stringify(Object.fromEntries(Object.entries({ ...event, prev: last?.mac }).toSorted()));
         const { stream, seq } = key(ledger.vote(id), 2).Key;
         const beside = { id: { S: 'x' }, type: { S: 'vote' }, at: { S: 'now' }, mac: { S: last?.mac ?? '' } };

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { type ControlCluster, createEmptyInventory, type HealthCheck } from '../../cli/discover/inventory.ts';
-import { completeListing, foundValue, partialListing } from '../../cli/discover/search-result.ts';
+import { completeListing, partialListing, toKnownResult } from '../../cli/discover/search-result.ts';
 import { detectStrategy, type StrategyDraft } from '../../cli/discover/strategy.ts';
 import { readTerraform } from '../../cli/discover/terraform.ts';
 import { renderTraffic } from '../../cli/discover/write-traffic.ts';
@@ -18,8 +18,8 @@ const check = (id: string, change: Partial<HealthCheck> = {}): HealthCheck => ({
 /** The mover of a failover pair that follows these checks. */
 const pairWith = (checks: readonly HealthCheck[], primary: string, secondary?: string): StrategyDraft =>
   detectStrategy(
-    { ...RECORD, set: 'home', failover: 'PRIMARY', healthCheckId: primary },
-    { ...RECORD, set: 'standby', failover: 'SECONDARY', healthCheckId: secondary },
+    { ...RECORD, setIdentifier: 'home', failover: 'PRIMARY', healthCheckId: primary },
+    { ...RECORD, setIdentifier: 'standby', failover: 'SECONDARY', healthCheckId: secondary },
     completeListing(checks),
   );
 
@@ -30,7 +30,7 @@ test('a calculated check has the flag’s check and the team’s own check of ho
       'both',
     );
   const stop = { strategy: 'stop', check: { id: 'flag' } };
-  expect(found(['flag', 'own'])).toMatchObject({ ...stop, homeCheck: { is: 'known', value: 'own' } });
+  expect(found(['flag', 'own'])).toMatchObject({ ...stop, homeCheck: { kind: 'known', value: 'own' } });
   expect(found(['flag', 'own', 'more'])).toMatchObject({ ...stop, homeCheck: { candidates: ['own', 'more'] } });
   expect(found(['flag'])).not.toHaveProperty('homeCheck');
   // The flag alone would not make PRIMARY unhealthy.
@@ -46,13 +46,13 @@ const ENDPOINTS = ['us-east-1', 'us-west-2', 'eu-west-1', 'ap-northeast-1', 'ap-
 const CONTROLLED = ['home1', 'standby1'].map((id) => check(id, { control: control(id) }));
 const linesOf = (mover: StrategyDraft, controlClusters: readonly ControlCluster[] = []): string => {
   const traffic = {
-    record: foundValue('shop.example.com'),
+    record: toKnownResult('shop.example.com'),
     isCertified: false,
     names: [],
-    zoneId: foundValue('Z0'),
-    mover,
+    zoneId: toKnownResult('Z0'),
+    strategyDraft: mover,
   };
-  const target = foundValue({ target: 'shop', zoneId: 'Z1' });
+  const target = toKnownResult({ target: 'shop', zoneId: 'Z1' });
   const found = { ...createEmptyInventory(PAIR), controlClusters: partialListing(controlClusters) };
   return renderTraffic({ ...traffic, home: target, standby: target, ipv6: false }, PAIR, found).join('\n');
 };
@@ -91,7 +91,7 @@ test('Terraform state tells routing controls, calculated checks and the endpoint
   const file = join(folder, 'terraform.tfstate');
   await writeFile(file, JSON.stringify({ version: 4, resources }));
   const found = await readTerraform([file], PAIR).finally(() => rm(folder, { recursive: true }));
-  expect(found.checks.items).toMatchObject([
+  expect(found.healthChecks.items).toMatchObject([
     { control: control('home1'), calculated: undefined },
     { control: undefined, calculated: { children: ['flag', 'own'], needed: 2 } },
   ]);

@@ -32,12 +32,12 @@ const ANSWERS = {
 };
 
 test('a whole application is known from its state file, paired although each region has its own names', async () => {
-  const found = await read(STATE);
-  const written = renderConfig(draftApplications(found), ANSWERS, {
+  const inventory = await read(STATE);
+  const written = renderConfig(draftApplications(inventory), ANSWERS, {
     pair: PAIR,
-    found,
+    inventory,
     account: undefined,
-    unread: [],
+    failedReads: [],
     files: ['a.tfstate'],
   });
   expect(written.problems).toEqual([]);
@@ -89,7 +89,7 @@ test('an AAAA alias beside the A record is written down as IPv6', async () => {
   });
   const ipv6Of = async (resources: readonly object[]): Promise<unknown> => {
     const found = await read({ ...STATE, resources });
-    const about = { pair: PAIR, account: undefined, found, unread: [], files: ['a.tfstate'] };
+    const about = { pair: PAIR, account: undefined, inventory: found, failedReads: [], files: ['a.tfstate'] };
     const result = parseConfig(renderConfig(draftApplications(found), ANSWERS, about).text);
     return result.ok && result.value.config.applications['till']?.traffic.ipv6;
   };
@@ -108,10 +108,10 @@ test('the account is believed before the state, which only adds to it', async ()
     isSwapped: false,
   };
   const home = { ...createEmptyRegion('eu-west-1'), services: completeListing([service]) };
-  const both = mergeInventories({ ...state, home, globals: partialListing([]) }, state);
+  const both = mergeInventories({ ...state, home, globalClusters: partialListing([]) }, state);
   expect(both.home.services).toEqual(completeListing([service]));
   expect(both.home.loadBalancers.items).toHaveLength(1);
-  expect(both.globals.items.map((each) => each.id)).toEqual(['till']);
+  expect(both.globalClusters.items.map((each) => each.id)).toEqual(['till']);
 });
 
 describe('state as it is after a first apply, or in another shape', () => {
@@ -133,7 +133,7 @@ describe('state as it is after a first apply, or in another shape', () => {
     );
   const writtenOf = async (resources: readonly object[]) => {
     const found = await read({ ...STATE, resources });
-    const about = { pair: PAIR, account: undefined, found, unread: [], files: ['a.tfstate'] };
+    const about = { pair: PAIR, account: undefined, inventory: found, failedReads: [], files: ['a.tfstate'] };
     return renderConfig(draftApplications(found), ANSWERS, about);
   };
   const appOf = async (resources: readonly object[]) => {
@@ -340,10 +340,10 @@ describe('state as it is after a first apply, or in another shape', () => {
       resource_id: 'service/till-euw1/pay',
     });
     expect((await appOf([agent, evening, ...RESOURCES]))?.services).toHaveLength(1);
-    const { text, notes } = await writtenOf([agent, evening, ...RESOURCES]);
+    const { text, noteCount } = await writtenOf([agent, evening, ...RESOURCES]);
     expect(text).toContain('# NOTE: till-euw1/agent is a DAEMON service');
     expect(text).toMatch(/# NOTE: scheduled actions change the bounds of till-euw1\/pay in eu-west-1 \(evening\)/);
-    expect(notes).toBe(2);
+    expect(noteCount).toBe(2);
   });
 
   test('a deposed object is left out and noted, a tainted one noted', async () => {
@@ -364,11 +364,11 @@ describe('state as it is after a first apply, or in another shape', () => {
   test('the account is that of the ARNs; credentials of a different account get a note, and its lists prove nothing', async () => {
     const state = await read(STATE);
     expect(state.account).toBe('111122223333');
-    const account = { ...state, account: '444455556666', globals: completeListing([]) };
-    const both = mergeInventories(account, { ...state, globals: partialListing([]) });
-    expect(both).toMatchObject({ account: '444455556666', globals: { isComplete: false } });
+    const account = { ...state, account: '444455556666', globalClusters: completeListing([]) };
+    const both = mergeInventories(account, { ...state, globalClusters: partialListing([]) });
+    expect(both).toMatchObject({ account: '444455556666', globalClusters: { isComplete: false } });
     expect(both.notes.join()).toContain('the Terraform state is of account 111122223333');
-    const about = { pair: PAIR, account: both.account, found: both, unread: [], files: ['a.tfstate'] };
+    const about = { pair: PAIR, account: both.account, inventory: both, failedReads: [], files: ['a.tfstate'] };
     const { text, problems } = renderConfig(draftApplications(both), ANSWERS, about);
     expect(text).toMatch(/^ {4}account: # .*444455556666\n {6}id: "111122223333"$/m);
     expect(problems.map(({ key }) => key)).toContain('applications.till.account.externalId');

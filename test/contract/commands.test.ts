@@ -32,18 +32,18 @@ test('every row has a handler of its own, in the file of its name, and no handle
 });
 
 describe.each(rows)('/dr $name', (row) => {
-  const { name, form, says } = row;
+  const { name, usage, description } = row;
 
   test('is one lower-case word, its form begins with it, and its help is the rest of a sentence', () => {
     expect(name).toMatch(/^[a-z][a-z-]*$/);
-    expect(`${form} `).toContain(`/dr ${name} `);
-    expect(says).toMatch(/^[a-z].{5,}[^.]$/);
+    expect(`${usage} `).toContain(`/dr ${name} `);
+    expect(description).toMatch(/^[a-z].{5,}[^.]$/);
   });
 
   test.each([`help ${name}`, `HELP ${name.toUpperCase()}`])('"/dr %s" prints its form', (typed) => {
     const parsed = parseCommand(typed, ['shop']);
     if (!parsed.ok || parsed.value.command.name !== 'help') throw new Error(`${typed} is not understood`);
-    expect(formatHelp(parsed.value.command.about)).toBe(`\`${form}\`: ${says}.`);
+    expect(formatHelp(parsed.value.command.topic)).toBe(`\`${usage}\`: ${description}.`);
   });
 
   test('is in the list of all, and there once', () => {

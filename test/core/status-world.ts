@@ -12,9 +12,9 @@ export interface StatusScene {
   /** Newest first. */
   readonly recent?: readonly Operation[];
   readonly url?: string;
-  readonly closer?: DetailedObservation;
-  readonly recorded?: ApplicationRecords;
-  readonly unread?: string;
+  readonly details?: DetailedObservation;
+  readonly records?: ApplicationRecords;
+  readonly ledgerError?: string;
   readonly now?: string;
 }
 
@@ -22,7 +22,7 @@ export interface StatusScene {
 export function statusOf(given: StatusScene = {}, cfg: Config = config): ApplicationStatus {
   const app = cfg.applications['shop'];
   if (app === undefined) throw new Error('no shop');
-  const { recent = [], url, closer, recorded, unread, now = '2026-11-20T23:14:10.000Z' } = given;
+  const { recent = [], url, details, records, ledgerError, now = '2026-11-20T23:14:10.000Z' } = given;
   const topology = given.topology ?? topologyOf(given.scene, cfg);
-  return buildApplicationStatus(app, cfg, { topology, recent, url, closer, recorded, unread, now });
+  return buildApplicationStatus(app, cfg, { topology, recent, url, details, records, ledgerError, now });
 }

@@ -37,7 +37,7 @@ export const movedAtHome = (change: Partial<DatabaseObserved> = {}): DatabaseObs
 export const seenForHome = (change: Partial<Topology> = {}): Topology =>
   topology('healthy', {
     database: known(moved()),
-    wayHome: known(movedAtHome()),
+    homeDatabase: known(movedAtHome()),
     standbyServices: [
       known(service({ running: 6, desired: 6 })),
       known(service({ name: 'orders', running: 3, desired: 3 })),

@@ -62,7 +62,7 @@ export function memoryLedger({ now, at, isGenuine, streams = new Map() }: Settin
     put,
     read,
     readAll: (all) => Promise.all(all.map(read)),
-    newest: async (stream, count, before = Number.POSITIVE_INFINITY) =>
+    readNewest: async (stream, count, before = Number.POSITIVE_INFINITY) =>
       (await read(stream)).filter(({ event }) => event.seq < before).slice(-count),
     isGenuine: isGenuine ?? (async ({ body, mac }) => macOf(body) === mac),
     append: async (stream, decide) => {

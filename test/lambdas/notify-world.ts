@@ -44,7 +44,7 @@ export class NotifyWorld {
     read: (stream) => this.#read(stream),
     readAll: (all) => Promise.all(all.map((stream) => this.#read(stream))),
     isGenuine: async () => true,
-    newest: async (stream, count) => (this.streams.records.get(stream) ?? []).slice(-count),
+    readNewest: async (stream, count) => (this.streams.records.get(stream) ?? []).slice(-count),
     append: async (stream, decide) => {
       const before: readonly LedgerRecord[] = this.streams.records.get(stream) ?? [];
       const wanted = await decide(before);
@@ -75,7 +75,7 @@ export class NotifyWorld {
     return { id: ID, upTo: { opSeq: newest('op'), voteSeq: newest('vote') } };
   }
 
-  #drawing(memory: Map<string, PublishedState>): PublishDependencies {
+  #drawing(publishedCache: Map<string, PublishedState>): PublishDependencies {
     const { clock, ledger, slack } = this;
     return {
       ledger,
@@ -83,7 +83,7 @@ export class NotifyWorld {
       config,
       now: () => clock.now_ms(),
       sleep: (delay_ms) => clock.sleep(delay_ms),
-      memory,
+      publishedCache,
       parts: MESSAGE_PARTS,
     };
   }

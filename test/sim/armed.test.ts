@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MUSTER } from '../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../core/engine/armed.ts';
 import type { LedgerEvent } from '../../core/engine/ledger.ts';
 import { CHEN, HOME, runningOperation, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
@@ -37,7 +37,7 @@ test.each(['armed-home-lost', 'armed-slack-gone'])(
     const { result } = run;
     expect(result).toMatchObject({
       outcome: 'succeeded',
-      requestedBy: MUSTER,
+      requestedBy: MUSTER_IDENTITY,
       armed: { does: 'move' },
       violations: [],
     });
@@ -127,7 +127,7 @@ test('a vote `armed` that is forged in the table moves no database', async () =>
     people: async (world) => {
       await watchFor(world, 'the announcement', () => roundsOf(world)[0]?.announcedAt !== undefined);
       // The forger dates it after the window, so that the gate counts it.
-      await forgeVote(world, { identity: MUSTER, slackUser: MUSTER, choice: 'armed' }, 70_000);
+      await forgeVote(world, { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, choice: 'armed' }, 70_000);
       await watchFor(
         world,
         'a pause',
@@ -148,7 +148,7 @@ test('without a database, a forged vote moves neither users nor workers', async 
       changeShop(armApplication(config, 'shop'), (shop) => ({ ...shop, database: { kind: 'none' }, workers: WORKERS })),
     people: async (world) => {
       await watchFor(world, 'the announcement', () => roundsOf(world)[0]?.announcedAt !== undefined);
-      await forgeVote(world, { identity: MUSTER, slackUser: MUSTER, choice: 'armed' }, 70_000);
+      await forgeVote(world, { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, choice: 'armed' }, 70_000);
       await world.clock.sleep(420_000);
       await abort(world);
     },

@@ -203,7 +203,7 @@ describe('at the dialogs of the buttons', () => {
     expect(votesOf(pending).at(-1)).toMatchObject({ identity: 'chen', choice: 'approve', accepted: true });
     await pending.stage.pass(5);
     expect(pending.stage.world.operation(pending.operation)?.rounds[0]?.decision).toMatchObject({
-      what: 'approved',
+      outcome: 'approved',
       by: ['ana', 'chen'],
     });
   });

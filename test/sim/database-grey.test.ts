@@ -36,7 +36,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   'failover-hangs-then-ends': (run) => {
     expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
     expect(calls(run, 'RemoveFromGlobalCluster', 'ok')).toBe(0);
-    expect(operationOf(run)?.rounds[1]?.decision?.what).not.toBe('approved');
+    expect(operationOf(run)?.rounds[1]?.decision?.outcome).not.toBe('approved');
   },
   'detached-by-hand': (run) => {
     const operation = operationOf(run);

@@ -11,7 +11,7 @@ const operationOf = ({ world, result }: Run): Operation => {
 const endOf = (operation: Operation, step: 'promote-database' | 'early-traffic'): number =>
   Date.parse(operation.steps.get(step)?.endedAt ?? '');
 const ledAt = (operation: Operation): number =>
-  Date.parse(operation.steps.get('early-traffic')?.acted[0]?.at ?? 'never');
+  Date.parse(operation.steps.get('early-traffic')?.acts[0]?.at ?? 'never');
 
 const MORE: Readonly<Record<string, (run: Run) => void>> = {
   'traffic-travels-early': (run) => {

@@ -95,7 +95,7 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
       },
     });
     // What it was is in the ledger.
-    expect(operationOf(run).home.fenceActed[0]?.change.before).toMatchObject({
+    expect(operationOf(run).home.fenceActs[0]?.change.before).toMatchObject({
       min: 4,
       desired: 6,
       max: 24,
@@ -112,7 +112,7 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
     const approved_ms = ms(rounds[1]?.decision?.at);
     const called = steps
       .get('promote-database')
-      ?.acted.find(({ act }) => act.kind === 'move-writer' && act.method === 'failover');
+      ?.acts.find(({ act }) => act.kind === 'move-writer' && act.method === 'failover');
     // Aurora cancels its switchover and home's database takes writes again, but no task is left there to write.
     const spans = run.world.services.rds.writableSpans().filter(({ clusterId }) => clusterId === 'shop-use1');
     expect(spans.some(({ from_ms, to_ms }) => from_ms > approved_ms && (to_ms ?? Infinity) > from_ms + 1_000)).toBe(
@@ -139,7 +139,7 @@ const MORE: Readonly<Record<string, (run: Run) => Promise<void> | void>> = {
     const { world } = run;
     const unfence = world.operation(world.operationIds().findLast((id) => parseOperationKind(id) === 'unfence') ?? '');
     expect(unfence?.ended?.outcome).toBe('succeeded');
-    expect(unfence?.rounds.map(({ decision }) => [decision?.what, decision?.by])).toEqual([
+    expect(unfence?.rounds.map(({ decision }) => [decision?.outcome, decision?.by])).toEqual([
       ['approved', ['bo', 'ana']],
     ]);
     expect(operationOf(run).home.fenceLifted).toMatchObject({ cause: 'said-so', by: 'bo', restores: true });

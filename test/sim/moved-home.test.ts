@@ -55,6 +55,6 @@ test('the failback after force-home.sh calls the loss unknown, deletes the flag 
     rpo_s: null,
     world: { writerRegion: HOME, trafficRegion: HOME },
   });
-  const acted = lastOf(world, 'failback')?.steps.get('switch-traffic')?.acted ?? [];
+  const acted = lastOf(world, 'failback')?.steps.get('switch-traffic')?.acts ?? [];
   expect(acted.map(({ act }) => act.kind)).toEqual(['remove-flag', 'unpin-health-check']);
 });

@@ -28,7 +28,7 @@ test('each step runs at its point of a forced move, and a person confirms the qu
     ...{ at_ms: expect.any(Number), region: STANDBY, answer: 'again' },
   });
   expect(Number(second?.at_ms) - Number(first?.at_ms)).toBeLessThan(10_000);
-  const [acted] = run.world.operation(run.result.operation ?? '')?.steps.get('own-capacity')?.acted ?? [];
+  const [acted] = run.world.operation(run.result.operation ?? '')?.steps.get('own-capacity')?.acts ?? [];
   expect(Date.parse(acted?.at ?? '')).toBeLessThan(Number(first?.at_ms));
   const ready = getStep(run, 'own-ready');
   expect(ready).toMatchObject({

@@ -31,7 +31,7 @@ function peopleWait(world: World, operation: Operation): PeopleWait {
       : world.slack.workspace.calls.find(
           (call) => call.method === method && call.result === 'ok' && call.at_ms >= Date.parse(at),
         )?.at_ms;
-  const round = operation.rounds.findLast(({ decision }) => decision?.what === 'approved');
+  const round = operation.rounds.findLast(({ decision }) => decision?.outcome === 'approved');
   const vote = round?.votes.findLast(({ choice }) => choice === 'approve');
   const call_ms = world.calls.find(({ action }) =>
     ['FailoverGlobalCluster', 'SwitchoverGlobalCluster', 'RemoveFromGlobalCluster'].includes(action),

@@ -84,7 +84,7 @@ test('one approver is not enough, whatever the extension', { tags: 'theme' }, as
   expectNothingMoved(one);
   const [round] = one.operation.rounds;
   expect(minutes(round?.askedAt ?? '', Date.parse(round?.deadline ?? ''))).toBeCloseTo(30, 0);
-  expect(round?.decision?.what).toBe('expired');
+  expect(round?.decision?.outcome).toBe('expired');
   expect(Date.parse(round?.decision?.at ?? '')).toBeGreaterThan(Date.parse(round?.deadline ?? ''));
   expect(votes(one.world, one.operation).map((vote) => [vote.identity, vote.choice, vote.refusal])).toEqual([
     ['bo', 'approve', undefined],
@@ -129,7 +129,7 @@ test('home that returns later is fenced, and the root message no longer warns ab
     [0, 0],
     [0, 0],
   ]);
-  expect(operation.home.fenceActed.map(({ change }) => change.before)).toEqual([
+  expect(operation.home.fenceActs.map(({ change }) => change.before)).toEqual([
     { min: 4, desired: 6, max: 24, suspended: [] },
     { min: 2, desired: 3, max: 12, suspended: [] },
   ]);

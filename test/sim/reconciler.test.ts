@@ -157,7 +157,7 @@ describe('the Slack group that narrows the approvers', () => {
     expect(JSON.stringify(chen)).toMatch(refusalOf('not-in-group', { group: 'S0ONCALL' }));
     expect(stage.world.operation(pending.operation)?.rounds[0]?.votes).toEqual([]);
     await approveBy(pending, BO);
-    await stage.until(() => stage.world.operation(pending.operation)?.rounds[0]?.decision?.what === 'approved', 60);
+    await stage.until(() => stage.world.operation(pending.operation)?.rounds[0]?.decision?.outcome === 'approved', 60);
   });
 
   test('that cannot be looked up refuses every vote, the request too, and says why', async () => {

@@ -21,7 +21,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
     expect([run.result.rpo_s, run.result.trueLoss_s]).toEqual([0, 0]);
     const steps = getOperation(run)?.steps;
     // Users are served until the standby has its capacity.
-    expect(steps?.get('fence')?.acted[0]?.at.localeCompare(steps.get('scale-out')?.endedAt ?? '')).toBe(1);
+    expect(steps?.get('fence')?.acts[0]?.at.localeCompare(steps.get('scale-out')?.endedAt ?? '')).toBe(1);
     expect(getOperation(run)?.ended?.report?.noStandbySince).not.toBeNull();
   },
   'replica-backing-up': (run) => {

@@ -56,7 +56,7 @@ describe('record sets that teams already have', () => {
     const people: Scenario['people'] = async (world, script) => {
       await promoteByTwo(world, script, { reason: 'us-east-1 does not answer' });
       const steps = () => runningOperation(world)?.steps;
-      await watchFor(world, 'users to be led', () => (steps()?.get('early-traffic')?.acted.length ?? 0) > 0);
+      await watchFor(world, 'users to be led', () => (steps()?.get('early-traffic')?.acts.length ?? 0) > 0);
       await script.pause(120, 150);
       world.wake(HOME);
       const { id } = runningOperation(world) ?? { id: 'none' };

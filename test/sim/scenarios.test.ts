@@ -60,7 +60,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
   'switchover-stuck': (run) => {
     const operation = run.world.operation(run.result.operation ?? '');
-    expect(operation?.rounds.map((round) => round.decision?.what)).toEqual(['approved', 'approved']);
+    expect(operation?.rounds.map((round) => round.decision?.outcome)).toEqual(['approved', 'approved']);
     expect(calls(run, 'FailoverGlobalCluster', 'InvalidGlobalClusterStateFault')).toBeGreaterThan(0);
     expect(calls(run, 'FailoverGlobalCluster', 'ok')).toBe(1);
     expect(operation?.notes.map(({ note }) => note.kind)).toContain('failover-waits-for-switchover');
@@ -84,7 +84,7 @@ const MORE: Readonly<Record<string, (run: Run) => void>> = {
   },
   'plan-changed-after-approval': ({ world, result }) => {
     const rounds = world.operation(result.operation ?? '')?.rounds ?? [];
-    expect(rounds.map((round) => round.decision?.what)).toEqual(['approved', 'approved']);
+    expect(rounds.map((round) => round.decision?.outcome)).toEqual(['approved', 'approved']);
     expect(rounds[1]?.why).toMatch(/\d+ s .*\d+ s /);
     expect(rounds[1]?.plan.maxLoss_s).toBeGreaterThan(140);
   },

@@ -86,7 +86,7 @@ describe('on an ordinary day', () => {
     const id = one?.id ?? '';
     expect(eventsOf(world, world.streams.app('self-test')).map(({ type }) => type)).toEqual(['operation-started']);
     expect(one?.rounds[0]?.votes.map(({ identity }) => identity)).toEqual(['self-test']);
-    expect(one?.rounds[0]?.decision).toMatchObject({ what: 'approved', by: ['self-test'] });
+    expect(one?.rounds[0]?.decision).toMatchObject({ outcome: 'approved', by: ['self-test'] });
     expect(eventsOf(world, world.streams.view(id)).map(({ type }) => type)).toContain('message-posted');
     const execution = world.stepFunctions.executions(STANDBY).find(({ name }) => name === id);
     expect(execution?.status).toBe('SUCCEEDED');

@@ -97,7 +97,7 @@ describe('while the instance starts', () => {
     const fence = operationOf(run)?.steps.get('fence');
     const created_ms = listCalls(run, 'CreateDBInstance')[0]?.at_ms ?? Number.NaN;
     expect(fence?.outcome).toBe('done');
-    expect(Date.parse(fence?.acted[0]?.at ?? '') - created_ms).toBeGreaterThan(240_000);
+    expect(Date.parse(fence?.acts[0]?.at ?? '') - created_ms).toBeGreaterThan(240_000);
   });
 
   test('a lost home that wakes up is not left by force: people are asked again', async () => {

@@ -141,7 +141,7 @@ function expectQuorums({ world }: Run): void {
   for (const id of world.operationIds()) {
     const operation = world.operation(id);
     if (operation?.noReturn?.how !== 'called') continue;
-    const approved = operation.rounds.filter(({ decision }) => decision?.what === 'approved');
+    const approved = operation.rounds.filter(({ decision }) => decision?.outcome === 'approved');
     expect(approved.length).toBeGreaterThanOrEqual(operation.plan.kind === 'failback' ? 2 : 1);
     for (const { decision } of approved) expect(new Set(decision?.by).size).toBe(2);
     expect(approved.at(-1)?.decision?.at.localeCompare(operation.noReturn.at)).toBeLessThan(0);

@@ -117,7 +117,7 @@ describe.each(WORKER_RUNS)('$scenario', (row) => {
       targetGroupArn: app.listener?.activeTargetGroupArn,
     });
     const shop = world.applications.find(({ name }) => name === 'shop')?.application;
-    const opened_ms = ms(operationOf(run).steps.get('switch-listener')?.acted[0]?.at);
+    const opened_ms = ms(operationOf(run).steps.get('switch-listener')?.acts[0]?.at);
     expect(shop?.writeAt(STANDBY, opened_ms)).toMatchObject({ served: false, reason: 'maintenance' });
     for (const id of ['switch-workers', 'restart-tasks', 'switch-listener', 'promote-caches']) {
       expect(stepOf(run, id).endedAt_s, id).toBeLessThanOrEqual(stepOf(run, 'switch-traffic').startedAt_s);
@@ -155,14 +155,14 @@ describe('home is lost', () => {
     const {
       steps,
       ended,
-      home: { fenceActed },
+      home: { fenceActs },
     } = operationOf(run);
     expect(steps.get('switch-workers')).toMatchObject({ outcome: 'unconfirmed' });
     const said = run.result.channel.map((message) => message.text).join('\n');
     for (const { name, kind } of run.app.workers) {
       expect(ended?.report?.notes).toContainEqual(expect.stringMatching(`worker ${name} .*\\(`));
       expect(said).toContain(`${name} (`);
-      const acted = fenceActed.find(({ change }) => isSameResource(change.resource, { kind, name }));
+      const acted = fenceActs.find(({ change }) => isSameResource(change.resource, { kind, name }));
       expect(acted?.change).toMatchObject({ region: HOME, before: expect.stringMatching(/^enabled$/i) });
       expect(Math.min(...turned(run, kind, 'home')), name).toBeGreaterThan(stepOf(run, 'report').endedAt_s);
     }
@@ -206,7 +206,7 @@ describe('home is well', () => {
     });
     const begun = operationOf(run)
       .steps.get('scale-out')
-      ?.acted.find(({ act }) => act.kind === 'set-capacity' && act.service.name === 'orders');
+      ?.acts.find(({ act }) => act.kind === 'set-capacity' && act.service.name === 'orders');
     const fencedAt = operationOf(run).steps.get('fence')?.endedAt;
     expect(ms(fencedAt ?? '')).toBeLessThanOrEqual(ms(begun?.at ?? ''));
     expect(run.world.services.ecs.runningTasks(HOME, 'shop', 'orders')).toEqual([]);
@@ -214,9 +214,9 @@ describe('home is well', () => {
 
   test('tasks that CodeDeploy owns are stopped one by one, the others redeployed', () => {
     expect(calls(run, 'StopTask', 'ok')).toBe(3);
-    const { acted } = operationOf(run).steps.get('restart-tasks') ?? { acted: [] };
+    const { acts } = operationOf(run).steps.get('restart-tasks') ?? { acts: [] };
     const [stops, redeployed] = ['stop-task', 'replace-tasks'].map((kind) =>
-      acted.filter(({ act }) => act.kind === kind),
+      acts.filter(({ act }) => act.kind === kind),
     );
     expect([stops?.length, redeployed?.length]).toEqual([3, 1]);
     const at_ms = stops?.map(({ at }) => ms(at)) ?? [];
@@ -236,10 +236,10 @@ describe('the application comes home', () => {
   test('home’s worker service starts when none of the standby’s tasks is left, and runs at the end', () => {
     const { steps } = operationOf(run);
     const isOrders = ({ change }: { readonly change?: Change }): boolean => change?.resource.name === 'orders';
-    const startedAt = steps.get('switch-workers')?.acted.find(isOrders)?.at;
+    const startedAt = steps.get('switch-workers')?.acts.find(isOrders)?.at;
     expect(steps.get('fence')).toMatchObject({ outcome: 'done' });
     expect(ms(steps.get('fence')?.endedAt)).toBeLessThanOrEqual(ms(startedAt));
-    expect(steps.get('scale-out')?.acted.some(isOrders)).toBe(false);
+    expect(steps.get('scale-out')?.acts.some(isOrders)).toBe(false);
     const { ecs } = run.world.services;
     expect([HOME, STANDBY].map((region) => ecs.runningTasks(region, 'shop', 'orders').length)).toEqual([3, 0]);
   });

@@ -138,7 +138,7 @@ export async function play(day: Day) {
     ...names,
     read: async (stream) => read(stream),
     readAll: async (all) => all.map(read),
-    newest: async (stream, count) => read(stream).slice(-count),
+    readNewest: async (stream, count) => read(stream).slice(-count),
     isGenuine: async () => true,
     append: async (stream, decide) => {
       const event = await decide(read(stream));
@@ -161,7 +161,7 @@ export async function play(day: Day) {
     environment: ENVIRONMENT,
     ledger,
     now_ms,
-    nonce: () => 'n0nce',
+    createNonce: () => 'n0nce',
     pageFormatter: PAGE_FORMATTERS,
     random: () => 0.5,
     sleep: (delay_ms) => new Promise((resolve) => void sfn.clock.after(delay_ms, () => resolve())),
@@ -196,7 +196,7 @@ export async function play(day: Day) {
         const asked = operation();
         if (id === 'await-sync' && context.elapsed_s < SYNC_S) return decideSync(unknown('it is copied'), context);
         const isApproved = asked.rounds.some(
-          ({ askedAt, decision }) => askedAt > (context.state?.startedAt ?? '') && decision?.what === 'approved',
+          ({ askedAt, decision }) => askedAt > (context.state?.startedAt ?? '') && decision?.outcome === 'approved',
         );
         if (id === 'preflight' && day.isWayHome === true && !isApproved) {
           return { do: 'ask', why: 'home is ready', plan: asked.plan, facts: asked.facts, isRenewal: true };

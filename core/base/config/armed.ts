@@ -8,7 +8,8 @@ export const Armed = v.strictObject({
 });
 
 export const ARMED_SECTION = {
-  says: 'Muster promotes by itself if home is lost and no approver declines (docs/operate.md#armed-applications). Turn it on only after a live drill. It needs `paging`, and `traffic.homeCheckId` or the strategy `record`.',
+  description:
+    'Muster promotes by itself if home is lost and no approver declines (docs/operate.md#armed-applications). Turn it on only after a live drill. It needs `paging`, and `traffic.homeCheckId` or the strategy `record`.',
   keys: {
     veto_s: 'How long approvers have to decline, once Slack or the paging topic has accepted the announcement.',
     maxLoss_s:

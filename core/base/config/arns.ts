@@ -52,7 +52,7 @@ function findLocationMismatch(
 }
 
 /** The ARN of an ECS service also names its cluster, and that of a rule its event bus. */
-function findParentMismatch({ within }: Arn, parent: Mapping): string | undefined {
+function findParentMismatch({ parent: within }: Arn, parent: Mapping): string | undefined {
   if (within === undefined) return undefined;
   const input = String(parent[within.key] ?? 'default');
   if (input === within.name || input.endsWith(`/${within.name}`)) return undefined;

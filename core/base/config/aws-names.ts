@@ -3,19 +3,18 @@ import * as v from 'valibot';
 /** How AWS names one kind of resource. People also paste its ARN in place of the name. */
 interface NamingRule {
   /** What an error tells people to write. */
-  readonly says: string;
+  readonly hint: string;
   /** What AWS takes as the name, as a pattern (the service's API reference). */
   readonly name: string;
   /** The service in its ARN, and what stands there before the name. */
   readonly arn: readonly [service: string, before: string];
   /** The key that names the parent. The ARN has the parent's name and a slash before this one. */
-  readonly within?: string;
+  readonly parentKey?: string;
   /** The prefix that AWS adds to the name in its answers. */
   readonly prefix?: string;
   /** AWS stores it in lower case, whatever was typed. */
   readonly isLowerCase?: true;
-  /** Only the standby's is used. */
-  readonly inStandby?: true;
+  readonly isStandbyOnly?: true;
 }
 
 const NAME_PATTERN = '[\\w-]{1,255}';
@@ -25,23 +24,23 @@ const RDS_NAMING = { name: '[A-Za-z][A-Za-z0-9-]{0,62}', isLowerCase: true } as 
 const UUID_PATTERN = '[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}';
 
 const NAMING_RULES = {
-  ecsCluster: { says: "the ECS cluster's name", name: NAME_PATTERN, arn: ['ecs', 'cluster/'] },
-  ecsService: { says: "the ECS service's name", name: NAME_PATTERN, arn: ['ecs', 'service/'], within: 'cluster' },
+  ecsCluster: { hint: "the ECS cluster's name", name: NAME_PATTERN, arn: ['ecs', 'cluster/'] },
+  ecsService: { hint: "the ECS service's name", name: NAME_PATTERN, arn: ['ecs', 'service/'], parentKey: 'cluster' },
   autoScalingGroup: {
-    says: "the Auto Scaling group's name",
+    hint: "the Auto Scaling group's name",
     name: '[ -9;-~]{1,255}',
     arn: ['autoscaling', 'autoScalingGroup:[\\w-]+:autoScalingGroupName/'],
   },
-  rule: { says: "the rule's name", name: DOTTED_NAME_PATTERN, arn: ['events', 'rule/'], within: 'bus' },
-  eventBus: { says: "the event bus's name", name: '[\\w./-]{1,256}', arn: ['events', 'event-bus/'] },
+  rule: { hint: "the rule's name", name: DOTTED_NAME_PATTERN, arn: ['events', 'rule/'], parentKey: 'bus' },
+  eventBus: { hint: "the event bus's name", name: '[\\w./-]{1,256}', arn: ['events', 'event-bus/'] },
   schedule: {
-    says: "the schedule's name in EventBridge Scheduler",
+    hint: "the schedule's name in EventBridge Scheduler",
     name: DOTTED_NAME_PATTERN,
     arn: ['scheduler', 'schedule/'],
-    within: 'group',
+    parentKey: 'group',
   },
   scheduleGroup: {
-    says: "the schedule group's name",
+    hint: "the schedule group's name",
     name: DOTTED_NAME_PATTERN,
     arn: ['scheduler', 'schedule-group/'],
   },
@@ -50,80 +49,80 @@ const NAMING_RULES = {
    * reference, CreateRole).
    */
   role: {
-    says: "the name of the schedule's role, as after 'role/' in its ARN",
+    hint: "the name of the schedule's role, as after 'role/' in its ARN",
     name: '(?:[\\w+=,.@-]+/)*[\\w+=,.@-]{1,64}',
     arn: ['iam', 'role/'],
   },
   sessionRole: {
-    says: "a role's name, without its path",
+    hint: "a role's name, without its path",
     name: '[\\w+=,.@-]{1,64}',
     arn: ['iam', 'role/(?:[\\w+=,.@-]+/)*'],
   },
   eventSourceMapping: {
-    says: "the event source mapping's UUID, as Lambda shows it",
+    hint: "the event source mapping's UUID, as Lambda shows it",
     name: UUID_PATTERN,
     arn: ['lambda', 'event-source-mapping:'],
   },
   lambdaFunction: {
-    says: "the function's name, without a version or alias",
+    hint: "the function's name, without a version or alias",
     name: '[\\w-]{1,64}',
     arn: ['lambda', 'function:'],
-    inStandby: true,
+    isStandbyOnly: true,
   },
   /** It has the same name in both regions. */
   stepFunction: {
-    says: "the function's name, without a version or alias",
+    hint: "the function's name, without a version or alias",
     name: '[\\w-]{1,64}',
     arn: ['lambda', 'function:'],
   },
-  globalCluster: { says: "the Aurora global cluster's identifier", ...RDS_NAMING, arn: ['rds', 'global-cluster:'] },
-  homeCluster: { says: "the home cluster's identifier", ...RDS_NAMING, arn: ['rds', 'cluster:'] },
-  standbyCluster: { says: "the standby cluster's identifier", ...RDS_NAMING, arn: ['rds', 'cluster:'] },
+  globalCluster: { hint: "the Aurora global cluster's identifier", ...RDS_NAMING, arn: ['rds', 'global-cluster:'] },
+  homeCluster: { hint: "the home cluster's identifier", ...RDS_NAMING, arn: ['rds', 'cluster:'] },
+  standbyCluster: { hint: "the standby cluster's identifier", ...RDS_NAMING, arn: ['rds', 'cluster:'] },
   parameterGroup: {
-    says: "the DB parameter group's name",
+    hint: "the DB parameter group's name",
     name: '[A-Za-z][A-Za-z0-9.-]{0,254}',
     isLowerCase: true,
     arn: ['rds', 'pg:'],
-    inStandby: true,
+    isStandbyOnly: true,
   },
-  homeInstance: { says: "the identifier of home's DB instance", ...RDS_NAMING, arn: ['rds', 'db:'] },
-  standbyInstance: { says: "the read replica's identifier", ...RDS_NAMING, arn: ['rds', 'db:'] },
+  homeInstance: { hint: "the identifier of home's DB instance", ...RDS_NAMING, arn: ['rds', 'db:'] },
+  standbyInstance: { hint: "the read replica's identifier", ...RDS_NAMING, arn: ['rds', 'db:'] },
   globalDatastore: {
-    says: "the Global Datastore's id, such as 'ldgnf-sessions'",
+    hint: "the Global Datastore's id, such as 'ldgnf-sessions'",
     name: NAME_PATTERN,
     arn: ['elasticache', 'globalreplicationgroup:'],
   },
   replicationGroup: {
-    says: "the replication group's id",
+    hint: "the replication group's id",
     name: NAME_PATTERN,
     arn: ['elasticache', 'replicationgroup:'],
   },
-  project: { says: "a CodeBuild project's name", name: '[A-Za-z0-9][\\w-]{1,254}', arn: ['codebuild', 'project/'] },
+  project: { hint: "a CodeBuild project's name", name: '[A-Za-z0-9][\\w-]{1,254}', arn: ['codebuild', 'project/'] },
   hostedZone: {
-    says: "the public hosted zone's id, such as 'Z0123456789ABC'",
+    hint: "the public hosted zone's id, such as 'Z0123456789ABC'",
     name: 'Z[A-Z0-9]{3,}',
     prefix: '/hostedzone/',
     arn: ['route53', 'hostedzone/'],
   },
   balancerZone: {
-    says: "the load balancer's canonical hosted zone id",
+    hint: "the load balancer's canonical hosted zone id",
     name: 'Z[A-Z0-9]{3,}',
     prefix: '/hostedzone/',
     arn: ['route53', 'hostedzone/'],
   },
   homeCheck: {
-    says: 'the id of your own health check of home',
+    hint: 'the id of your own health check of home',
     name: '[\\w-]{1,64}',
     arn: ['route53', 'healthcheck/'],
   },
-  healthCheck: { says: "the inverted health check's id", name: '[\\w-]{1,64}', arn: ['route53', 'healthcheck/'] },
-  bucket: { says: "the bucket's name", name: DOTTED_NAME_PATTERN, arn: ['s3', ''] },
-  table: { says: "the table's name", name: DOTTED_NAME_PATTERN, arn: ['dynamodb', 'table/'] },
+  healthCheck: { hint: "the inverted health check's id", name: '[\\w-]{1,64}', arn: ['route53', 'healthcheck/'] },
+  bucket: { hint: "the bucket's name", name: DOTTED_NAME_PATTERN, arn: ['s3', ''] },
+  table: { hint: "the table's name", name: DOTTED_NAME_PATTERN, arn: ['dynamodb', 'table/'] },
   alarm: {
-    says: "the alarm's name",
+    hint: "the alarm's name",
     name: '(?!arn:)[^\\0-\\x1f]{1,255}',
     arn: ['cloudwatch', 'alarm:'],
-    inStandby: true,
+    isStandbyOnly: true,
   },
 } as const satisfies Readonly<Record<string, NamingRule>>;
 
@@ -131,17 +130,17 @@ export type AwsNameKind = keyof typeof NAMING_RULES;
 
 /** `part` turns the parts of the ARN into groups: region, account, parent, and name. */
 const arnPattern = (
-  { name, arn: [service, resourcePrefix], within }: NamingRule,
+  { name, arn: [service, resourcePrefix], parentKey }: NamingRule,
   wrapPart: (pattern: string) => string = (pattern) => pattern,
 ): string =>
   `arn:aws[\\w-]*:${service}:${wrapPart('[\\w-]*')}:${wrapPart('\\d*')}:${resourcePrefix}${
-    within === undefined ? wrapPart('') : `(?:${wrapPart('.+')}/)?`
+    parentKey === undefined ? wrapPart('') : `(?:${wrapPart('.+')}/)?`
   }${wrapPart(name)}`;
 
 /** The name of a thing in AWS, or its ARN. core/base/config/normalize.ts shortens the ARN. */
 export const awsNameSchema = (kind: AwsNameKind) => {
   const naming: NamingRule = NAMING_RULES[kind];
-  const message = `write ${naming.says}`;
+  const message = `write ${naming.hint}`;
   const prefix = naming.prefix === undefined ? '' : `(?:${naming.prefix})?`;
   return v.pipe(
     v.string(message),
@@ -159,8 +158,8 @@ export function normalizeAwsName(kind: AwsNameKind, name: string): string {
 }
 
 export function isStandbyOnly(kind: AwsNameKind): boolean {
-  const { inStandby }: NamingRule = NAMING_RULES[kind];
-  return inStandby === true;
+  const rule: NamingRule = NAMING_RULES[kind];
+  return rule.isStandbyOnly === true;
 }
 
 export interface Arn {
@@ -168,7 +167,7 @@ export interface Arn {
   readonly account: string;
   readonly name: string;
   /** The key beside it and what it must say, for a thing within another. */
-  readonly within: { readonly key: string; readonly name: string } | undefined;
+  readonly parent: { readonly key: string; readonly name: string } | undefined;
 }
 
 /** Returns the parts of an ARN of this kind, or undefined if it belongs to something else. */
@@ -177,6 +176,6 @@ export function parseArnOfKind(kind: AwsNameKind, input: string): Arn | undefine
   const match = new RegExp(`^${arnPattern(naming, (wrapPart) => `(${wrapPart})`)}$`).exec(input);
   if (match === null) return undefined;
   const [, region = '', account = '', parent = '', name = ''] = match;
-  const within = naming.within === undefined || parent === '' ? undefined : { key: naming.within, name: parent };
-  return { region, account, name, within };
+  const within = naming.parentKey === undefined || parent === '' ? undefined : { key: naming.parentKey, name: parent };
+  return { region, account, name, parent: within };
 }

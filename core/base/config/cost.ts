@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { FIGURES, type FigureName, findFigureProblems } from './figures.ts';
 
-const figureSchema = (name: FigureName) => v.optional(v.number(`write a number (${FIGURES[name].says})`));
+const figureSchema = (name: FigureName) => v.optional(v.number(`write a number (${FIGURES[name].description})`));
 
 /** The figures for the cost of an outage and of the standby. figures.ts checks them. */
 export const Cost = v.strictObject({

@@ -1,15 +1,15 @@
-export const SIDE = 'in each region';
+export const PER_REGION_LABEL = 'in each region';
 
 /** The sections of descriptions.ts about what runs in a region. */
 export const COMPUTE_SECTIONS = {
   'applications.<name>.services[]': {
-    says: 'What serves users, on ECS or EC2 Auto Scaling. At most 50.',
+    description: 'What serves users, on ECS or EC2 Auto Scaling. At most 50.',
     keys: {
       kind: '`ecs` or `ec2`.',
       name: 'Its name in messages and in the ledger. Unique in the application.',
-      '{home,standby}.cluster': `The ECS cluster ${SIDE}.`,
-      '{home,standby}.service': `The ECS service ${SIDE}.`,
-      '{home,standby}.group': `The Auto Scaling group ${SIDE}.`,
+      '{home,standby}.cluster': `The ECS cluster ${PER_REGION_LABEL}.`,
+      '{home,standby}.service': `The ECS service ${PER_REGION_LABEL}.`,
+      '{home,standby}.group': `The Auto Scaling group ${PER_REGION_LABEL}.`,
       '{home,standby}.targetGroupArn':
         "The load balancer's target group. With it, Muster waits for tasks that are healthy behind the load balancer; without it, for running tasks.",
       'active.{min,desired,max}': 'Capacity of the region that serves users. People approve it with the plan.',
@@ -17,33 +17,34 @@ export const COMPUTE_SECTIONS = {
       worker:
         'For background work that must run in one region only. It is never pre-warmed, and stops in the old region before it starts in the new one. Its idle count must be 0.',
     },
-    holders: {
+    containerKeys: {
       '{home,standby}': 'The service in each region.',
       active: 'Capacity of the region that serves users.',
       idle: 'Capacity of the region that stands by.',
     },
   },
   'applications.<name>.workers[]': {
-    says: 'What must be enabled in one region only and is no service. At most 50.',
+    description: 'What must be enabled in one region only and is no service. At most 50.',
     keys: {
       kind: '`eventbridge-rule`, `schedule` (EventBridge Scheduler) or `event-source-mapping` (Lambda).',
       name: 'Its name in messages and in the ledger. Unique in the application.',
-      '{home,standby}.name': `Its name in AWS ${SIDE}.`,
+      '{home,standby}.name': `Its name in AWS ${PER_REGION_LABEL}.`,
       '{home,standby}.bus': "The rule's event bus.",
       '{home,standby}.group': 'The schedule group.',
       '{home,standby}.roleName':
         'The role that the schedule assumes, with its path: what follows `role/` in its ARN. Muster may pass on only this role, and leaves a schedule with another one alone.',
       '{home,standby}.uuid': "The mapping's UUID, as Lambda shows it.",
     },
-    holders: {
+    containerKeys: {
       '{home,standby}': 'The worker in each region.',
     },
   },
   'applications.<name>.caches[]': {
-    says: 'ElastiCache Global Datastores. The cache in the new region becomes the primary after the database has moved. At most 20.',
+    description:
+      'ElastiCache Global Datastores. The cache in the new region becomes the primary after the database has moved. At most 20.',
     keys: {
       globalDatastore: 'Its id, with the prefix that ElastiCache added, such as `ldgnf-sessions`.',
-      '{home,standby}': `The replication group's id ${SIDE}.`,
+      '{home,standby}': `The replication group's id ${PER_REGION_LABEL}.`,
     },
   },
 };

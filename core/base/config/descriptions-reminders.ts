@@ -1,6 +1,6 @@
 /** The section of descriptions.ts about reminders to rehearse. */
 export const REMINDERS_SECTION = {
-  says: 'When Muster reminds people to rehearse: before the day, on it, and weekly afterwards.',
+  description: 'When Muster reminds people to rehearse: before the day, on it, and weekly afterwards.',
   keys: {
     every_days: 'Days from a rehearsal that passed to the next one. At most 1000. 0: no reminders.',
     remind_days: 'Days before the date on which reminders are sent. At most 5 values.',
@@ -10,7 +10,7 @@ export const REMINDERS_SECTION = {
     'quietHours.to':
       'End of the hours without reminders. The same time as `from` means no quiet hours. At least two hours of the day must remain.',
   },
-  holders: {
+  containerKeys: {
     quietHours: 'The hours without reminders.',
   },
 };

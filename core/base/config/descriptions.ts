@@ -1,14 +1,14 @@
 import { ARMED_SECTION } from './armed.ts';
-import { COMPUTE_SECTIONS, SIDE } from './descriptions-compute.ts';
+import { COMPUTE_SECTIONS, PER_REGION_LABEL } from './descriptions-compute.ts';
 import { REMINDERS_SECTION } from './descriptions-reminders.ts';
 import { FIGURES } from './figures.ts';
 
 /** A mapping of `muster.yaml`. `{home,standby}` in a key stands for both. */
 interface Section {
-  readonly says: string;
+  readonly description: string;
   readonly keys: Readonly<Record<string, string>>;
   /** Keys that only contain others. Editors show their texts, and the page leaves them out. */
-  readonly holders?: Readonly<Record<string, string>>;
+  readonly containerKeys?: Readonly<Record<string, string>>;
 }
 
 const APPROVAL = {
@@ -30,7 +30,7 @@ const APPROVAL = {
  */
 export const SECTIONS: Readonly<Record<string, Section>> = {
   '': {
-    says: 'The configuration of Muster.',
+    description: 'The configuration of Muster.',
     keys: {
       version: 'The version of this format: 1.',
       account:
@@ -40,12 +40,12 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
       groups:
         'Applications that move by one request and one approval. Each group has a name and a list of waves: `{ all: [[identity], [shop, blog]] }`. A wave moves when the earlier ones serve users. An application may be in several groups. No group has the name of an application.',
     },
-    holders: {
+    containerKeys: {
       approvals: 'Who must approve.',
     },
   },
   deployment: {
-    says: 'How Muster itself is deployed. It decides nothing about an operation.',
+    description: 'How Muster itself is deployed. It decides nothing about an operation.',
     keys: {
       protected:
         "Protects the stacks and the ledger's table from deletion. Set it after the first deployment has succeeded: a protected deployment that fails can be neither rolled back nor removed.",
@@ -64,7 +64,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   slack: {
-    says: 'The Slack app and its channel. The signing secret and the bot token are in Secrets Manager, not here.',
+    description:
+      'The Slack app and its channel. The signing secret and the bot token are in Secrets Manager, not here.',
     keys: {
       team_id:
         'The workspace (`T...`) that the app is installed in. Colleagues in the same Enterprise organisation are accepted. People of other workspaces are refused, also through Slack Connect.',
@@ -79,7 +80,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   'people.<name>': {
-    says: 'Everyone who may use Muster. This list decides, because a Slack group can be edited by others. The key, such as `ana`, is the identity in the ledger.',
+    description:
+      'Everyone who may use Muster. This list decides, because a Slack group can be edited by others. The key, such as `ana`, is the identity in the ledger.',
     keys: {
       name: 'The name that messages show.',
       slack:
@@ -89,18 +91,19 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   breakGlass: {
-    says: 'The command line, for when Slack does not answer (docs/operate.md#slack-is-down).',
+    description: 'The command line, for when Slack does not answer (docs/operate.md#slack-is-down).',
     keys: {
       rolesWithNamedSessions:
         'Roles, without their path, whose trust policy enforces `sts:RoleSessionName`. In `people.<name>.aws`, only their sessions and those of IAM Identity Center count: everywhere else the caller chooses the name. `muster doctor` reads the trust policies.',
     },
   },
   paging: {
-    says: 'How to reach people who do not look at Slack (docs/slack.md#paging).',
+    description: 'How to reach people who do not look at Slack (docs/slack.md#paging).',
     keys: { topicArn: 'An SNS topic in the standby region. Another region may be the one that is lost.' },
   },
   'approvals.promote': {
-    says: 'Who must approve a promote, a failback or the end of a fence. Default: 2 people, and the request counts.',
+    description:
+      'Who must approve a promote, a failback or the end of a fence. Default: 2 people, and the request counts.',
     keys: {
       ...APPROVAL,
       alone_after_minutes:
@@ -108,7 +111,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   'approvals.delete': {
-    says: "Who must approve that a failback deletes home's stale database. Default: 2 people, and the request does not count.",
+    description:
+      "Who must approve that a failback deletes home's stale database. Default: 2 people, and the request does not count.",
     keys: {
       ...APPROVAL,
       people:
@@ -119,7 +123,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   },
   drills: REMINDERS_SECTION,
   'applications.<name>': {
-    says: 'An application that Muster moves. All applications share one standby region, because Muster runs there.',
+    description:
+      'An application that Muster moves. All applications share one standby region, because Muster runs there.',
     keys: {
       home: 'The region that serves in normal times.',
       standby: 'The region that takes over.',
@@ -143,7 +148,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   'applications.<name>.account': {
-    says: 'For an application in another account than Muster (docs/deploy.md#an-application-in-another-account). All its parts must be in that account. It cannot share a hosted zone or a bucket with an application of another account.',
+    description:
+      'For an application in another account than Muster (docs/deploy.md#an-application-in-another-account). All its parts must be in that account. It cannot share a hosted zone or a bucket with an application of another account.',
     keys: {
       id: "The account, 12 digits in quotation marks. Not Muster's own.",
       externalId:
@@ -151,7 +157,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   'applications.<name>.database': {
-    says: 'Its Aurora Global Database, or its RDS instance with a read replica in the standby.',
+    description: 'Its Aurora Global Database, or its RDS instance with a read replica in the standby.',
     keys: {
       kind: '`aurora-global`, `rds-replica` (RDS for PostgreSQL, MySQL or MariaDB), or `none` without any other key. `database: none` is short for that.',
       globalCluster: 'The global cluster. It belongs to one application, because it moves with it.',
@@ -178,26 +184,28 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
       rescueWithin_days:
         "How long Muster looks for Aurora's snapshot of writes that were not replicated, after home answers again. Aurora may create it late or never.",
     },
-    holders: {
+    containerKeys: {
       addInstance: 'The instance that Muster adds to a headless or small standby.',
       'recreate.terraform': "The infrastructure code creates home's database.",
     },
   },
   'applications.<name>.data[]': {
-    says: 'Where it stores data beside its database. Plans and reports state the possible loss of each store, and say "no write was lost" only if that holds for every one. `data: []` means that there is none. At most 50.',
+    description:
+      'Where it stores data beside its database. Plans and reports state the possible loss of each store, and say "no write was lost" only if that holds for every one. `data: []` means that there is none. At most 50.',
     keys: {
       kind: '`dynamodb-table` (a global table) or `s3-bucket` (a pair of buckets that S3 replicates).',
       name: "The table's name, which is the same in both regions.",
       writes:
         'Which regions may write at once: `any-region`, or `one-region`. With `one-region`, a planned move first stops all tasks in the old region, and waits until DynamoDB has copied the last writes. Users get errors for that time, usually 1 to 2 minutes. Use it if two writes to one item must not cross.',
-      '{home,standby}': `The bucket ${SIDE}.`,
+      '{home,standby}': `The bucket ${PER_REGION_LABEL}.`,
       prefix:
         'Only the objects whose keys begin with this text matter, such as `orders/`. Muster then asks no replication rule to copy the others, and its statements of loss leave them out. Left out: the whole bucket.',
     },
   },
   'applications.<name>.armed': ARMED_SECTION,
   'applications.<name>.targets': {
-    says: 'What a recovery may take and lose. Reports compare the measured values with them. They decide nothing.',
+    description:
+      'What a recovery may take and lose. Reports compare the measured values with them. They decide nothing.',
     keys: {
       rto_minutes: 'The recovery time objective (RTO).',
       rpo_s: 'The recovery point objective (RPO): seconds of writes that may be lost.',
@@ -205,7 +213,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   },
   ...COMPUTE_SECTIONS,
   'applications.<name>.listener': {
-    says: 'A listener in the standby that shows something else until a promote, such as a maintenance page.',
+    description: 'A listener in the standby that shows something else until a promote, such as a maintenance page.',
     keys: {
       arn: 'The listener, in the standby region.',
       activeTargetGroupArn:
@@ -214,14 +222,15 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   'applications.<name>.fence': {
-    says: "How home stops taking users' writes after a forced move. Without it only home's tasks stop, and a task behind a load balancer continues for its deregistration delay (300 s by default).",
+    description:
+      "How home stops taking users' writes after a forced move. Without it only home's tasks stop, and a task behind a load balancer continues for its deregistration delay (300 s by default).",
     keys: {
       listeners:
         "The application's listeners in home (Application Load Balancer), at most 10. Rules that answer 503 turn the application's users away until home serves again, and no other users. Leave rule priority 1 unused. On a shared listener, leave one unused priority directly before each of this application's rules.",
     },
   },
   'applications.<name>.traffic': {
-    says: 'How users are moved.',
+    description: 'How users are moved.',
     keys: {
       strategy:
         '`stop` (recommended: it needs no control plane, docs/deploy.md#the-traffic-strategy-stop), `record` (with the records that you have, docs/deploy.md#the-traffic-strategy-record) or `arc` (routing controls, docs/deploy.md#the-traffic-strategy-arc).',
@@ -252,14 +261,14 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
       interval_s: 'The request interval of `healthCheckId`, 10 or 30.',
       threshold: 'The failure threshold of `healthCheckId`.',
     },
-    holders: {
+    containerKeys: {
       controls: 'The routing controls of the strategy `arc`.',
       '{home,standby}': 'The load balancer in each region.',
       flag: 'The object that moves users.',
     },
   },
   'applications.<name>.verify': {
-    says: 'When a promote counts as verified. Muster asks what users get, not what AWS reports.',
+    description: 'When a promote counts as verified. Muster asks what users get, not what AWS reports.',
     keys: {
       healthUrl: 'Answers 2xx when the application is healthy.',
       writeUrl:
@@ -277,7 +286,8 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     },
   },
   'applications.<name>.steps': {
-    says: 'Your own steps in a promote and a failback: one function or one question at each point (docs/steps.md#your-own-steps). `capacity` runs beside the scale-out, `ready` after the writer has moved and before users come, and `served` after the verification.',
+    description:
+      'Your own steps in a promote and a failback: one function or one question at each point (docs/steps.md#your-own-steps). `capacity` runs beside the scale-out, `ready` after the writer has moved and before users come, and `served` after the verification.',
     keys: {
       '{capacity,ready,served}.title':
         'Needed in each step. Its name in plans, messages and reports. At most 40 characters.',
@@ -290,14 +300,15 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
       '{capacity,ready,served}.undo':
         'Only for a function at `capacity`. With `true`, Muster calls it with `do: "undo"` if the operation ends without a move.',
     },
-    holders: {
+    containerKeys: {
       capacity: 'Runs beside the scale-out. A planned move waits for it before it moves the writer.',
       ready: 'Runs after the writer has moved. Users come after it.',
       served: 'Runs after the verification. Users never wait for it.',
     },
   },
   'applications.<name>.drill': {
-    says: 'What a rehearsal (`drill`) checks beside the database. It moves no user. Only `isolate` is for a live drill.',
+    description:
+      'What a rehearsal (`drill`) checks beside the database. It moves no user. Only `isolate` is for a live drill.',
     keys: {
       record:
         'An unused name in the hosted zone of `traffic.record`. It leads to the standby during a rehearsal. Without it a rehearsal is never complete.',
@@ -319,14 +330,15 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
         "1 to 6 subnets of the standby's tasks. After a live drill has moved the users, AWS FIS cuts them off from home (the step `isolate`). Needs 1 to 5 `verify.alarms`, which stop it, and an application in Muster's own account.",
       'isolate.for_minutes': 'How long they are cut off.',
     },
-    holders: {
+    containerKeys: {
       smokeTests: 'Tests that run once against the standby.',
       buckets: 'Buckets that S3 replicates.',
       isolate: 'Proves in a live drill that the standby works without home.',
     },
   },
   'applications.<name>.infrastructureCode': {
-    says: 'After a failback Muster checks that the infrastructure code matches reality. Users are served meanwhile.',
+    description:
+      'After a failback Muster checks that the infrastructure code matches reality. Users are served meanwhile.',
     keys: {
       'variables.<name>.{home,standby}':
         'The value of a Terraform variable or CDK context value while the application runs there, as text. `npx muster drift DIR` prints the patch that sets them.',
@@ -334,23 +346,25 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
         'A CodeBuild project that plans one stack and applies nothing. At most 20. It must fail on changes: `terraform plan -input=false -detailed-exitcode` or `cdk diff --fail`. It gets `MUSTER_OPERATION` and `MUSTER_PURPOSE`. Without plans, Muster shows the variables and asks people.',
       'plans[].region': 'Its region.',
     },
-    holders: {
+    containerKeys: {
       variables: 'Variables whose value depends on where the application runs.',
       plans: 'CodeBuild projects that plan the stacks.',
     },
   },
   'applications.<name>.readiness': {
-    says: 'Every hour Muster checks whether the standby could take over. `readiness` and the plan show what would prevent a promote.',
+    description:
+      'Every hour Muster checks whether the standby could take over. `readiness` and the plan show what would prevent a promote.',
     keys: {
       'leaveOut[].check': 'A check to leave out, as `npx muster readiness` names it.',
       'leaveOut[].why': 'The reason, which `npx muster readiness` repeats.',
     },
-    holders: {
+    containerKeys: {
       leaveOut: 'Checks to leave out.',
     },
   },
   'applications.<name>.cost': {
-    says: 'Figures for `npx muster cost`: money in one currency of your choice, shares from 0 to 1. `npx muster cost --help` explains them.',
-    keys: Object.fromEntries(Object.entries(FIGURES).map(([name, { says }]) => [name, says])),
+    description:
+      'Figures for `npx muster cost`: money in one currency of your choice, shares from 0 to 1. `npx muster cost --help` explains them.',
+    keys: Object.fromEntries(Object.entries(FIGURES).map(([name, { description }]) => [name, description])),
   },
 };

@@ -1,14 +1,13 @@
 interface FigureSpec {
-  /** For people: what the figure is. */
-  readonly says: string;
-  readonly most: number;
+  readonly description: string;
+  readonly max: number;
 }
 
 const MAX_MONEY = 1e15;
 const MAX_COUNT = 1e12;
-const defineFigure = (says: string, max: number): FigureSpec => ({ says, most: max });
+const defineFigure = (description: string, max: number): FigureSpec => ({ description, max });
 
-/** Every figure is between 0 and `most`. Shares are from 0 to 1. */
+/** Every figure is between 0 and `max`. Shares are from 0 to 1. */
 export const FIGURES = {
   annualRevenue: defineFigure('revenue of a year', MAX_MONEY),
   incidentHours: defineFigure('hours without service', 8_760),
@@ -57,10 +56,10 @@ export interface FigureProblem {
 export function findFigureProblems(figures: Figures): readonly FigureProblem[] {
   const outOfRange = FIGURE_NAMES.flatMap((name): FigureProblem[] => {
     const value = figures[name];
-    const { says, most } = FIGURES[name];
-    if (value === undefined || (Number.isFinite(value) && value >= 0 && value <= most)) return [];
-    const maxText = most === 1 ? "1, as a share: 5 % is '0.05'" : String(most);
-    return [{ name, problem: `is ${value}: write a number from 0 to ${maxText} (${says})` }];
+    const { description, max } = FIGURES[name];
+    if (value === undefined || (Number.isFinite(value) && value >= 0 && value <= max)) return [];
+    const maxText = max === 1 ? "1, as a share: 5 % is '0.05'" : String(max);
+    return [{ name, problem: `is ${value}: write a number from 0 to ${maxText} (${description})` }];
   });
   const groups: readonly (readonly FigureName[])[] = [...OUTAGE_FIGURE_GROUPS, STANDBY_FIGURES];
   const incomplete = groups.flatMap((group) => {
@@ -69,7 +68,7 @@ export function findFigureProblems(figures: Figures): readonly FigureProblem[] {
     if (presentNames.length === 0 && group !== OUTAGE_FIGURE_GROUPS[0]) return [];
     return group
       .filter((name) => figures[name] === undefined)
-      .map((name) => ({ name, problem: `is missing (${FIGURES[name].says})` }));
+      .map((name) => ({ name, problem: `is missing (${FIGURES[name].description})` }));
   });
   return [...outOfRange, ...incomplete];
 }

@@ -27,7 +27,7 @@ export interface YamlFile {
   /** Returns the line of the key or list item, or else of its parent. Undefined for the whole file. */
   findLine(path: Path): number | undefined;
   /** Returns a value that is no text as it was typed. YAML reads `012345678901` as a different number. */
-  typed(path: Path): string | undefined;
+  getSourceText(path: Path): string | undefined;
   /** Returns what `muster discover` asks for at an empty key, after `# FILL IN:`. Undefined for all other values. */
   getFillInHint(path: Path): string | undefined;
 }
@@ -68,7 +68,7 @@ export function readYaml(text: string): Result<YamlFile, readonly ConfigProblem[
         }
         return undefined;
       },
-      typed: (path) => {
+      getSourceText: (path) => {
         const node = findEntryAt(document, path)?.value;
         if (!isScalar(node) || typeof node.value === 'string') return undefined;
         return node.source || (node.comment ? "(empty: what follows '#' is a comment)" : '(empty)');

@@ -15,7 +15,7 @@ const groups: ReadinessCheck = {
       SIDES.flatMap((side) => listAutoScalingGroups(app, side)),
       async (regional) => {
         const { Instances, DesiredCapacity } = await readAutoScalingGroup(read, regional);
-        return pass(`${regional.called}: ${Instances.length} of ${formatCount(DesiredCapacity, 'instance')}`);
+        return pass(`${regional.label}: ${Instances.length} of ${formatCount(DesiredCapacity, 'instance')}`);
       },
     ),
 };

@@ -26,11 +26,11 @@ export type HomeDatabaseState =
 export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): HomeDatabaseState {
   const { database } = app;
   const activeDatabase = topology.database?.known === true ? topology.database.value : undefined;
-  const { wayHome } = topology;
-  if (wayHome?.known !== true) {
-    return { state: 'unreachable', why: wayHome?.why ?? `RDS in ${app.home} was not asked` };
+  const { homeDatabase } = topology;
+  if (homeDatabase?.known !== true) {
+    return { state: 'unreachable', why: homeDatabase?.why ?? `RDS in ${app.home} was not asked` };
   }
-  const cluster = wayHome.value.standbyCluster;
+  const cluster = homeDatabase.value.standbyCluster;
   if (!cluster.known && !isNotFound(cluster)) return { state: 'unreachable', why: cluster.why };
   const home = cluster.known ? cluster.value : undefined;
   const goneState: HomeDatabaseState = { state: 'gone', why: `RDS in ${app.home} has no cluster ${database.home}` };
@@ -42,7 +42,7 @@ export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): H
   // Both regions' control planes must say so, because one alone may show an old state.
   if (
     home !== undefined &&
-    getWriterKind(wayHome.value, home.arn) !== undefined &&
+    getWriterKind(homeDatabase.value, home.arn) !== undefined &&
     findWriter(activeDatabase)?.region === app.home
   ) {
     return { state: 'home-writes', home, why: `the writer is ${home.arn}` };
@@ -62,7 +62,7 @@ export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): H
       why: `${home.arn} is a member of ${activeDatabase.globalCluster} without an instance`,
     };
   }
-  return evaluateReplication(home, member.synchronization, wayHome.value);
+  return evaluateReplication(home, member.synchronization, homeDatabase.value);
 }
 
 /** Judges a home cluster that does not follow the active writer. The data of the two has diverged. */

@@ -10,7 +10,7 @@ export interface MethodInput {
   readonly home: string;
   readonly verdict: PromoteFacts['home']['verdict'];
   readonly proposal: Proposal;
-  readonly seen: DatabaseObserved;
+  readonly observed: DatabaseObserved;
   readonly target: ClusterObserved;
 }
 
@@ -26,40 +26,40 @@ export function chooseMethod(
   choice: 'proposed' | ChosenMethod['method'],
 ): Result<ChosenMethod, Refusal> {
   const versions = findVersionMismatch(input);
-  if (versions.documented) return chooseForVersionMismatch(input, choice, versions.says);
+  if (versions.isDocumented) return chooseForVersionMismatch(input, choice, versions.description);
   // Home did not report its version. A guess may change the proposal, but never forbid a method. It never leads to a
   // detach if no data need be lost.
-  if (versions.guessed && choice === 'proposed' && input.proposal === 'failover') {
+  if (versions.isGuessed && choice === 'proposed' && input.proposal === 'failover') {
     return ok({
       method: 'detach',
-      why: `The engine versions seem to differ (${versions.says}): Aurora refuses a failover then, and only detaching the standby is left. The database endpoint changes.`,
+      why: `The engine versions seem to differ (${versions.description}): Aurora refuses a failover then, and only detaching the standby is left. The database endpoint changes.`,
       notices: [],
     });
   }
   const chosen = choice === 'proposed' ? chooseProposedMethod(input) : chooseRequestedMethod(input, choice);
-  if (!chosen.ok || chosen.value.method === 'detach' || !versions.guessed) return chosen;
-  const notice = `AWS may refuse the ${chosen.value.method}. The engine versions seem to differ (${versions.says}).`;
+  if (!chosen.ok || chosen.value.method === 'detach' || !versions.isGuessed) return chosen;
+  const notice = `AWS may refuse the ${chosen.value.method}. The engine versions seem to differ (${versions.description}).`;
   return ok({ ...chosen.value, notices: [...chosen.value.notices, notice] });
 }
 
 interface VersionMismatch {
   /** Both are known, and AWS documents that it refuses the pair. */
-  readonly documented: boolean;
+  readonly isDocumented: boolean;
   /** Home's version is unknown, so the global cluster's is used. That is most likely its writer's. */
-  readonly guessed: boolean;
-  readonly says: string;
+  readonly isGuessed: boolean;
+  readonly description: string;
 }
 
-function findVersionMismatch({ seen, target }: MethodInput): VersionMismatch {
-  const { homeVersion, globalVersion } = seen;
+function findVersionMismatch({ observed, target }: MethodInput): VersionMismatch {
+  const { homeVersion, globalVersion } = observed;
   const standbyVersion = target.engineVersion;
   if (homeVersion.known) {
     const isDocumented = compareEngineVersions(homeVersion.value, standbyVersion) === 'refused';
-    return { documented: isDocumented, guessed: false, says: `home ${homeVersion.value}, standby ${standbyVersion}` };
+    return { isDocumented, isGuessed: false, description: `home ${homeVersion.value}, standby ${standbyVersion}` };
   }
   const isGuessed = globalVersion !== undefined && compareEngineVersions(globalVersion, standbyVersion) === 'refused';
-  const says = `the global cluster has ${globalVersion}, the standby ${standbyVersion}; home's own version is not known`;
-  return { documented: false, guessed: isGuessed, says };
+  const description = `the global cluster has ${globalVersion}, the standby ${standbyVersion}; home's own version is not known`;
+  return { isDocumented: false, isGuessed, description };
 }
 
 /** AWS refuses both a switchover and a failover. If home's database works, people have to patch it before a move. */
@@ -81,8 +81,8 @@ function chooseForVersionMismatch(
 }
 
 function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal> {
-  const { verdict, proposal, seen, home } = input;
-  const writer = findWriter(seen);
+  const { verdict, proposal, observed, home } = input;
+  const writer = findWriter(observed);
   if (writer !== undefined && writer.region !== home) {
     const why = `The writer is in ${writer.region}, not in home: home is ${verdict}, which says nothing of it. A switchover is called in ${writer.region}, and the database loses nothing.`;
     return chooseSwitchover(input, why);
@@ -114,11 +114,11 @@ const chooseFailover = (why: string): ChosenMethod => ({
 });
 
 function chooseRequestedMethod(input: MethodInput, choice: ChosenMethod['method']): Result<ChosenMethod, Refusal> {
-  const { verdict, seen, home } = input;
+  const { verdict, observed, home } = input;
   const why = `A person chose ${choice}; home is ${verdict}.`;
   if (choice !== 'switchover') return ok({ method: choice, why, notices: [] });
   // Only the primary's region can take the call. If that is not home, home's silence does not matter.
-  if (verdict === 'lost' && findWriter(seen)?.region === home) {
+  if (verdict === 'lost' && findWriter(observed)?.region === home) {
     return err(
       refuse('method-not-possible', {
         method: choice,
@@ -131,7 +131,7 @@ function chooseRequestedMethod(input: MethodInput, choice: ChosenMethod['method'
 
 /** A switchover waits until all data has arrived. It needs a primary that answers and a standby that follows. */
 function chooseSwitchover(input: MethodInput, why: string): Result<ChosenMethod, Refusal> {
-  const writer = findWriter(input.seen);
+  const writer = findWriter(input.observed);
   const reason = findSwitchoverBlocker(input);
   if (writer === undefined || reason !== undefined) {
     return err(
@@ -144,9 +144,9 @@ function chooseSwitchover(input: MethodInput, why: string): Result<ChosenMethod,
   return ok({ method: 'switchover', why, notices: [] });
 }
 
-function findSwitchoverBlocker({ seen, target }: MethodInput): string | undefined {
-  if (findWriter(seen) === undefined) return `AWS names no writer in the global cluster ${seen.globalCluster}`;
-  return findMember(seen, target.arn)?.synchronization === 'pending-resync'
+function findSwitchoverBlocker({ observed, target }: MethodInput): string | undefined {
+  if (findWriter(observed) === undefined) return `AWS names no writer in the global cluster ${observed.globalCluster}`;
+  return findMember(observed, target.arn)?.synchronization === 'pending-resync'
     ? 'the standby is still resynchronising (pending-resync)'
     : undefined;
 }

@@ -24,7 +24,7 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   call: describeCall(plan),
   duration_s: estimateDuration_s(plan),
   isLossless: plan.method === 'switchover',
-  whyComplete: 'a switchover waits',
+  losslessReason: 'a switchover waits',
   decidingStep: 'promote-database',
   oldSide: plan.method === 'detach' ? 'stale' : 'follows',
   changesEndpoint: true,

@@ -25,9 +25,9 @@ interface PlanningContext {
   readonly app: AuroraApp;
   readonly database: Aurora;
   readonly topology: PromoteFacts;
-  readonly seen: DatabaseObserved;
+  readonly observed: DatabaseObserved;
   readonly target: ClusterObserved;
-  readonly base: Pick<DatabasePlan, 'globalCluster' | 'targetArn' | 'writerArn'>;
+  readonly basePlan: Pick<DatabasePlan, 'globalCluster' | 'targetArn' | 'writerArn'>;
 }
 
 export function planAuroraPromote(
@@ -47,7 +47,7 @@ export function planAuroraPromote(
   const target = observed.standbyCluster.value;
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const basePlan = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
-  const context: PlanningContext = { app, database: app.database, topology, seen: observed, target, base: basePlan };
+  const context: PlanningContext = { app, database: app.database, topology, observed, target, basePlan };
   const decided = planAdoption(context) ?? planWriterMove(context, choice);
   if (!decided.ok) return decided;
   const decision = decided.value;
@@ -61,10 +61,10 @@ export function planAuroraPromote(
  * elsewhere, or if the standby is an unrelated database.
  */
 function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusal> | undefined {
-  const { app, seen, target, base } = context;
+  const { app, observed, target, basePlan } = context;
   const { standby } = app;
   const adopt = (forced: boolean, why: string, loss: string, notices: readonly string[] = []): DatabaseDecision => ({
-    plan: { ...base, method: 'adopt', fallback: null, callRegion: standby },
+    plan: { ...basePlan, method: 'adopt', fallback: null, callRegion: standby },
     why,
     // An unhealthy home is fenced, whatever moved the writer.
     forced: forced || context.topology.home.verdict !== 'healthy',
@@ -72,7 +72,7 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     notices: [...notices, ...listDatabaseNotices(context)],
   });
   const alreadyMovedReason = 'the database was moved before this operation';
-  switch (getWriterKind(seen, target.arn)) {
+  switch (getWriterKind(observed, target.arn)) {
     case 'global-writer':
       return ok(
         adopt(
@@ -95,17 +95,17 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
       // The plan uses this writer, whatever the old global cluster names.
       return ok({
         ...decision,
-        plan: { ...base, writerArn: target.arn, method: 'adopt', fallback: null, callRegion: standby },
+        plan: { ...basePlan, writerArn: target.arn, method: 'adopt', fallback: null, callRegion: standby },
       });
     }
     default:
       break;
   }
-  if (getMovement(seen) !== 'moving') return undefined;
+  if (getMovement(observed) !== 'moving') return undefined;
   const { application, home, isBegun } = context.topology;
-  const targetRefusal = checkMoveTarget(application, seen, target.arn);
-  const { failover } = seen;
-  const forced = failover?.dataLossAllowed ?? seen.status !== 'switching-over';
+  const targetRefusal = checkMoveTarget(application, observed, target.arn);
+  const { failover } = observed;
+  const forced = failover?.dataLossAllowed ?? observed.status !== 'switching-over';
   // A switchover from or to a lost home cannot end, so a failover replaces it.
   const isTowardHome = failover?.toArn !== undefined && parseClusterName(failover.toArn) === context.database.home;
   if (!forced && home.verdict === 'lost' && (isBegun || isTowardHome)) return undefined;
@@ -113,7 +113,7 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
   return ok(
     adopt(
       forced,
-      `The writer is already being moved (${failover?.status ?? seen.status}): Muster waits for it and does what remains.`,
+      `The writer is already being moved (${failover?.status ?? observed.status}): Muster waits for it and does what remains.`,
       alreadyMovedReason,
     ),
   );
@@ -139,8 +139,10 @@ export function checkMoveTarget(
  * rejoins as `connected` at once. After a failover, it does so only when it has copied everything again. In doubt, the
  * move was forced.
  */
-function wasForced({ app, seen, target }: PlanningContext): boolean {
-  const homeMembers = seen.members.filter((member) => member.clusterArn !== target.arn && member.region === app.home);
+function wasForced({ app, observed, target }: PlanningContext): boolean {
+  const homeMembers = observed.members.filter(
+    (member) => member.clusterArn !== target.arn && member.region === app.home,
+  );
   return homeMembers.length === 0 || homeMembers.some((member) => member.synchronization !== 'connected');
 }
 
@@ -154,7 +156,7 @@ function checkDetachedStandby(context: PlanningContext): Refusal | undefined {
   const { verdict } = home;
   // Users are in the standby, so they write to this database.
   if (traffic.known && traffic.value.answer === 'standby') return undefined;
-  if (verdict === 'lost' || (verdict === 'impaired' && context.seen.lag.known)) return undefined;
+  if (verdict === 'lost' || (verdict === 'impaired' && context.observed.lag.known)) return undefined;
   return refuseNonMember(
     context,
     `it is a database of its own, ${formatDetachedSince(context)}, and home is ${verdict}`,
@@ -162,17 +164,17 @@ function checkDetachedStandby(context: PlanningContext): Refusal | undefined {
 }
 
 /** The lag is measured only while a secondary follows. Its last data point shows when that ended. */
-const formatDetachedSince = ({ seen }: PlanningContext): string =>
-  seen.lag.known
-    ? `its last replication data point is ${formatDuration(Math.round(seen.lag.value.age_s))} old`
-    : `since when is not known (replication lag: ${seen.lag.why})`;
+const formatDetachedSince = ({ observed }: PlanningContext): string =>
+  observed.lag.known
+    ? `its last replication data point is ${formatDuration(Math.round(observed.lag.value.age_s))} old`
+    : `since when is not known (replication lag: ${observed.lag.why})`;
 
-const refuseNonMember = ({ app, database, seen }: PlanningContext, why: string): Refusal =>
+const refuseNonMember = ({ app, database, observed }: PlanningContext, why: string): Refusal =>
   refuse('standby-not-a-member', {
     cluster: database.standby,
     region: app.standby,
     global:
-      seen.status === NO_GLOBAL_CLUSTER
+      observed.status === NO_GLOBAL_CLUSTER
         ? `${database.globalCluster} (there is none by that name)`
         : database.globalCluster,
     why,
@@ -182,12 +184,12 @@ const refuseNonMember = ({ app, database, seen }: PlanningContext, why: string):
  * Refuses a state in which every method must fail, whatever people choose. AWS's own answer decides all other cases.
  */
 function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
-  const { app, database, seen, target } = context;
-  if (findMember(seen, target.arn) === undefined) {
+  const { app, database, observed, target } = context;
+  if (findMember(observed, target.arn) === undefined) {
     const why =
       target.memberOf !== undefined && target.memberOf !== database.globalCluster
         ? `it is in the global cluster ${target.memberOf}`
-        : `its members are ${seen.members.map((member) => member.clusterArn).join(', ') || 'none'}`;
+        : `its members are ${observed.members.map((member) => member.clusterArn).join(', ') || 'none'}`;
     return refuseNonMember(context, why);
   }
   if (isUnpromotable(target.status)) {
@@ -206,17 +208,17 @@ function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
 function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<DatabaseDecision, Refusal> {
   const refusal = checkStandbyPromotable(context);
   if (refusal !== undefined) return err(refusal);
-  const { app, seen, target, base } = context;
+  const { app, observed, target, basePlan } = context;
   const { application, home, proposal } = context.topology;
   const { verdict } = home;
-  const chosen = chooseMethod({ application, home: app.home, verdict, proposal, seen, target }, choice);
+  const chosen = chooseMethod({ application, home: app.home, verdict, proposal, observed, target }, choice);
   if (!chosen.ok) return chosen;
   const { method, why } = chosen.value;
-  const writer = findWriter(seen);
-  const isResyncing = findMember(seen, target.arn)?.synchronization === 'pending-resync';
+  const writer = findWriter(observed);
+  const isResyncing = findMember(observed, target.arn)?.synchronization === 'pending-resync';
   return ok({
     plan: {
-      ...base,
+      ...basePlan,
       method,
       fallback: FALLBACKS[method],
       // A switchover is called in the primary's region, wherever that is. A forced move is called in the target's.
@@ -236,21 +238,21 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<
 const RESYNCING_REASON = 'the standby is still resynchronising (pending-resync), so its state is unknown';
 
 /** Returns differences from muster.yaml, or from the usual state. They forbid nothing, but people should know them. */
-function listDatabaseNotices({ app, database, seen, target }: PlanningContext): readonly string[] {
+function listDatabaseNotices({ app, database, observed, target }: PlanningContext): readonly string[] {
   const notices: string[] = [];
-  const writer = findWriter(seen);
-  const member = findMember(seen, target.arn);
+  const writer = findWriter(observed);
+  const member = findMember(observed, target.arn);
   if (member !== undefined && member.synchronization === 'pending-resync' && !member.isWriter) {
     notices.push(`The standby does not have all data yet. AWS may refuse the move (pending-resync).`);
   }
-  if (writer !== undefined && writer.clusterArn !== target.arn && !isStandalone(seen)) {
+  if (writer !== undefined && writer.clusterArn !== target.arn && !isStandalone(observed)) {
     const isExpectedWriter = writer.region === app.home && parseClusterName(writer.clusterArn) === database.home;
     if (!isExpectedWriter)
       notices.push(`The writer is ${writer.clusterArn}, not ${database.home} in ${app.home} as muster.yaml says.`);
   }
   const unusualStates = [
-    ...(seen.status === 'available' ? [] : [`global cluster: ${seen.status}`]),
-    ...(seen.failover === undefined ? [] : [`FailoverState: ${seen.failover.status}`]),
+    ...(observed.status === 'available' ? [] : [`global cluster: ${observed.status}`]),
+    ...(observed.failover === undefined ? [] : [`FailoverState: ${observed.failover.status}`]),
     ...(target.status === 'available' ? [] : [`standby cluster: ${target.status}`]),
     ...(target.instances.every(({ status }) => status === 'available')
       ? []

@@ -2,7 +2,7 @@ import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { Observed } from '../../base/observed.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
 import { formatCount, formatDuration, formatMilliseconds } from '../../base/units.ts';
-import type { DatabaseRules, DatabaseTask, Regions, SyncRules, TaskWork } from '../database-rules.ts';
+import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskWork } from '../database-rules.ts';
 import { findMember, formatLag, SERVED_ANYWHERE_REASON } from '../database-state.ts';
 import { checkClusterNames } from './cluster-names.ts';
 import type { Aurora } from './config.ts';
@@ -11,19 +11,19 @@ import { checkAddedInstanceName } from './instances.ts';
 import { planAuroraPromote } from './plan.ts';
 import { checkStandby } from './rehearsal.ts';
 
-export function createAuroraRules(database: Aurora, { home, standby }: Regions): DatabaseRules {
+export function createAuroraRules(database: Aurora, { home, standby }: AppRegions): DatabaseRules {
   const app = { database, home, standby };
   const hasGlobalEndpoint = database.writesThrough === 'global';
   const fix = 'name the standby cluster: it has the same identifier as home';
   return {
     name: database.globalCluster,
     parts: SIDES.map((side) => ({ kind: 'database cluster', side, region: app[side], name: database[side] })),
-    exclusive: [{ key: 'globalCluster', value: database.globalCluster, what: 'a global cluster' }],
+    exclusiveKeys: [{ key: 'globalCluster', value: database.globalCluster, label: 'a global cluster' }],
     contradictions: [
       ...(database.home === database.standby ? [{ path: ['database', 'standby'], value: database.standby, fix }] : []),
       ...checkAddedInstanceName(database),
     ],
-    reversed: swapSides(database),
+    reversedConfig: swapSides(database),
     hasGlobalEndpoint,
     plannedFence: 'workers',
     stuckAfter_s: database.stuckAfter_minutes * 60,
@@ -38,7 +38,7 @@ export function createAuroraRules(database: Aurora, { home, standby }: Regions):
       if (plan.method === 'switchover') return 0;
       return expected_s.known ? Math.max(database.maxLoss_s, Math.ceil(expected_s.value)) : null;
     },
-    findWritesAcross: (observed) => findCrossRegionWriteRisk(database, observed),
+    findCrossRegionWrites: (observed) => findCrossRegionWriteRisk(database, observed),
     findMisnamed: (application, observed) => checkClusterNames(application, app, SIDES, observed),
     planFailback: (facts) => planAuroraFailback(app, facts),
     describe: (task) => describeTasks(database)[task],
@@ -70,11 +70,11 @@ const MAX_LAG_AGE_S = 180;
 const createSyncRules = ({ globalCluster, syncedBelow_ms, syncedFor_minutes }: Aurora, region: string): SyncRules => ({
   for_minutes: syncedFor_minutes,
   goal: `below ${formatMilliseconds(syncedBelow_ms)}`,
-  findGone: (observed, targetArn) =>
+  findSyncBlocker: (observed, targetArn) =>
     findMember(observed, targetArn) === undefined
       ? `${targetArn} is no longer in the global cluster ${globalCluster}: it was removed or deleted`
       : undefined,
-  findBehind: (observed, targetArn) => {
+  findLagReason: (observed, targetArn) => {
     const { standbyCluster, lag } = observed;
     const synchronization = findMember(observed, targetArn)?.synchronization;
     if (synchronization !== 'connected') return `Aurora says ${synchronization ?? 'nothing of its synchronization'}`;

@@ -1,10 +1,10 @@
 import { formatAssignments, shellQuote } from '../../base/shell.ts';
-import type { DatabaseRunbook, Regions } from '../database-rules.ts';
+import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import { renderDatabaseCallsBash } from './bash.ts';
 import { renderAwaitSyncBash, renderChooseMethodBash, renderForceHomeBash } from './bash-choice.ts';
 import type { Aurora } from './config.ts';
 
-export const createAuroraRunbook = (database: Aurora, app: Regions): DatabaseRunbook => ({
+export const createAuroraRunbook = (database: Aurora, app: AppRegions): DatabaseRunbook => ({
   listVariables: (from, to) => [
     formatAssignments({ GLOBAL: database.globalCluster, FROM_CLUSTER: database[from], TO_CLUSTER: database[to] }),
     formatAssignments({
@@ -38,8 +38,8 @@ export const createAuroraRunbook = (database: Aurora, app: Regions): DatabaseRun
     const target = `--target-db-cluster-identifier ${formatArnQuery(app.standby, database.standby)}`;
     return {
       lines: [describeCommand, `${call} ${globalArgument} ${target}`, describeCommand],
-      expect: `after a few minutes \`IsWriter\` is true for the cluster in ${app.standby}. Call it once; then only look.`,
-      otherwise: `after ${database.stuckAfter_minutes} minutes, or where AWS refuses it: \`bash promote-dr.sh ${isForced ? 'detach' : 'failover'}\`.`,
+      expected: `after a few minutes \`IsWriter\` is true for the cluster in ${app.standby}. Call it once; then only look.`,
+      troubleshooting: `after ${database.stuckAfter_minutes} minutes, or where AWS refuses it: \`bash promote-dr.sh ${isForced ? 'detach' : 'failover'}\`.`,
     };
   },
   formatRebuild: (application) => formatRebuild(application, database, app),
@@ -53,7 +53,7 @@ const formatArnQuery = (region: string, cluster: string): string =>
  * They are in AWS's order, like the steps `snapshot-stale`, `delete-stale` and `recreate-home`. Only people know the
  * subnets and keys, so there is no script for them.
  */
-function formatRebuild(name: string, database: Aurora, { home, standby }: Regions): readonly string[] {
+function formatRebuild(name: string, database: Aurora, { home, standby }: AppRegions): readonly string[] {
   const [globalArgument, homeCluster] = [database.globalCluster, database.home].map(shellQuote);
   const snapshotName = shellQuote(`${name}-home-diverged`);
   return [

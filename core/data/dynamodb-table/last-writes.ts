@@ -1,7 +1,7 @@
 import type { StoreObserved } from '../../aws/stores.ts';
 import type { Observed } from '../../base/observed.ts';
 import { formatMilliseconds } from '../../base/units.ts';
-import type { Direction } from '../store.ts';
+import type { ReplicationDirection } from '../store.ts';
 import { evaluateTableReplication, MAX_TABLE_LAG_MS } from './table.ts';
 
 /** Older latencies say nothing about the writes that are on their way now. */
@@ -14,9 +14,9 @@ const TYPICAL_LATENCY_MS = 1_000;
 /** Returns the largest latency of the last minutes. Without a measurement, it may be the largest that is no fault. */
 function maxLatency_ms(table: Observed<StoreObserved>): number {
   if (!table.known || table.value.kind !== 'dynamodb-table') return MAX_TABLE_LAG_MS;
-  const { seen, metrics } = table.value;
+  const { description, metrics } = table.value;
   // Each write is in both regions before it is confirmed.
-  if (seen.known && seen.value.isStrong) return 0;
+  if (description.known && description.value.isStrong) return 0;
   if (!metrics.known) return MAX_TABLE_LAG_MS;
   const recent = metrics.value.latency.filter(({ age_s }) => age_s <= MAX_LATENCY_AGE_S);
   return Math.max(TYPICAL_LATENCY_MS, ...recent.map(({ value }) => value));
@@ -30,7 +30,7 @@ export const replicationDrainTime_s = (table: Observed<StoreObserved>): number =
  * Returns why the region must not stop yet, or undefined if it may. The writes of a table that is behind would need so
  * long that users are better served meanwhile.
  */
-export function findStopBlocker(table: StoreObserved, direction: Direction): string | undefined {
+export function findStopBlocker(table: StoreObserved, direction: ReplicationDirection): string | undefined {
   if (table.kind !== 'dynamodb-table') return undefined;
   const { follows: answer, says } = evaluateTableReplication(table, direction);
   if (answer !== 'yes') return `${table.name}: ${says}`;

@@ -2,11 +2,11 @@ import type { TableObserved } from '../../aws/stores.ts';
 import { isNotFound } from '../../base/observed.ts';
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import {
-  type Direction,
   type Loss,
   METRIC_DELAY_S,
   noLoss,
   plannedLoss,
+  type ReplicationDirection,
   type ReplicationVerdict,
   type StoreMove,
   unmeasuredLoss,
@@ -21,24 +21,27 @@ export const MAX_TABLE_LAG_MS = 30_000;
 export const isTableServing = (status: string | undefined): boolean => status === 'ACTIVE' || status === 'UPDATING';
 
 /** Returns why the table cannot take over, or undefined if it can. */
-function findReplicaProblem({ name, seen }: TableObserved, { from, to }: Direction): ReplicationVerdict | undefined {
+function findReplicaProblem(
+  { name, description }: TableObserved,
+  { from, to }: ReplicationDirection,
+): ReplicationVerdict | undefined {
   const createCommand = formatCreateReplicaCommand(name, { from, to });
-  if (isNotFound(seen)) {
+  if (isNotFound(description)) {
     return { follows: 'no', says: `it has no replica in ${to}: all of its data stays in ${from}`, fix: createCommand };
   }
-  if (!seen.known) return { follows: 'unknown', says: seen.why, fix: 'try again' };
-  if (!seen.value.replicas.some(({ region }) => region === from)) {
+  if (!description.known) return { follows: 'unknown', says: description.why, fix: 'try again' };
+  if (!description.value.replicas.some(({ region }) => region === from)) {
     return { follows: 'no', says: `the table in ${to} is no replica of the one in ${from}`, fix: createCommand };
   }
-  if (isTableServing(seen.value.status)) return undefined;
+  if (isTableServing(description.value.status)) return undefined;
   return {
     follows: 'no',
-    says: `the replica in ${to} is ${seen.value.status}`,
+    says: `the replica in ${to} is ${description.value.status}`,
     fix: formatDescribeReplicasCommand(name, to),
   };
 }
 
-export const formatCreateReplicaCommand = (name: string, { from, to }: Direction): string =>
+export const formatCreateReplicaCommand = (name: string, { from, to }: ReplicationDirection): string =>
   `aws dynamodb update-table --region ${from} --table-name ${name} --replica-updates 'Create={RegionName=${to}}'`;
 
 export const formatDescribeReplicasCommand = (name: string, region: string): string =>
@@ -48,16 +51,18 @@ export const formatDescribeReplicasCommand = (name: string, region: string): str
  * Returns whether the table in `to` has what `from` wrote. DynamoDB publishes the latency only while something is
  * written (Developer Guide, "Monitoring global tables"). So a missing data point is a fault only beside writes.
  */
-export function evaluateTableReplication(table: TableObserved, direction: Direction): ReplicationVerdict {
+export function evaluateTableReplication(table: TableObserved, direction: ReplicationDirection): ReplicationVerdict {
   const problem = findReplicaProblem(table, direction);
   if (problem !== undefined) return problem;
   const { from, to } = direction;
   const fix = formatDescribeReplicasCommand(table.name, to);
-  const sourceReplica = table.seen.known ? table.seen.value.replicas.find(({ region }) => region === from) : undefined;
+  const sourceReplica = table.description.known
+    ? table.description.value.replicas.find(({ region }) => region === from)
+    : undefined;
   if (sourceReplica !== undefined && !isTableServing(sourceReplica.status)) {
     return { follows: 'no', says: `the replica in ${from} is ${sourceReplica.status}`, fix };
   }
-  if (table.seen.known && table.seen.value.isStrong) {
+  if (table.description.known && table.description.value.isStrong) {
     return { follows: 'yes', says: 'it is strongly consistent: each write is in several regions' };
   }
   const { metrics } = table;
@@ -83,7 +88,7 @@ export function estimateTableLoss(table: TableObserved, move: StoreMove): Loss {
   const problem = findReplicaProblem(table, move);
   if (problem !== undefined) return unmeasuredLoss(problem.says);
   // DynamoDB Developer Guide, "Multi-Region strong consistency (MRSC)": the recovery point objective is zero.
-  return table.seen.known && table.seen.value.isStrong
+  return table.description.known && table.description.value.isStrong
     ? noLoss('it is strongly consistent: its recovery point is zero')
     : unmeasuredLoss(`DynamoDB publishes the lag in ${move.from} only`);
 }

@@ -10,7 +10,7 @@ export const createEmptyRunbook = (): DatabaseRunbook => ({
   manualWayHome: null,
   reconnect: [],
   planMove: () => ({ method: 'none' }),
-  listCommands: () => ({ lines: [], expect: '', otherwise: '' }),
+  listCommands: () => ({ lines: [], expected: '', troubleshooting: '' }),
   formatRebuild: () => [],
 });
 

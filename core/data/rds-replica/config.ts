@@ -1,9 +1,9 @@
 import type { DatabaseConfig } from '../../base/config/schema.ts';
 import { type Side, swapSides } from '../../base/side.ts';
-import type { Regions } from '../database-rules.ts';
+import type { AppRegions } from '../database-rules.ts';
 
 export type Replica = Extract<DatabaseConfig, { kind: 'rds-replica' }>;
-export type ReplicaApp = Regions & { readonly database: Replica };
+export type ReplicaApp = AppRegions & { readonly database: Replica };
 
 /** This kind's functions read the instance on `app`'s standby side. This gives them the other one. */
 export const reverse = ({ database, home, standby }: ReplicaApp): ReplicaApp => ({

@@ -12,15 +12,15 @@ import { listStandbyCommands } from './moves.ts';
 const THEN_PROMOTE = 'waits until it follows, asks once more, stops the tasks, and promotes it.';
 
 export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Result<FailbackDecision, Refusal> {
-  const { application, database: observed, wayHome } = facts;
+  const { application, database: observed, homeDatabase } = facts;
   const { database, home: region } = app;
   const active = observed?.known === true ? observed.value : undefined;
   if (active?.replica === undefined)
     return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
-  if (wayHome?.known !== true)
-    return err(refuse('home-unreachable', { application, region, why: wayHome?.why ?? 'RDS was not asked' }));
+  if (homeDatabase?.known !== true)
+    return err(refuse('home-unreachable', { application, region, why: homeDatabase?.why ?? 'RDS was not asked' }));
   const { instance: standby } = active.replica;
-  const home = wayHome.value.replica?.instance;
+  const home = homeDatabase.value.replica?.instance;
   const writerArn = standby.DBInstanceArn ?? '';
   const targetArn = toInstanceArn(writerArn, region, database.home);
   const source = home && findSourceArn(home);

@@ -63,7 +63,7 @@ export const isStillFollowing = (instance: RdsInstance): boolean =>
   !PROMOTION_STATUSES.includes(instance.DBInstanceStatus ?? '');
 
 /** Returns the instance on `app`'s standby side. A stale one counts as a member, so that it is no writer of its own. */
-export function toPart(app: ReplicaApp, instance: RdsInstance): ClusterObserved {
+export function toClusterObserved(app: ReplicaApp, instance: RdsInstance): ClusterObserved {
   const { DBInstanceArn: arn = '', DBInstanceStatus: status = 'unknown' } = instance;
   return {
     arn,

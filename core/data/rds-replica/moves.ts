@@ -24,7 +24,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   retryRefusal_s: 600,
   duration_s: DURATIONS_S[plan.method],
   isLossless: plan.method === 'switchover',
-  whyComplete: 'Muster stops the tasks and waits',
+  losslessReason: 'Muster stops the tasks and waits',
   decidingStep: 'promote-database',
   oldSide: 'stale',
   changesEndpoint: false,

@@ -2,7 +2,7 @@ import type { DatabaseObserved } from '../../aws/topology.ts';
 import { failedCheck, passedCheck, type StepCheck, warningCheck } from '../../base/check-results.ts';
 import { SIDES, swapSides } from '../../base/side.ts';
 import { formatCount, formatDuration } from '../../base/units.ts';
-import type { DatabaseRules, DatabaseTask, Regions, SyncRules, TaskWork } from '../database-rules.ts';
+import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskWork } from '../database-rules.ts';
 import { formatLag, isUnpromotable } from '../database-state.ts';
 import type { Replica, ReplicaApp } from './config.ts';
 import { planReplicaFailback } from './failback.ts';
@@ -10,14 +10,14 @@ import { findReplicaFault, findSourceArn } from './instance.ts';
 import { findReplicationProblem, toLossLag } from './lag.ts';
 import { checkInstances, planReplicaPromote } from './plan.ts';
 
-export function createReplicaRules(database: Replica, { home, standby }: Regions): DatabaseRules {
+export function createReplicaRules(database: Replica, { home, standby }: AppRegions): DatabaseRules {
   const app = { database, home, standby };
   return {
     name: database.standby,
     parts: SIDES.map((side) => ({ kind: 'database instance', side, region: app[side], name: database[side] })),
-    exclusive: [{ key: 'standby', value: database.standby, what: 'a read replica' }],
+    exclusiveKeys: [{ key: 'standby', value: database.standby, label: 'a read replica' }],
     contradictions: [],
-    reversed: swapSides(database),
+    reversedConfig: swapSides(database),
     hasGlobalEndpoint: false,
     plannedFence: 'everything',
     stuckAfter_s: database.stuckAfter_minutes * 60,
@@ -32,7 +32,7 @@ export function createReplicaRules(database: Replica, { home, standby }: Regions
       if (!forced) return 0;
       return expected_s.known ? Math.max(database.maxLoss_s, Math.ceil(expected_s.value)) : null;
     },
-    findWritesAcross: () => null,
+    findCrossRegionWrites: () => null,
     findMisnamed: (_, observed) => checkInstances(app, observed),
     planFailback: (facts) => planReplicaFailback(app, facts),
     describe: (task) => describeTasks(database)[task],
@@ -48,9 +48,9 @@ export const SYNCED_WITHIN_S = 10;
 const createSyncRules = ({ syncedFor_minutes }: Replica): SyncRules => ({
   for_minutes: syncedFor_minutes,
   goal: 'replicating',
-  findGone: ({ replica }, targetArn) =>
+  findSyncBlocker: ({ replica }, targetArn) =>
     replica && findSourceArn(replica.instance) !== undefined ? undefined : `${targetArn} is no read replica any more`,
-  findBehind: ({ replica, lag }) => {
+  findLagReason: ({ replica, lag }) => {
     if (!lag.known || replica === undefined)
       return `its replication lag is not known${lag.known ? '' : ` (${lag.why})`}`;
     return findReplicationProblem(replica.instance, replica.lagPoints, SYNCED_WITHIN_S)?.says;

@@ -1,12 +1,12 @@
 import { bash, formatAssignments, shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
-import type { DatabaseRunbook, Regions } from '../database-rules.ts';
+import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import type { Replica, ReplicaApp } from './config.ts';
 import { SUCCESSOR_TAG } from './instance.ts';
 
 const WAY_HOME_TITLE = 'The way home';
 
-export function createReplicaRunbook(database: Replica, { home, standby }: Regions): DatabaseRunbook {
+export function createReplicaRunbook(database: Replica, { home, standby }: AppRegions): DatabaseRunbook {
   const app = { database, home, standby };
   return {
     listVariables: (from, to) => [
@@ -36,8 +36,8 @@ export function createReplicaRunbook(database: Replica, { home, standby }: Regio
     }),
     listCommands: (isForced) => ({
       lines: [...(isForced ? [] : listLastWritesCommands(app, 'standby')), ...listPromoteCommands(app, 'standby')],
-      expect: 'after some minutes `available`, and no source. Call it once; then only look.',
-      otherwise: 'AWS refuses a replica that is `backing-up`: wait, and call it again.',
+      expected: 'after some minutes `available`, and no source. Call it once; then only look.',
+      troubleshooting: 'AWS refuses a replica that is `backing-up`: wait, and call it again.',
     }),
     formatRebuild: (application) => formatWayHome(application, app),
   };

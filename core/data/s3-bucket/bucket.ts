@@ -4,10 +4,10 @@ import { formatDuration } from '../../base/units.ts';
 import {
   boundedLoss,
   type CopyFault,
-  type Direction,
   formatFaults,
   type Loss,
   plannedLoss,
+  type ReplicationDirection,
   type ReplicationVerdict,
   type StoreMove,
   unboundedLoss,
@@ -22,19 +22,19 @@ const MAX_METRIC_AGE_S = 420;
 
 const NO_METRICS_REASON = 'S3 publishes no replication metrics for it';
 
-const formatReplicationCommand = ({ source }: BucketObserved, { from }: Direction): string =>
+const formatReplicationCommand = ({ source }: BucketObserved, { from }: ReplicationDirection): string =>
   `aws s3api put-bucket-replication --region ${from} --bucket ${source} --replication-configuration file://replication.json`;
 
-const formatMetricsFix = (bucket: BucketObserved, direction: Direction): string =>
+const formatMetricsFix = (bucket: BucketObserved, direction: ReplicationDirection): string =>
   `set Metrics: { Status: Enabled } in the replication rule: ${formatReplicationCommand(bucket, direction)}`;
 
 /** Returns why Muster cannot tell whether S3 copies all objects, or undefined if it can. */
 function findBlindSpot(bucket: BucketObserved): string | undefined {
-  const { rules, usesKms, failed, source } = bucket;
+  const { rules, usesKms, failedCopies, source } = bucket;
   if (!rules.known) return `the rules of ${source} were not read (${rules.why})`;
   if (!usesKms.known && !listDecidingRules(rules.value, bucket).every(copiesKmsObjects))
     return `the encryption of ${source} was not read (${usesKms.why})`;
-  return failed.known ? undefined : `the failed copies of ${source} were not read (${failed.why})`;
+  return failedCopies.known ? undefined : `the failed copies of ${source} were not read (${failedCopies.why})`;
 }
 
 /** The metrics of one rule say nothing of another one's objects. */
@@ -47,7 +47,7 @@ const hasUnmeasuredRule = (bucket: BucketObserved): boolean =>
  */
 export function evaluateBucketReplication(
   bucket: BucketObserved,
-  direction: Direction,
+  direction: ReplicationDirection,
   mustBeComplete = false,
 ): ReplicationVerdict {
   const faults = listCopyFaults(bucket).filter(lacksObjects);
@@ -131,7 +131,7 @@ function estimateForcedLoss(bucket: BucketObserved, move: StoreMove): Loss {
   );
   if (bounds_s.length === 0 || hasUnmeasuredRule(bucket))
     return unmeasuredLoss(`${NO_METRICS_REASON}. To turn them on, ${formatMetricsFix(bucket, move)}`);
-  const unreadNote = bucket.failed.known ? '' : `; only ${move.from} knows whether copies failed lately`;
+  const unreadNote = bucket.failedCopies.known ? '' : `; only ${move.from} knows whether copies failed lately`;
   return boundedLoss(
     Math.max(...bounds_s),
     `the age of the newest replication metric, and the largest lag in 30 minutes${unreadNote}`,

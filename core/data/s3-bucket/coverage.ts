@@ -95,17 +95,17 @@ export const formatObjectCount = (count: number): string => formatCount(count, '
  * copies are gone only with a job, because CloudWatch forgets them.
  */
 export function listCopyFaults(bucket: SourceObserved, earlierFaults: readonly CopyFault[] = []): readonly CopyFault[] {
-  const { rules, usesKms, failed, destination } = bucket;
+  const { rules, usesKms, failedCopies, destination } = bucket;
   const hadKmsGap = earlierFaults.some(({ kind }) => kind === 'kms');
   const gaps = rules.known
     ? findReplicationGaps(rules.value, bucket, usesKms.known ? usesKms.value : hadKmsGap)
     : earlierFaults.filter(({ kind }) => kind !== 'failed');
-  if (failed.known && failed.value.count > 0)
+  if (failedCopies.known && failedCopies.value.count > 0)
     return [
-      { kind: 'failed', says: `S3 could not copy ${formatObjectCount(failed.value.count)} to ${destination}` },
+      { kind: 'failed', says: `S3 could not copy ${formatObjectCount(failedCopies.value.count)} to ${destination}` },
       ...gaps,
     ];
-  return failed.known && failed.value.hasJob
+  return failedCopies.known && failedCopies.value.hasJob
     ? gaps
     : [...earlierFaults.filter(({ kind }) => kind === 'failed'), ...gaps];
 }

@@ -80,7 +80,7 @@ const listStillRunning = ({ services, workers, listeners }: FenceObservation): r
   ...services.flatMap((result) =>
     result.ok && result.value.running > 0 ? [`${result.value.name}:${result.value.running}`] : [],
   ),
-  ...workers.flatMap(({ worker, seen }) => (seen.ok && seen.value.state === 'disabled' ? [] : [worker.name])),
+  ...workers.flatMap(({ worker, result }) => (result.ok && result.value.state === 'disabled' ? [] : [worker.name])),
   ...listeners.flatMap((result) =>
     result.ok && result.value.isClosed ? [] : [result.ok ? result.value.arn : result.failure.kind],
   ),
@@ -88,7 +88,7 @@ const listStillRunning = ({ services, workers, listeners }: FenceObservation): r
 
 function planListenerChanges({ listeners }: FenceObservation, region: string): readonly FenceChange[] {
   return listeners.flatMap((result): FenceChange[] => {
-    if (!result.ok || result.value.isClosed || result.value.barred !== undefined) return [];
+    if (!result.ok || result.value.isClosed || result.value.blocker !== undefined) return [];
     const { arn } = result.value;
     return [
       {
@@ -118,15 +118,15 @@ function planServiceChanges(observation: FenceObservation, { plan, app }: FenceS
 }
 
 function planWorkerChanges({ workers }: FenceObservation, region: string): readonly FenceChange[] {
-  return workers.flatMap(({ worker, seen }): FenceChange[] => {
+  return workers.flatMap(({ worker, result }): FenceChange[] => {
     // Only people can change a worker that is barred. The detail names it, and Muster tries it as soon as it may.
-    if (!seen.ok || seen.value.state !== 'enabled' || seen.value.barred !== undefined) return [];
+    if (!result.ok || result.value.state !== 'enabled' || result.value.blocker !== undefined) return [];
     const resource = { kind: worker.kind, name: worker.name };
     return [
       {
         action: { part: 'workers', worker: worker.name },
         act: { kind: 'disable-worker', worker: resource, region },
-        change: { resource, region, before: seen.value.raw, after: 'disabled' },
+        change: { resource, region, before: result.value.awsState, after: 'disabled' },
       },
     ];
   });
@@ -137,7 +137,7 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changes
   const observations: readonly CallResult<unknown>[] = [
     ...observation.listeners,
     ...observation.services,
-    ...observation.workers.map((result) => result.seen),
+    ...observation.workers.map((result) => result.result),
   ];
   // An empty list of checks proves nothing.
   if (
@@ -148,12 +148,12 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changes
   }
   if (changes > 0) return observation.services.every((result) => result.ok) ? 'draining' : 'unknown';
   const areWorkersDisabled = observation.workers.every(
-    (result) => result.seen.ok && result.seen.value.state === 'disabled',
+    (result) => result.result.ok && result.result.value.state === 'disabled',
   );
   const services = evaluateFencedServices(observation.services);
   if (services === 'fenced') {
     if (areWorkersDisabled) return 'fenced';
-    return observation.workers.every((result) => result.seen.ok) ? 'draining' : 'unknown';
+    return observation.workers.every((result) => result.result.ok) ? 'draining' : 'unknown';
   }
   return areWorkersDisabled && areListenersClosed(observation) && areOnlyUserTasksDraining(observation, scope)
     ? 'closed'
@@ -197,10 +197,10 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { p
         ]
       : [],
   );
-  const activeWorkers = observation.workers.flatMap(({ worker, seen: result }) => {
+  const activeWorkers = observation.workers.flatMap(({ worker, result }) => {
     if (!result.ok) return [worker.name];
     if (result.value.state === 'disabled') return [];
-    return [result.value.barred === undefined ? worker.name : `${worker.name} (${result.value.barred})`];
+    return [result.value.blocker === undefined ? worker.name : `${worker.name} (${result.value.blocker})`];
   });
   const atWork = [...runningServices, ...activeWorkers].join(', ');
   const listenerDetail = formatListenerDetail(observation);
@@ -222,7 +222,7 @@ function formatListenerDetail({ listeners }: FenceObservation): string {
   if (listeners.length === 0) return '';
   const openReasons = listeners.flatMap((result) => {
     if (!result.ok) return [result.failure.text];
-    return result.value.isClosed ? [] : [result.value.barred ?? 'the rule is not there yet'];
+    return result.value.isClosed ? [] : [result.value.blocker ?? 'the rule is not there yet'];
   });
   return openReasons.length === 0
     ? '; users get a 503 there (confirmed)'

@@ -51,6 +51,6 @@ export function hasTrafficPropagated(
   now_ms: number,
 ) {
   const changedAt =
-    notes.find(({ note }) => note.kind === 'records-moved')?.at ?? steps.get('switch-traffic')?.acted.at(-1)?.at;
+    notes.find(({ note }) => note.kind === 'records-moved')?.at ?? steps.get('switch-traffic')?.acts.at(-1)?.at;
   return changedAt === undefined || now_ms - Date.parse(changedAt) > getPropagationTime_s(app) * 1000;
 }

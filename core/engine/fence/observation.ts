@@ -36,9 +36,8 @@ export type CallResult<T> = Result<
 /** A cron or consumer. */
 export interface FenceWorkerObservation {
   readonly state: 'enabled' | 'disabled' | 'changing';
-  /** As AWS names it. */
-  readonly raw: string;
-  readonly barred?: string;
+  readonly awsState: string;
+  readonly blocker?: string;
 }
 
 /** The observed state of the region that is left, part by part. */
@@ -46,7 +45,7 @@ export interface FenceObservation {
   readonly listeners: readonly CallResult<ListenerObservation>[];
   /** In the order of `listServicesToFence`. */
   readonly services: readonly CallResult<ServiceObserved>[];
-  readonly workers: readonly { readonly worker: WorkerConfig; readonly seen: CallResult<FenceWorkerObservation> }[];
+  readonly workers: readonly { readonly worker: WorkerConfig; readonly result: CallResult<FenceWorkerObservation> }[];
 }
 
 /** A listener at home with and without Muster's rule, as changes of it are written down. */

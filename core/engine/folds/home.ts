@@ -7,7 +7,7 @@ type Timestamped<T extends keyof EventData> = EventData[T] & { readonly at: stri
 /** `fenced`: users are turned away there, or nothing runs. `open`: it may serve again. The others are what answers. */
 interface HomeState {
   readonly at: string;
-  readonly is: HomeVerdict | 'fenced' | 'open';
+  readonly state: HomeVerdict | 'fenced' | 'open';
 }
 
 /** What the reconciler saw and did at home, during the operation and after its end. */
@@ -15,7 +15,7 @@ export interface HomeHistory {
   /** The last verdict on the fence. */
   readonly fence: Timestamped<'fence-observed'> | undefined;
   /** The reconciler's changes. */
-  readonly fenceActed: readonly Timestamped<'fence-acting'>[];
+  readonly fenceActs: readonly Timestamped<'fence-acting'>[];
   /** Undefined while the fence stands. */
   readonly fenceLifted: (Timestamped<'fence-lifted'> & { readonly by: string }) | undefined;
   /** The last verdict on home during this operation. Undefined if it is still the plan's. */
@@ -41,7 +41,7 @@ export interface HomeHistory {
 
 export const EMPTY_HOME_HISTORY: HomeHistory = {
   fence: undefined,
-  fenceActed: [],
+  fenceActs: [],
   fenceLifted: undefined,
   observed: undefined,
   states: [],
@@ -55,8 +55,8 @@ export const EMPTY_HOME_HISTORY: HomeHistory = {
 
 export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
   const { at } = event;
-  const appendState = (condition: HomeState['is']): Pick<HomeHistory, 'states'> => ({
-    states: [...home.states, { at, is: condition }],
+  const appendState = (condition: HomeState['state']): Pick<HomeHistory, 'states'> => ({
+    states: [...home.states, { at, state: condition }],
   });
   switch (event.type) {
     case 'fence-observed':
@@ -74,7 +74,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
         ...(event.data.verdict === 'lost' ? {} : { answeredAt: at }),
       };
     case 'fence-acting':
-      return { ...home, fenceActed: [...home.fenceActed, { ...event.data, at }] };
+      return { ...home, fenceActs: [...home.fenceActs, { ...event.data, at }] };
     case 'fence-lifted': {
       // The newest: a call since an earlier one fenced home again.
       const fenceLifted = { ...event.data, by: event.by, at };

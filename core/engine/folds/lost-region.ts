@@ -25,7 +25,7 @@ export function foldLostRegion({ type, data, at }: LedgerEvent, state: FoldState
   if (state.lostRegion !== undefined) return;
   state.rounds = state.rounds.map((round) =>
     round.lostRegion !== undefined && round.decision === undefined
-      ? { ...round, decision: { what: 'not-needed', by: [], at } }
+      ? { ...round, decision: { outcome: 'not-needed', by: [], at } }
       : round,
   );
   for (const step of state.steps.values()) {

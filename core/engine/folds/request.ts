@@ -14,7 +14,7 @@ export interface OperationRequest {
   readonly readiness: ReadinessNotice | undefined;
   readonly choices: readonly PlanChoice[];
   /** How often the dialog was replaced because a later check saw a different state. */
-  readonly replaced: number;
+  readonly revision: number;
   readonly requester: string;
   readonly requesterSlack: string;
   readonly channel: string;

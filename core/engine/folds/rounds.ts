@@ -36,7 +36,7 @@ export interface ApprovalRound {
   /** The newest task token of the waiting state machine. */
   readonly token: string | undefined;
   /** The newest stage of paging. 0 if people were not paged. */
-  readonly paged: number;
+  readonly pagedStage: number;
   readonly votes: readonly Vote[];
   /** When Muster's own request was announced, and why Muster did not vote for it (core/engine/armed.ts). */
   readonly announcedAt?: string;
@@ -44,7 +44,7 @@ export interface ApprovalRound {
   /** `not-needed`: the step that asked came to its end without an answer, or the lost region is back. */
   readonly decision:
     | {
-        readonly what: 'approved' | 'declined' | 'expired' | 'not-needed';
+        readonly outcome: 'approved' | 'declined' | 'expired' | 'not-needed';
         readonly by: readonly string[];
         readonly at: string;
         readonly intent?: Intent;
@@ -85,18 +85,18 @@ export function foldRounds(
       const cause = event.data.lostRegion === undefined ? {} : { lostRegion: event.data.lostRegion };
       return [
         ...rounds,
-        { ...askedRound, ...cause, facts, token: undefined, paged: 0, votes: [], decision: undefined },
+        { ...askedRound, ...cause, facts, token: undefined, pagedStage: 0, votes: [], decision: undefined },
       ];
     }
     case 'approval-waiting':
       return updateRound(rounds, event.data.round, { token: event.data.token });
     case 'approval-paged':
-      return updateRound(rounds, event.data.round, { paged: event.data.stage });
+      return updateRound(rounds, event.data.round, { pagedStage: event.data.stage });
     case 'armed-announced':
       return updateRound(rounds, 1, { announcedAt: event.data.at });
     case 'approval-decided': {
-      const { round, decision: what, by, intent } = event.data;
-      const decision = { what, by, at: event.at, ...(intent && { intent }) };
+      const { round, decision: outcome, by, intent } = event.data;
+      const decision = { outcome, by, at: event.at, ...(intent && { intent }) };
       return rounds.map((candidate) =>
         candidate.round === round && candidate.decision === undefined ? { ...candidate, decision } : candidate,
       );
@@ -105,7 +105,7 @@ export function foldRounds(
       const stepAuthor = `step:${event.data.step}`;
       return rounds.map((candidate) =>
         candidate.askedBy === stepAuthor && candidate.decision === undefined
-          ? { ...candidate, decision: { what: 'not-needed', by: [], at: event.at } }
+          ? { ...candidate, decision: { outcome: 'not-needed', by: [], at: event.at } }
           : candidate,
       );
     }

@@ -12,12 +12,12 @@ export interface StepState {
   readonly outcome: StepOutcome | undefined;
   readonly detail: string;
   readonly data: unknown;
-  readonly acted: readonly RecordedAct[];
+  readonly acts: readonly RecordedAct[];
   /** The act that AWS took and gave up again, the newest. */
   readonly cancelled: (EventData['step-cancelled'] & { readonly at: string }) | undefined;
   readonly pause: (Omit<EventData['step-paused'], 'step'> & { readonly at: string }) | undefined;
   /** What it last reported while it waited. Undefined if it did not wait for long. */
-  readonly looked: { readonly says: string; readonly at: string } | undefined;
+  readonly progress: { readonly says: string; readonly at: string } | undefined;
   /** When people last chose Retry. Failures before it no longer count. */
   readonly resumedAt: string | undefined;
   /** How often people chose Retry. */
@@ -43,10 +43,10 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, regi
     outcome: undefined,
     detail: '',
     data: undefined,
-    acted: [],
+    acts: [],
     cancelled: undefined,
     pause: undefined,
-    looked: undefined,
+    progress: undefined,
     resumedAt: undefined,
     retries: 0,
   };
@@ -54,26 +54,26 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, regi
   if (change !== undefined) steps.set(step, { ...current, ...change });
 }
 
-function getStepUpdate(event: LedgerEvent, { acted, retries }: StepState): Partial<StepState> | undefined {
+function getStepUpdate(event: LedgerEvent, { acts, retries }: StepState): Partial<StepState> | undefined {
   const { at } = event;
   switch (event.type) {
     case 'step-started':
       return { region: event.data.region };
     case 'step-noted':
-      return event.data.refused === undefined ? undefined : { acted: markRefused(acted, event) };
+      return event.data.refused === undefined ? undefined : { acts: markRefused(acts, event) };
     case 'step-acting':
-      return { acted: [...acted, { ...event.data, at }] };
+      return { acts: [...acts, { ...event.data, at }] };
     case 'step-accepted':
-      return { acted: acted.map((recorded) => markAccepted(recorded, event)) };
+      return { acts: acts.map((recorded) => markAccepted(recorded, event)) };
     case 'step-refused':
-      return { acted: acted.filter((recorded) => !isSameAct(recorded.act, event.data.act)) };
+      return { acts: acts.filter((recorded) => !isSameAct(recorded.act, event.data.act)) };
     case 'step-cancelled':
       return {
-        acted: acted.filter((recorded) => !isSameAct(recorded.act, event.data.act)),
+        acts: acts.filter((recorded) => !isSameAct(recorded.act, event.data.act)),
         cancelled: { ...event.data, at },
       };
     case 'step-looked':
-      return { looked: { says: event.data.says, at } };
+      return { progress: { says: event.data.says, at } };
     case 'step-done': {
       const { outcome, detail, data } = event.data;
       return { status: 'done', endedAt: at, outcome, detail, data, pause: undefined };
@@ -83,7 +83,7 @@ function getStepUpdate(event: LedgerEvent, { acted, retries }: StepState): Parti
       return { status: 'paused', pause: { ...pause, at } };
     }
     case 'wave-released':
-      return { status: 'running', pause: undefined, looked: undefined, resumedAt: at };
+      return { status: 'running', pause: undefined, progress: undefined, resumedAt: at };
     case 'step-resumed':
       return { status: 'running', pause: undefined, resumedAt: at, retries: retries + 1 };
     default:

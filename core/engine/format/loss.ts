@@ -26,7 +26,7 @@ export function formatLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRo
 
 function formatDatabaseLoss(plan: Plan, facts: PlanFacts, plannedAt: string, isRounded: boolean): string {
   const { method } = plan.database;
-  if (method === 'switchover') return `none: ${getMoveRules(plan).whyComplete} until ${plan.to} has everything`;
+  if (method === 'switchover') return `none: ${getMoveRules(plan).losslessReason} until ${plan.to} has everything`;
   const { expectedLoss_s: loss, lag } = facts;
   if (method === 'adopt') return `unknown: ${loss.known ? 'not measured by Muster' : quoteForReport(loss.why)}`;
   if (!loss.known)

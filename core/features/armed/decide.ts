@@ -8,7 +8,7 @@ import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Readiness } from '../../engine/readiness.ts';
-import { getRegion, isRegionLost, type Placement } from '../../plan/placement.ts';
+import { getRegionPlacement, isRegionLost, type Placement } from '../../plan/placement.ts';
 import { leavesHome } from '../../plan/plan.ts';
 import { WATCH_INTERVAL_S, WATCH_SAMPLES } from '../watch/availability.ts';
 
@@ -26,14 +26,14 @@ export const HOLD_REASONS = [
   'not-announced',
 ] as const;
 
-export interface Hold {
+export interface ArmedHold {
   readonly does: 'hold';
   readonly why: (typeof HOLD_REASONS)[number];
   readonly says: string;
 }
-export type ArmedDecision = { readonly does: 'move' } | Hold;
+export type ArmedDecision = { readonly does: 'move' } | ArmedHold;
 
-export const hold = (why: Hold['why'], says: string): Hold => ({ does: 'hold', why, says });
+export const hold = (why: ArmedHold['why'], says: string): ArmedHold => ({ does: 'hold', why, says });
 
 declare module '../../engine/ledger.ts' {
   interface EventData {
@@ -58,7 +58,7 @@ export interface ArmedFacts {
 export const decideArmed = (facts: ArmedFacts, planned: Pick<Operation, 'plan' | 'facts'>): ArmedDecision =>
   findHoldBeforePlan(facts) ?? findPlanHold(facts.app, planned) ?? { does: 'move' };
 
-export const findHoldBeforePlan = (facts: ArmedFacts): Hold | undefined =>
+export const findHoldBeforePlan = (facts: ArmedFacts): ArmedHold | undefined =>
   findWitnessHold(facts) ?? findLedgerHold(facts);
 
 /** The checks of a run are 10 s apart. The schedule starts the next run at any second of its minute. */
@@ -66,10 +66,10 @@ const MAX_CHECK_GAP_S = 120;
 
 /** Without a resolver, the load balancer was not asked at all. */
 const isSilent = (placement: Placement, region: string): boolean =>
-  isRegionLost(placement, region) && (getRegion(placement, region).frontDoor.known || placement.dns.known);
+  isRegionLost(placement, region) && (getRegionPlacement(placement, region).frontDoor.known || placement.dns.known);
 
 /** Returns why the two witnesses, the watch and Route 53's checkers, do not both say that home is lost. */
-export function findWitnessHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): Hold | undefined {
+export function findWitnessHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
   const { home, standby } = facts.app;
   const checks = facts.placements.slice(-WATCH_SAMPLES);
   const [first, newest] = [checks[0], checks.at(-1)];
@@ -91,9 +91,9 @@ export function findWitnessHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placeme
 }
 
 const MAX_READINESS_AGE_S = 2 * 3_600;
-export const USED_FOR_S = 24 * 3_600;
+export const ARMED_COOLDOWN_S = 24 * 3_600;
 
-function findLedgerHold(facts: ArmedFacts): Hold | undefined {
+function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
   const { app, now, operations, readiness, readinessCheckedAt: checkedAt } = facts;
   const running = operations.find(({ ended }) => ended === undefined);
   if (running !== undefined) return hold('busy', `a ${running.plan.kind} is under way`);
@@ -109,7 +109,7 @@ function findLedgerHold(facts: ArmedFacts): Hold | undefined {
     return hold('not-ready', 'a readiness check of the standby had no answer before this outage');
   if (
     operations.some(
-      (other) => isArmedRequest(other) && secondsBetween(other.request.requestedAt ?? now, now) < USED_FOR_S,
+      (other) => isArmedRequest(other) && secondsBetween(other.request.requestedAt ?? now, now) < ARMED_COOLDOWN_S,
     )
   )
     return hold('used', 'it has already requested a promote in the last 24 hours');
@@ -123,7 +123,7 @@ function findLedgerHold(facts: ArmedFacts): Hold | undefined {
 function findPlanHold(
   { armed, home }: ApplicationConfig,
   { plan, facts }: Pick<Operation, 'plan' | 'facts'>,
-): Hold | undefined {
+): ArmedHold | undefined {
   if (facts.verdict !== 'lost') return hold('home-answers', `a part of ${home} answers`);
   if (armed === undefined) return hold('needs-people', 'it is not armed');
   if (facts.stay !== undefined || !canRunUnattended(plan))

@@ -10,7 +10,7 @@ const MAX_DELAY_S = 60;
 
 export type WindowDecision =
   | ArmedDecision
-  | { readonly does: 'stop'; readonly says: string }
+  | { readonly does: 'stop'; readonly reason: string }
   | { readonly does: 'wait' };
 
 /** Decides what becomes of Muster's own request. After `hold` it stays open, and only people can approve it. Pure. */
@@ -28,7 +28,7 @@ export function decideVetoWindow(
     operation.home.answeredAt !== undefined ||
     hasHomeAnswered
   )
-    return { does: 'stop', says: `${app.home} is no longer silent` };
+    return { does: 'stop', reason: `${app.home} is no longer silent` };
   if (facts.locks.length + operation.request.lockedSince.length > 0) return hold('locked', 'a person has locked it');
   if (isVetoed) return hold('needs-people', 'a person has pressed Decline or Abort');
   if (round.votes.some(({ choice }) => choice === 'extend'))

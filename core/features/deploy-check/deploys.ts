@@ -5,8 +5,9 @@ import type { Operation } from '../../engine/operation.ts';
 export const SKIP_DEPLOY_CHECK = 'unchecked';
 
 export type DeployDecision =
-  /** `over` are running operations that a person named, so that the deploy may go on. */
-  { readonly go: true; readonly over: readonly Operation[] } | { readonly go: false; readonly why: string };
+  /** `overridden` are running operations that a person named, so that the deploy may go on. */
+  | { readonly isAllowed: true; readonly overridden: readonly Operation[] }
+  | { readonly isAllowed: false; readonly why: string };
 
 /**
  * Decides whether Muster may be deployed now. A deploy during an operation would change its functions, permissions and
@@ -16,7 +17,9 @@ export type DeployDecision =
 export function decideDeploy(running: readonly Operation[], override: string): DeployDecision {
   const overriddenIds = override.split(',').map((word) => word.trim());
   const notOverridden = running.filter(({ id }) => !overriddenIds.includes(id));
-  return notOverridden.length === 0 ? { go: true, over: running } : { go: false, why: formatDeployBlocked(running) };
+  return notOverridden.length === 0
+    ? { isAllowed: true, overridden: running }
+    : { isAllowed: false, why: formatDeployBlocked(running) };
 }
 
 function formatDeployBlocked(running: readonly Operation[]): string {

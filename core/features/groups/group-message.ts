@@ -18,7 +18,7 @@ import {
   mentionOnCall,
 } from '../../slack/messages/state.ts';
 import { formatGroupSummary, sortWorstFirst, toMemberPlan } from './lines.ts';
-import { findGroupOutcome, formatStateLines, listAsking, listHeld } from './state.ts';
+import { findGroupOutcome, formatStateLines, listAskingMembers, listHeldMembers } from './state.ts';
 
 export interface GroupView {
   readonly group: GroupRequest;
@@ -43,10 +43,10 @@ export function getGroupStatus(view: GroupView): GroupStatus {
     const wanted = operations.flatMap((member) => listPeopleToNotify(member, config, getPhase(member, config, now)));
     return listIdentities(config).filter(({ id }) => wanted.some((person) => person.id === id));
   };
-  const asking = listAsking(members, config, now);
+  const asking = listAskingMembers(members, config, now);
   const keys = asking.map(({ id, rounds }) => `${id}/${rounds.length}`);
   if (asking.length > 0) return { ...describeApproval(view, asking), people: listPeople(asking), keys };
-  const held = listHeld(members, config);
+  const held = listHeldMembers(members, config);
   const pause = held[0]?.steps.get('preflight')?.pause;
   if (pause !== undefined) {
     const lines = [

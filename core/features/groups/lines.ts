@@ -34,9 +34,9 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
 
 /** An unknown loss of a database is the worst. Where nothing is measured, that ranks just above no loss. */
 function rankLoss_s({ plan, facts }: MemberPlan): number {
-  const { isLossless, whyComplete } = getMoveRules(plan);
+  const { isLossless, losslessReason } = getMoveRules(plan);
   const loss = largestLoss_s(isLossless ? known(0) : facts.expectedLoss_s, facts.data);
-  if (loss.known) return whyComplete === null && facts.data === undefined ? 0.5 : loss.value;
+  if (loss.known) return losslessReason === null && facts.data === undefined ? 0.5 : loss.value;
   return isLossless ? 0.5 : Number.MAX_VALUE;
 }
 

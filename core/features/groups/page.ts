@@ -15,11 +15,12 @@ function asGroup(operation: Operation): Operation {
 /** The pages of an operation, which speak of its group if the question is the group's. */
 export const GROUP_PAGE_FORMATTERS = {
   ...PAGE_FORMATTERS,
-  due: (operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]) => {
+  formatDue: (operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]) => {
     const { group } = operation.request;
-    if (group === undefined || members === undefined) return PAGE_FORMATTERS.due(operation, config, now, why);
+    if (group === undefined || members === undefined) return PAGE_FORMATTERS.formatDue(operation, config, now, why);
     return formatApprovalPage(asGroup(operation), config, formatGroupText({ group, members, config, now }), why);
   },
-  alone: (operation: Operation, config: Config, vote: Vote) => PAGE_FORMATTERS.alone(asGroup(operation), config, vote),
-  cleared: (operation: Operation, config: Config) => PAGE_FORMATTERS.cleared(asGroup(operation), config),
+  formatSoloApproval: (operation: Operation, config: Config, vote: Vote) =>
+    PAGE_FORMATTERS.formatSoloApproval(asGroup(operation), config, vote),
+  formatResolved: (operation: Operation, config: Config) => PAGE_FORMATTERS.formatResolved(asGroup(operation), config),
 };

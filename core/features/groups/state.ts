@@ -8,14 +8,14 @@ import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
 
 /** Returns the members that people are asked to approve now. */
-export const listAsking = (members: readonly Operation[], config: Config, now: string): readonly Operation[] =>
+export const listAskingMembers = (members: readonly Operation[], config: Config, now: string): readonly Operation[] =>
   members.filter(
     (member) =>
       isGroupRound(member, getCurrentRound(member)) && findOpenApproval(getPhase(member, config, now)) !== undefined,
   );
 
 /** Returns the members that wait for people because an earlier wave does not serve. */
-export const listHeld = (members: readonly Operation[], config: Config): readonly Operation[] =>
+export const listHeldMembers = (members: readonly Operation[], config: Config): readonly Operation[] =>
   members.filter((member) => {
     const state = member.steps.get('preflight');
     return (
@@ -36,7 +36,7 @@ function describeState(member: Operation, config: Config, now: string): string {
   const phase = getPhase(member, config, now);
   if (phase.phase === 'ended' && phase.ended.outcome !== 'succeeded') return phase.ended.outcome.toUpperCase();
   if (phase.phase === 'aborting') return 'Aborting';
-  if (phase.phase === 'decided' && phase.what !== 'approved') return phase.what.toUpperCase();
+  if (phase.phase === 'decided' && phase.outcome !== 'approved') return phase.outcome.toUpperCase();
   if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
   if (hasServed(member)) return 'Moved and verified';
   if (phase.phase === 'ended') return 'Moved, NOT verified';

@@ -4,7 +4,7 @@ import { type ReadAws, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { type LoadReader, QUOTAS_CHECK, SCALING_CHECK } from '../../compute/checks.ts';
 import { EC2_LOAD } from '../../compute/ec2/checks.ts';
 import { ECS_LOAD } from '../../compute/ecs/checks/quotas.ts';
-import { findGrowth, formatGrowth, type Growth } from '../../plan/load.ts';
+import { findGrowth, formatGrowth, type ServiceGrowth } from '../../plan/load.ts';
 
 const READERS: Readonly<Record<ServiceConfig['kind'], LoadReader>> = { ecs: ECS_LOAD, ec2: EC2_LOAD };
 const MAX_SAMPLES = 24;
@@ -74,7 +74,7 @@ async function withShares(
 }
 
 const checkCap =
-  (cap: Growth['cap'], formatFix: (app: ApplicationConfig, service: string) => string): ReadinessCheck['run'] =>
+  (cap: ServiceGrowth['cap'], formatFix: (app: ApplicationConfig, service: string) => string): ReadinessCheck['run'] =>
   async ({ name, app, load = [] }) =>
     app.services.flatMap((service) => {
       const growth = findGrowth(service, findServiceLoad(load, name, service.name));

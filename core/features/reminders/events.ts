@@ -15,7 +15,7 @@ interface ReminderEvents {
     /** The person whose turn it is. Null if the rota has no person left. */
     readonly person: string | null;
     /** People who were passed over for this turn. */
-    readonly passedOver: readonly PassedOver[];
+    readonly passedOver: readonly PassedOverPerson[];
   };
   /** `reminder`: the id of its `reminder-begun`. */
   'reminder-posted': { readonly reminder: string; readonly channel: string; readonly ts: string };
@@ -34,7 +34,7 @@ interface ModalSubmission {
   readonly click: string;
 }
 
-export interface PassedOver {
+export interface PassedOverPerson {
   readonly person: string;
   readonly why: 'left the rota' | 'left Slack';
 }

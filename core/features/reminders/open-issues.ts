@@ -79,12 +79,12 @@ export function findAwayFromHomeIssue(
     return {
       id: `standby:${lastMove.id}`,
       days: [addDays(startDay, 1)],
-      says: formatStaleStandby(standby, standbyCommands),
+      text: formatStaleStandby(standby, standbyCommands),
     };
   }
   const noStandbyNote = hasNoStandby(lastMove) ? ', without a standby' : '';
-  const says = `It runs in ${standby} since ${formatDay(startDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatCommand('failback', application)}\`.`;
-  return { id: `away:${lastMove.id}`, days: [addDays(startDay, 1)], says };
+  const text = `It runs in ${standby} since ${formatDay(startDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatCommand('failback', application)}\`.`;
+  return { id: `away:${lastMove.id}`, days: [addDays(startDay, 1)], text };
 }
 
 /** Muster reminds people of a finding without an owner after so many days. */
@@ -99,8 +99,8 @@ export function listFindingIssues(config: Config, events: readonly LedgerEvent[]
   const dueIssues = openFindings.flatMap((finding): readonly OpenIssue[] => {
     const { id, what, due, owner: who, operation } = finding;
     if (due === null || who === null) return [];
-    const says = `${formatMention(config, who)}, a finding is due ${formatDay(due, today)}: ${quoteText(what, 300)} (${formatThreadLink(events, operation)})`;
-    return [{ id: `finding:${id}`, days: [due], says }];
+    const text = `${formatMention(config, who)}, a finding is due ${formatDay(due, today)}: ${quoteText(what, 300)} (${formatThreadLink(events, operation)})`;
+    return [{ id: `finding:${id}`, days: [due], text }];
   });
   const unowned = groupBy(
     openFindings.filter(({ due }) => due === null),
@@ -121,9 +121,9 @@ function listUnownedIssues(
 ): readonly OpenIssue[] {
   if (first === undefined) return [];
   const count = otherFindings.length === 0 ? 'A finding has' : `${otherFindings.length + 1} findings have`;
-  const says = `${count} no owner yet, such as: ${quoteText(first.what, 200)} (${formatThreadLink(events, operation)})`;
+  const text = `${count} no owner yet, such as: ${quoteText(first.what, 200)} (${formatThreadLink(events, operation)})`;
   const days = [addDays(toLocalDay(first.openedAt, drills.timeZone), UNOWNED_REMINDER_DAYS)] as const;
-  return [{ id: `findings:${operation}`, days, says }];
+  return [{ id: `findings:${operation}`, days, text }];
 }
 
 function formatThreadLink(events: readonly LedgerEvent[], operation: string): string {
@@ -140,6 +140,6 @@ export const listLockIssues = (
   locks.map((lock) => {
     const startDay = toLocalDay(lock.at, timeZone);
     const [first, ...later] = LOCK_REMINDER_DAYS.map((days) => addDays(startDay, days));
-    const says = `${formatLock(config, lock)}. Deployments wait. To unlock it: \`/dr unlock ${application}\`.`;
-    return { id: `lock:${lock.seq}`, days: [first ?? startDay, ...later], says: `:lock: Locked by ${says}` };
+    const text = `${formatLock(config, lock)}. Deployments wait. To unlock it: \`/dr unlock ${application}\`.`;
+    return { id: `lock:${lock.seq}`, days: [first ?? startDay, ...later], text: `:lock: Locked by ${text}` };
   });

@@ -15,15 +15,15 @@ import {
 } from '../../engine/format/block-kit.ts';
 import type { ReminderIds } from '../../slack/inbound.ts';
 import { findPlannedDate, formatDueIn, type PassedDrill } from './due.ts';
-import type { PassedOver } from './events.ts';
+import type { PassedOverPerson } from './events.ts';
 import type { ReminderAction } from './ids.ts';
 import type { AssignedReminder } from './round.ts';
 
 /** The content of a reminder in addition to the due matters. */
 export interface ReminderContent extends AssignedReminder {
-  readonly passed: PassedDrill | undefined;
+  readonly lastPassedDrill: PassedDrill | undefined;
   /** The last measured duration, in words. Undefined if there is none. */
-  readonly measured: string | undefined;
+  readonly lastRecovery: string | undefined;
   readonly openFindings: number;
 }
 
@@ -47,7 +47,7 @@ export function renderReminderMessage(
       ? []
       : [context(`${remainingCount} more ${remainingCount === 1 ? 'follows' : 'follow'} in an hour.`)];
   const texts = entries.map((entry) =>
-    [formatHeadline(config, entry, today), ...entry.standing.map(({ says }) => says)].join(' '),
+    [formatHeadline(config, entry, today), ...entry.openIssues.map(({ text }) => text)].join(' '),
   );
   return {
     text: truncateMrkdwn([content === undefined ? '' : intro, ...texts].filter(Boolean).join('\n'), SLACK_LIMITS.text),
@@ -63,7 +63,7 @@ function renderEntry(config: Config, entry: ReminderContent, today: Day): readon
   const lines = [
     formatHeadline(config, entry, today),
     ...(entry.isRehearsalDue ? [formatLastRehearsal(entry, today)] : []),
-    ...entry.standing.map(({ says }) => `• ${says}`),
+    ...entry.openIssues.map(({ text }) => `• ${text}`),
     ...entry.passedOver.map((passedOver) => formatPassedOver(config, passedOver)),
   ];
   return [section(lines.join('\n')), ...actions(renderButtons(entry))];
@@ -87,17 +87,17 @@ function formatHeadline(
 
 const NO_ONE_LEFT = 'No one in the rota can take it. Correct drills.rota in muster.yaml.';
 
-function formatLastRehearsal({ passed, measured, openFindings }: ReminderContent, today: Day): string {
-  const days = passed === undefined ? 0 : daysBetween(passed.on, today);
+function formatLastRehearsal({ lastPassedDrill, lastRecovery, openFindings }: ReminderContent, today: Day): string {
+  const days = lastPassedDrill === undefined ? 0 : daysBetween(lastPassedDrill.on, today);
   const lastRehearsalText =
-    passed === undefined
+    lastPassedDrill === undefined
       ? 'It was never rehearsed.'
-      : `The last rehearsal passed ${days === 1 ? 'yesterday' : `${formatCount(days, 'day')} ago`}, on ${formatDay(passed.on, today)}.`;
+      : `The last rehearsal passed ${days === 1 ? 'yesterday' : `${formatCount(days, 'day')} ago`}, on ${formatDay(lastPassedDrill.on, today)}.`;
   const findings = openFindings === 0 ? '' : ` ${openFindings} finding${openFindings === 1 ? ' is' : 's are'} open.`;
-  return `${lastRehearsalText}${measured === undefined ? '' : ` ${measured}`}${findings}`;
+  return `${lastRehearsalText}${lastRecovery === undefined ? '' : ` ${lastRecovery}`}${findings}`;
 }
 
-const formatPassedOver = (config: Config, { person, why }: PassedOver): string =>
+const formatPassedOver = (config: Config, { person, why }: PassedOverPerson): string =>
   `_${quoteText(config.people[person]?.name ?? person, 80)} ${why}, so the turn passed on._`;
 
 /** By the first account of the person. */

@@ -11,20 +11,20 @@ import type { Postponement } from './fold.ts';
 export interface ReminderModalState {
   readonly ids: ReminderIds;
   readonly rehearsal: DueRehearsal;
-  readonly wish: Postponement | undefined;
+  readonly postponement: Postponement | undefined;
   readonly person: string | null;
-  readonly next: string | undefined;
+  readonly nextPerson: string | undefined;
   readonly today: Day;
 }
 
 const formatName = ({ people }: Config, id: string): string => quoteText(people[id]?.name ?? id, 80);
 
-function formatCurrentSchedule(config: Config, { ids, rehearsal, wish, today }: ReminderModalState): string {
+function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, today }: ReminderModalState): string {
   const due = `The rehearsal of *${ids.reminder}* is due ${formatDay(rehearsal.due, today)}.`;
-  if (wish === undefined || wish.on <= today) return due;
-  const verb = wish.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
-  const why = wish.reason === '' ? '' : ` (${quoteText(wish.reason)})`;
-  return `${due} ${formatName(config, wish.by)} ${verb} ${formatDay(wish.on, today)}${why}. What you choose here replaces that.`;
+  if (postponement === undefined || postponement.on <= today) return due;
+  const verb = postponement.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
+  const why = postponement.reason === '' ? '' : ` (${quoteText(postponement.reason)})`;
+  return `${due} ${formatName(config, postponement.by)} ${verb} ${formatDay(postponement.on, today)}${why}. What you choose here replaces that.`;
 }
 
 /**
@@ -82,9 +82,12 @@ export function renderSnoozeModal(config: Config, state: ReminderModalState): Mo
   );
 }
 
-export function renderPassModal(config: Config, state: ReminderModalState & { readonly next: string }): ModalView {
+export function renderPassModal(
+  config: Config,
+  state: ReminderModalState & { readonly nextPerson: string },
+): ModalView {
   const turnText =
     state.person === null ? 'No one has the turn now.' : `It is the turn of ${formatName(config, state.person)}.`;
-  const text = `${formatCurrentSchedule(config, state)}\n${turnText} *${formatName(config, state.next)}* is next. Muster tells them.`;
+  const text = `${formatCurrentSchedule(config, state)}\n${turnText} *${formatName(config, state.nextPerson)}* is next. Muster tells them.`;
   return modalView('reminder-pass', state.ids, 'Pass to next', [section(text)], 'Pass');
 }

@@ -10,7 +10,7 @@ import {
   type RehearsalInterval,
   type ReminderTopic,
 } from './due.ts';
-import type { PassedOver } from './events.ts';
+import type { PassedOverPerson } from './events.ts';
 import type { ReminderState } from './fold.ts';
 import { findTurn, listTurns, resolveTurn, type TurnWithStatus } from './turns.ts';
 
@@ -19,17 +19,17 @@ import { findTurn, listTurns, resolveTurn, type TurnWithStatus } from './turns.t
  */
 export interface OpenIssue extends ReminderTopic {
   /** One line, in Slack's mrkdwn. */
-  readonly says: string;
+  readonly text: string;
 }
 
 /** An application as the ledger has it. */
 export interface ApplicationReminders {
   readonly application: string;
-  readonly passed: PassedDrill | undefined;
+  readonly lastPassedDrill: PassedDrill | undefined;
   readonly reminders: ReminderState;
-  readonly standing: readonly OpenIssue[];
+  readonly openIssues: readonly OpenIssue[];
   /** It cannot be rehearsed now, for example because an operation is under way. Then Muster does not ask people to. */
-  readonly held: boolean;
+  readonly isOnHold: boolean;
 }
 
 export interface DueReminder {
@@ -37,13 +37,13 @@ export interface DueReminder {
   readonly rehearsal: DueRehearsal;
   /** True if the rehearsal is due. False if only other matters are. */
   readonly isRehearsalDue: boolean;
-  readonly standing: readonly OpenIssue[];
+  readonly openIssues: readonly OpenIssue[];
   readonly reminders: ReminderState;
 }
 
 export interface AssignedReminder extends DueReminder {
   readonly person: string | null;
-  readonly passedOver: readonly PassedOver[];
+  readonly passedOver: readonly PassedOverPerson[];
 }
 
 /** Returns the interval of one application. `every_days` 0 means never. */
@@ -57,20 +57,20 @@ export const getRota = ({ drills, people }: Config): readonly string[] =>
 
 /** Returns today's reminder for one application, or undefined if there is none. */
 export function findDueReminder(config: Config, state: ApplicationReminders, today: Day): DueReminder | undefined {
-  const { application, passed, reminders, held } = state;
+  const { application, lastPassedDrill, reminders, isOnHold } = state;
   const interval = getRehearsalInterval(config, application);
-  const rehearsal = getNextRehearsal(interval, passed, reminders, today);
-  const isRehearsalDue = interval.every_days > 0 && !held && getNextReminderDay(rehearsal, reminders) <= today;
-  const openIssues = filterDueTopics(state.standing, reminders, today);
+  const rehearsal = getNextRehearsal(interval, lastPassedDrill, reminders, today);
+  const isRehearsalDue = interval.every_days > 0 && !isOnHold && getNextReminderDay(rehearsal, reminders) <= today;
+  const openIssues = filterDueTopics(state.openIssues, reminders, today);
   return isRehearsalDue || openIssues.length > 0
-    ? { application, rehearsal, isRehearsalDue, standing: openIssues, reminders }
+    ? { application, rehearsal, isRehearsalDue, openIssues, reminders }
     : undefined;
 }
 
 /** Ids of all that an entry speaks of. */
-export const listTopicIds = ({ rehearsal, isRehearsalDue, standing }: DueReminder): readonly string[] => [
+export const listTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueReminder): readonly string[] => [
   ...(isRehearsalDue ? [rehearsal.id] : []),
-  ...standing.map(({ id }) => id),
+  ...openIssues.map(({ id }) => id),
 ];
 
 /** Returns the `most` most urgent entries. The others stay due, and come with the next run. */
@@ -85,8 +85,8 @@ export function assignReminders(
   leftSlack: ReadonlySet<string>,
   now: string,
 ): readonly AssignedReminder[] {
-  const turns: TurnWithStatus[] = allApplications.flatMap(({ reminders, passed }) =>
-    listTurns(reminders, passed?.id ?? null),
+  const turns: TurnWithStatus[] = allApplications.flatMap(({ reminders, lastPassedDrill }) =>
+    listTurns(reminders, lastPassedDrill?.id ?? null),
   );
   return entries.map((entry) => {
     const { after } = entry.rehearsal;

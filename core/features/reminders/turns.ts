@@ -1,5 +1,5 @@
 import { compareStrings } from '../../base/order.ts';
-import type { PassedOver } from './events.ts';
+import type { PassedOverPerson } from './events.ts';
 import type { ReminderState, Turn } from './fold.ts';
 
 /** Turns of all applications, each with whether its round still goes on. */
@@ -60,8 +60,8 @@ export function resolveTurn(
   leftSlack: ReadonlySet<string>,
   turn: Turn | undefined,
   turns: readonly TurnWithStatus[],
-): { readonly person: string | null; readonly passedOver: readonly PassedOver[] } {
-  const passedOver: PassedOver[] = [];
+): { readonly person: string | null; readonly passedOver: readonly PassedOverPerson[] } {
+  const passedOver: PassedOverPerson[] = [];
   const holder = turn?.person ?? undefined;
   if (holder !== undefined) {
     if (rota.includes(holder) && !leftSlack.has(holder)) return { person: holder, passedOver };

@@ -63,7 +63,7 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
   const { id, application, plan, rounds, ended } = operation;
   const { requester, reason, draftedAt, requestedAt = draftedAt } = operation.request;
   const run = toPastRun(operation, getApprovedApp(operation));
-  const firstApproval = rounds.find(({ decision }) => decision?.what === 'approved')?.decision;
+  const firstApproval = rounds.find(({ decision }) => decision?.outcome === 'approved')?.decision;
   return {
     id,
     application,

@@ -54,7 +54,7 @@ ${chart}${renderContent(content)}</section>
 `;
 
 function renderContent(content: ReportSection['content']): Markup {
-  switch (content.is) {
+  switch (content.kind) {
     case 'facts':
       return html`<dl>${content.rows.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
     case 'list':
@@ -68,7 +68,7 @@ function renderContent(content: ReportSection['content']): Markup {
  * Returns a table. On a phone, each row becomes a card whose cells name their column. The roles keep it a table for
  * screen readers.
  */
-const renderTable = ({ columns, rows }: Extract<ReportSection['content'], { readonly is: 'table' }>): Markup =>
+const renderTable = ({ columns, rows }: Extract<ReportSection['content'], { readonly kind: 'table' }>): Markup =>
   html`<table role="table"><thead role="rowgroup"><tr role="row">${columns.map(
     (column) => html`<th role="columnheader" scope="col">${column}</th>`,
   )}</tr></thead><tbody role="rowgroup">${rows.map(

@@ -8,7 +8,7 @@ export function renderReportMarkdown(report: OperationReport): string {
 }
 
 function renderContent({ content }: ReportSection): string {
-  switch (content.is) {
+  switch (content.kind) {
     case 'facts':
       return content.rows.map(([name, value]) => `- **${name}:** ${escapeMarkdown(value)}`).join('\n');
     case 'list':

@@ -34,7 +34,7 @@ export const listDecisions = ({ rounds }: Operation, config: Config): readonly R
     round,
     askedAt,
     planHash,
-    decision: decision === undefined || decision.what === 'not-needed' ? null : decision.what,
+    decision: decision === undefined || decision.outcome === 'not-needed' ? null : decision.outcome,
     by: (decision?.by ?? []).map((id) => formatNamesById(config, [id])),
     at: decision?.at ?? null,
   }));
@@ -61,7 +61,7 @@ export function listParticipants(
     roles.set(name, (roles.get(name) ?? new Set()).add(role));
   };
   add(formatNamesById(config, [operation.request.requester]), 'requester');
-  for (const id of operation.rounds.flatMap(({ decision }) => (decision?.what === 'approved' ? decision.by : []))) {
+  for (const id of operation.rounds.flatMap(({ decision }) => (decision?.outcome === 'approved' ? decision.by : []))) {
     add(formatNamesById(config, [id]), 'approver');
   }
   for (const event of votes) {

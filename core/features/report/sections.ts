@@ -10,9 +10,9 @@ export interface ReportSection {
   readonly id: string;
   readonly title: string;
   readonly content:
-    | { readonly is: 'facts'; readonly rows: readonly (readonly [name: string, value: string])[] }
-    | { readonly is: 'table'; readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] }
-    | { readonly is: 'list'; readonly items: readonly string[] };
+    | { readonly kind: 'facts'; readonly rows: readonly (readonly [name: string, value: string])[] }
+    | { readonly kind: 'table'; readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] }
+    | { readonly kind: 'list'; readonly items: readonly string[] };
 }
 
 const NOT_MEASURED = 'not measured';
@@ -20,7 +20,7 @@ const NOT_MEASURED = 'not measured';
 const factsSection = (id: string, title: string, rows: readonly (readonly [string, string])[]): ReportSection => ({
   id,
   title,
-  content: { is: 'facts', rows },
+  content: { kind: 'facts', rows },
 });
 
 /** An empty table says why it is empty. */
@@ -33,13 +33,13 @@ const tableSection = (
 ): ReportSection => ({
   id,
   title,
-  content: rows.length === 0 ? { is: 'list', items: [emptyText] } : { is: 'table', columns, rows },
+  content: rows.length === 0 ? { kind: 'list', items: [emptyText] } : { kind: 'table', columns, rows },
 });
 
 const listSection = (id: string, title: string, items: readonly string[], emptyText: string): ReportSection => ({
   id,
   title,
-  content: { is: 'list', items: items.length === 0 ? [emptyText] : items },
+  content: { kind: 'list', items: items.length === 0 ? [emptyText] : items },
 });
 
 export function buildSections(report: OperationReport): readonly ReportSection[] {

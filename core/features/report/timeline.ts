@@ -37,7 +37,7 @@ export function buildTimeline(operation: Operation): readonly TimelineSpan[] {
       until: decision?.at ?? null,
       what: rounds.length > 1 ? `Approval, round ${round}` : 'Approval',
       region: null,
-      outcome: decision?.what ?? 'not finished',
+      outcome: decision?.outcome ?? 'not finished',
       detail: why ?? '',
     }),
   );

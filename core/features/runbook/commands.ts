@@ -16,8 +16,8 @@ export interface ManualStep {
   /** Its place in a planned move. */
   readonly plannedOrder: number;
   readonly lines: readonly string[];
-  readonly expect: string;
-  readonly otherwise: string;
+  readonly expected: string;
+  readonly troubleshooting: string;
 }
 
 export type MoveMode = 'forced' | 'planned';
@@ -41,8 +41,8 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
           ]
         : []),
     ],
-    expect: 'a desired count of 0.',
-    otherwise:
+    expected: 'a desired count of 0.',
+    troubleshooting:
       mode === 'forced'
         ? `after 3 seconds without an answer go on, and do this again when ${app.home} wakes up.`
         : 'stop here: two regions would do the same work.',
@@ -53,8 +53,8 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
     lines: app.services.flatMap((service) =>
       getComputeRules(service).listScaleCommands('standby', app.standby, service.active),
     ),
-    expect: `running: ${app.services.map((service) => `${service.name} ${getMinimumHealthy(service.active.desired, app.enough_percent)} or more`).join(', ')}.`,
-    otherwise:
+    expected: `running: ${app.services.map((service) => `${service.name} ${getMinimumHealthy(service.active.desired, app.enough_percent)} or more`).join(', ')}.`,
+    troubleshooting:
       'the events of the service in the console say why its tasks do not start. A service without scaling needs no `register-scalable-target`.',
   }),
   'stop-writes': (app) => ({
@@ -68,10 +68,10 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
             `# Stop everything that writes to ${listOneRegionTables(app).join(', ')} in ${app.home}. muster.yaml does not name it.`,
           ]),
     ],
-    expect: hasStoppableWriters(app)
+    expected: hasStoppableWriters(app)
       ? 'a running count of 0 when you type it again after a minute. Then wait 5 minutes, until DynamoDB has copied the last writes.'
       : 'no writes there. Then wait 5 minutes, until DynamoDB has copied the last ones.',
-    otherwise: 'stop here: two regions would write to the same items.',
+    troubleshooting: 'stop here: two regions would write to the same items.',
   }),
   'switch-workers': (app) => ({
     plannedOrder: 5,
@@ -79,14 +79,14 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'standby', app.standby, true)),
     ],
-    expect: 'no message, or the new state.',
-    otherwise: 'go on, and switch it in the console once users are back.',
+    expected: 'no message, or the new state.',
+    troubleshooting: 'go on, and switch it in the console once users are back.',
   }),
   'restart-tasks': (app) => ({
     plannedOrder: 6,
     lines: app.services.flatMap((service) => getComputeRules(service).listRestartCommands('standby', app.standby)),
-    expect: 'the name of the service.',
-    otherwise: 'go on, and watch the errors of the application.',
+    expected: 'the name of the service.',
+    troubleshooting: 'go on, and watch the errors of the application.',
   }),
   'promote-caches': ({ caches = [], standby }) => ({
     plannedOrder: 8,
@@ -94,21 +94,22 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       (cache) =>
         `aws elasticache failover-global-replication-group --region ${standby} --global-replication-group-id ${shellQuote(cache.globalDatastore)} --primary-region ${standby} --primary-replication-group-id ${shellQuote(cache.standby)} --query GlobalReplicationGroup.Status`,
     ),
-    expect: '`modifying`; a minute later the cache takes writes.',
-    otherwise: 'go on: users are served without what the application writes there.',
+    expected: '`modifying`; a minute later the cache takes writes.',
+    troubleshooting: 'go on: users are served without what the application writes there.',
   }),
   'switch-listener': ({ listener, standby }) => ({
     plannedOrder: 7,
     lines: [
       `aws elbv2 modify-listener --region ${standby} --listener-arn ${shellQuote(listener?.arn ?? '')} --default-actions ${shellQuote(`Type=forward,TargetGroupArn=${listener?.activeTargetGroupArn}`)}`,
     ],
-    expect: 'the listener with its new action.',
-    otherwise: 'switch it in the console. Does it sign users in first? Then only there: this command would drop that.',
+    expected: 'the listener with its new action.',
+    troubleshooting:
+      'switch it in the console. Does it sign users in first? Then only there: this command would drop that.',
   }),
   'switch-traffic': (app) => {
-    const { commands, otherwise } = getTrafficRunbook(app, 'standby');
-    const expect = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHost(app)}\` answers what \`dig +short ${app.traffic.standby.target}\` does.`;
-    return { plannedOrder: 9, lines: commands, expect, otherwise };
+    const { commands, troubleshooting } = getTrafficRunbook(app, 'standby');
+    const expected = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHost(app)}\` answers what \`dig +short ${app.traffic.standby.target}\` does.`;
+    return { plannedOrder: 9, lines: commands, expected, troubleshooting };
   },
   verify: ({ verify }) => ({
     plannedOrder: 10,
@@ -116,8 +117,8 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       `curl -sS -m 5 -o /dev/null -w '%{http_code}\\n' ${shellQuote(verify.healthUrl)}`,
       ...(verify.writeUrl === undefined ? [] : [`curl -sS -m 5 -X POST ${shellQuote(verify.writeUrl)}`]),
     ],
-    expect: '200, and a write that is taken. Write down the time.',
-    otherwise: 'old connections to the database: restart the tasks.',
+    expected: '200, and a write that is taken. Write down the time.',
+    troubleshooting: 'old connections to the database: restart the tasks.',
   }),
 };
 

@@ -56,11 +56,11 @@ const OWN_PLANNED_ORDER = { capacity: 1.5, ready: 6.5, served: 11 } as const;
 function listOwnStep(point: OwnPoint, app: ApplicationConfig, plan: Plan): { title: string; command: ManualStep }[] {
   const step = describeOwnStep(point, app, plan);
   if (step === undefined) return [];
-  const otherwise = 'decide together whether to go on without it.';
+  const troubleshooting = 'decide together whether to go on without it.';
   return [
     {
       title: step.title,
-      command: { plannedOrder: OWN_PLANNED_ORDER[point], lines: [step.line], expect: step.expect, otherwise },
+      command: { plannedOrder: OWN_PLANNED_ORDER[point], lines: [step.line], expected: step.expect, troubleshooting },
     },
   ];
 }
@@ -84,8 +84,8 @@ function renderManualSteps(name: string, app: ApplicationConfig, mode: MoveMode)
   ];
 }
 
-const formatStep = (title: string, { lines, expect, otherwise }: ManualStep): string =>
-  `**${title}**\n${codeBlock(lines)}\nExpect: ${expect} Otherwise: ${otherwise}`;
+const formatStep = (title: string, { lines, expected, troubleshooting }: ManualStep): string =>
+  `**${title}**\n${codeBlock(lines)}\nExpect: ${expected} Otherwise: ${troubleshooting}`;
 
 /** Returns a plan like that of core/plan/plan.ts. The commands themselves look up which clusters exist. */
 function buildRunbookPlan(name: string, app: ApplicationConfig, mode: MoveMode): Plan {

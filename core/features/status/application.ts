@@ -48,10 +48,10 @@ export interface StatusInput {
   readonly followUps?: readonly FollowUp[];
   /** Link to the message of the newest operation. Undefined if there is none, or if Muster did not look for it. */
   readonly url?: string | undefined;
-  readonly closer?: DetailedObservation | undefined;
-  readonly recorded?: ApplicationRecords | undefined;
+  readonly details?: DetailedObservation | undefined;
+  readonly records?: ApplicationRecords | undefined;
   /** Why the ledger could not be read. Then `recent` and `locks` are empty. */
-  readonly unread?: string | undefined;
+  readonly ledgerError?: string | undefined;
   readonly now: string;
 }
 
@@ -65,10 +65,10 @@ export interface DetailedObservation {
 
 /** Returns the status of one application from what was observed. Pure. */
 export function buildApplicationStatus(app: ApplicationConfig, config: Config, input: StatusInput): ApplicationStatus {
-  const { recent, closer, recorded } = input;
+  const { recent, details, records } = input;
   const topology: Topology = {
     ...input.topology,
-    moved: findLastMove(recent),
+    lastMove: findLastMove(recent),
     isEndpointVerified: isEndpointVerified(recent),
   };
   const { canWrite, regions } = summarizeUsers(toPlacement(topology, app));
@@ -78,7 +78,7 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
     at: topology.at,
     home: buildHomeStatus(topology, app),
     standby: buildStandbyStatus(topology, app, findDecidingOperation(recent)),
-    traffic: buildTrafficStatus(topology, app, closer),
+    traffic: buildTrafficStatus(topology, app, details),
     users: {
       canWrite,
       regions,
@@ -94,14 +94,14 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
       ...listServiceStatuses(app.standby, topology.standbyServices, app),
     ],
     schedules: [
-      ...listScheduleStatuses(app.home, closer?.homeSchedules),
+      ...listScheduleStatuses(app.home, details?.homeSchedules),
       ...listScheduleStatuses(app.standby, topology.standbySchedules),
     ],
     schedulesUnseen: [
-      ...listUnobservedSchedules(app.home, closer?.homeSchedules),
-      ...listUnobservedSchedules(app.standby, closer === undefined ? undefined : topology.standbySchedules),
+      ...listUnobservedSchedules(app.home, details?.homeSchedules),
+      ...listUnobservedSchedules(app.standby, details === undefined ? undefined : topology.standbySchedules),
     ],
-    healthCheck: closer?.healthCheck ?? null,
+    healthCheck: details?.healthCheck ?? null,
     fence: buildFenceStatus(findFenceHolder(recent)),
     awaySince: findAwaySince(topology, app, findDecidingOperation(recent)),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
@@ -109,11 +109,10 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
       ({ kind }) => kind !== 'standby' || isReplicating(topology, app) !== true,
     ),
     leftovers: listAllDrillLeftovers(recent),
-    unread: input.unread ?? null,
-    drills: recorded === undefined ? null : buildDrillsStatus(topology.application, config, recorded, input.now),
-    readiness:
-      recorded === undefined ? null : buildReadinessStatus(recorded, recent.find(findApprovedRound)?.ended?.at),
-    watch: recorded === undefined ? null : buildWatchStatus(recorded),
+    unread: input.ledgerError ?? null,
+    drills: records === undefined ? null : buildDrillsStatus(topology.application, config, records, input.now),
+    readiness: records === undefined ? null : buildReadinessStatus(records, recent.find(findApprovedRound)?.ended?.at),
+    watch: records === undefined ? null : buildWatchStatus(records),
     ...(app.armed && { armed: app.armed }),
     measured: measureMoveDurations(recent, app.standby),
   };
@@ -123,7 +122,7 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
 
 /** Returns whether only this check, and not the watch, has found users without an answer. */
 const isSingleTimeout = (topology: Topology): boolean =>
-  topology.since?.outage === undefined && topology.home.looks.length === 1 && areUsersUnanswered(topology);
+  topology.since?.outage === undefined && topology.home.samples.length === 1 && areUsersUnanswered(topology);
 
 function getState({
   fence,
@@ -145,11 +144,11 @@ function getState({
 }
 
 /** Without access to the account nothing is known of home. */
-function buildHomeStatus({ home, noAccess }: Topology, app: ApplicationConfig): HomeStatus {
+function buildHomeStatus({ home, accessError }: Topology, app: ApplicationConfig): HomeStatus {
   const facts = toHomeFacts(home);
-  return noAccess === undefined
+  return accessError === undefined
     ? { region: app.home, verdict: home.verdict, why: null, ...facts }
-    : { region: app.home, verdict: null, why: noAccess, parts: [], lookedAt: facts.lookedAt };
+    : { region: app.home, verdict: null, why: accessError, parts: [], lookedAt: facts.lookedAt };
 }
 
 function buildStandbyStatus(

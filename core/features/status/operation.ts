@@ -16,7 +16,7 @@ export function formatPhase(operation: Operation, phase: Phase, now: string): st
     case 'asking':
       return `waiting for ${formatCount(phase.missing, 'approval')}`;
     case 'decided':
-      return phase.what;
+      return phase.outcome;
     case 'aborting':
       return 'being aborted';
     case 'paused':

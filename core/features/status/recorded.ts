@@ -19,7 +19,7 @@ export interface ApplicationRecords {
   readonly operations: readonly Operation[];
   readonly readiness: Readiness;
   /** When readiness was last checked. Undefined if it never was. */
-  readonly lookedAt: string | undefined;
+  readonly readinessCheckedAt: string | undefined;
   /** The watch's last record, written before people were told. Undefined if there is none. */
   readonly watch: WatchEvents['service-changed'] | undefined;
 }
@@ -50,11 +50,14 @@ export function buildDrillsStatus(
   };
 }
 
-export function buildReadinessStatus({ readiness, lookedAt }: ApplicationRecords, movedAt?: string): ReadinessStatus {
+export function buildReadinessStatus(
+  { readiness, readinessCheckedAt }: ApplicationRecords,
+  movedAt?: string,
+): ReadinessStatus {
   const [worst] = readiness.findings;
   return {
-    isOutdated: lookedAt !== undefined && movedAt !== undefined && lookedAt < movedAt,
-    lookedAt: lookedAt ?? null,
+    isOutdated: readinessCheckedAt !== undefined && movedAt !== undefined && readinessCheckedAt < movedAt,
+    lookedAt: readinessCheckedAt ?? null,
     passed: readiness.passed.length,
     findings: readiness.findings.length,
     worst: worst === undefined ? null : { verdict: worst.verdict, what: worst.what, fix: worst.fix },

@@ -169,7 +169,7 @@ function describePlanChange(operation: Operation): { says: string; isLoss: boole
   const [round, previous] = operation.rounds.toReversed();
   if (round?.why == null) return undefined;
   const [now, previousLoss] = [round, previous].map((approvalRound) => approvalRound?.facts.expectedLoss_s);
-  const accepted_s = previous?.decision?.what === 'approved' ? previous.plan.maxLoss_s : null;
+  const accepted_s = previous?.decision?.outcome === 'approved' ? previous.plan.maxLoss_s : null;
   const isLoss =
     now?.known === true &&
     previousLoss?.known === true &&

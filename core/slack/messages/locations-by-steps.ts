@@ -36,7 +36,7 @@ export function formatTrafficLocation(operation: Operation): string {
   const step = operation.steps.get('switch-traffic');
   if (step?.outcome === 'done' || step?.outcome === 'adopted') return plan.to;
   if (step?.outcome === 'unconfirmed') return `${plan.to}, but not confirmed: ${quoteText(step.detail, 120)}`;
-  if ((step?.acted.length ?? 0) > 0) return '*unknown*: the change was requested, its effect was not seen';
+  if ((step?.acts.length ?? 0) > 0) return '*unknown*: the change was requested, its effect was not seen';
   switch (getEarlyRoutingState(operation)) {
     case 'away':
       return `${plan.to}: users were sent there before the writer moved`;

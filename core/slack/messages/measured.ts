@@ -46,7 +46,9 @@ const isLossOnlyInStores = ({ ended, plan }: MeasuredOperation): boolean =>
 
 /** Reports without `data` said 0 for an application without a database, although Muster had read no store. */
 const getRpo_s = ({ ended, plan }: MeasuredOperation): number | null =>
-  getMoveRules(plan).whyComplete === null && ended?.report?.data === undefined ? null : (ended?.report?.rpo_s ?? null);
+  getMoveRules(plan).losslessReason === null && ended?.report?.data === undefined
+    ? null
+    : (ended?.report?.rpo_s ?? null);
 
 function formatLossBound({ ended, plan }: MeasuredOperation): string {
   const { rpoHow = '', lag } = ended?.report ?? {};
@@ -116,7 +118,7 @@ const formatMinutesSeconds = (span_s: number): string =>
 
 /** Hours of copying and of waiting for people before it are no part of the move. */
 export function getMoveDuration_s({ rounds, steps }: Pick<Operation, 'rounds' | 'steps'>): number | null {
-  const approvedAt = rounds.findLast(({ decision }) => decision?.what === 'approved')?.decision?.at;
+  const approvedAt = rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.at;
   const verify = steps.get('verify');
   if (approvedAt === undefined || verify?.outcome !== 'done' || verify.endedAt === undefined) return null;
   return secondsBetween(approvedAt, verify.endedAt);

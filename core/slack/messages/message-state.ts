@@ -40,7 +40,7 @@ export function encodeMessageState(operation: Operation, phase: Phase, now: stri
   const steps = listSteps(plan.kind).map((step) =>
     applicableSteps.includes(step.id) ? getStepIndicator(operation, step.id)[0] : '-',
   );
-  const what = phase.phase === 'decided' ? phase.what : ended?.outcome;
+  const what = phase.phase === 'decided' ? phase.outcome : ended?.outcome;
   return JSON.stringify({
     operation: id,
     phase: phase.phase,

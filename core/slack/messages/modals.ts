@@ -3,7 +3,7 @@ import { KIND_TRAITS } from '../../base/kinds.ts';
 import { assertNever } from '../../base/refusals.ts';
 import { formatCount } from '../../base/units.ts';
 import { getApprovalRule, isRequesterEligible } from '../../engine/approvals.ts';
-import { STAY } from '../../engine/drafts.ts';
+import { STAY_CHOICE } from '../../engine/drafts.ts';
 import {
   type Block,
   context,
@@ -72,7 +72,7 @@ export function renderPlanModal(
   ];
   const ids = {
     operation: operation.id,
-    ...(operation.request.replaced === 0 ? {} : { shown: operation.request.replaced }),
+    ...(operation.request.revision === 0 ? {} : { shown: operation.request.revision }),
   };
   return modalView(plan.kind, ids, prefixIfDrill(plan, dialogTitle), blocks, needsApproval ? 'Ask' : 'Start');
 }
@@ -110,8 +110,8 @@ function formatMeanwhileNote(operation: Operation, config: Config): string {
     : '';
 }
 
-const formatPlanChangedWarning = ({ request: { replaced } }: Operation): readonly string[] =>
-  replaced === 0 ? [] : [':warning: *The plan has changed since you opened this dialog.* Please read it again.'];
+const formatPlanChangedWarning = ({ request: { revision } }: Operation): readonly string[] =>
+  revision === 0 ? [] : [':warning: *The plan has changed since you opened this dialog.* Please read it again.'];
 
 /** Returns the alternatives, each with its cost. */
 export function renderAlternatives({ request: { choices }, facts }: Operation, title: string): readonly Block[] {
@@ -141,7 +141,7 @@ function formatChoiceCost({ plan, facts }: PlanChoice): string {
  */
 export const methodBlockId = (replaced: number): string => (replaced === 0 ? 'method' : `method-${replaced}`);
 
-function renderMethodInput({ request: { choices, replaced }, facts, plan: { from } }: Operation): readonly Block[] {
+function renderMethodInput({ request: { choices, revision }, facts, plan: { from } }: Operation): readonly Block[] {
   const moveOptions = choices.slice(0, 5).map(
     ({ choice, plan, facts: own }, index): Option => ({
       text: plainText(
@@ -155,7 +155,7 @@ function renderMethodInput({ request: { choices, replaced }, facts, plan: { from
   const stayOption: Option = {
     text: plainText('Do not move (proposed)', SLACK_LIMITS.option),
     description: plainText(`${from} serves users. Nothing starts.`, SLACK_LIMITS.option),
-    value: STAY,
+    value: STAY_CHOICE,
   };
   const options = facts.stay === undefined ? moveOptions : [stayOption, ...moveOptions];
   const [first] = options;
@@ -163,7 +163,7 @@ function renderMethodInput({ request: { choices, replaced }, facts, plan: { from
   return [
     {
       type: 'input',
-      block_id: methodBlockId(replaced),
+      block_id: methodBlockId(revision),
       label: plainText('Method', SLACK_LIMITS.label),
       element: { type: 'radio_buttons', action_id: 'value', options, initial_option: first },
     },
@@ -211,6 +211,6 @@ const formatAbortEffect = (operation: Operation): string =>
   `*Abort ends \`${operation.id}\`* before the point of no return${formatRollbackNote(operation)}. Other finished steps stay as they are.`;
 
 function formatRollbackNote({ steps }: Operation): string {
-  const hasChanged = [...steps.values()].some(({ step, acted }) => getStepRules(step).isRolledBack && acted.length > 0);
+  const hasChanged = [...steps.values()].some(({ step, acts }) => getStepRules(step).isRolledBack && acts.length > 0);
   return hasChanged ? ', and Muster restores the capacity that it changed' : '';
 }

@@ -66,16 +66,16 @@ function formatSoloApprovalPage(
 /** Returns what a pager shows once no answer is needed any more. */
 function formatResolvedPage(operation: Operation, config: Config): { readonly subject: string; readonly text: string } {
   const { id, application, abort, ended } = operation;
-  const { what, by = [] } = getCurrentRound(operation)?.decision ?? {};
+  const { outcome, by = [] } = getCurrentRound(operation)?.decision ?? {};
   const names = by.length === 0 ? '' : ` by ${formatNamesById(config, by)}`;
   const resolution =
     abort !== undefined
       ? `was aborted by ${formatNamesById(config, [abort.identity])}`
-      : what === 'expired'
+      : outcome === 'expired'
         ? 'was not answered in time. Nothing was moved'
-        : what === undefined || what === 'not-needed'
+        : outcome === undefined || outcome === 'not-needed'
           ? `is over: ${ended?.outcome ?? 'no approval is needed'}`
-          : `was ${what}${names}`;
+          : `was ${outcome}${names}`;
   return {
     subject: `${prefixIfDrill(withPendingPlan(operation).plan, 'Muster')}: ${application} no longer needs your approval`,
     text: `${id} ${resolution}. To follow it: npx muster watch ${id}`,
@@ -84,8 +84,8 @@ function formatResolvedPage(operation: Operation, config: Config): { readonly su
 
 /** The pages of a request for approval. */
 export const PAGE_FORMATTERS = {
-  due: (operation: Operation, config: Config, now: string, why: string) =>
+  formatDue: (operation: Operation, config: Config, now: string, why: string) =>
     formatApprovalPage(operation, config, formatPlainSummary(operation, config, now), why),
-  alone: formatSoloApprovalPage,
-  cleared: formatResolvedPage,
+  formatSoloApproval: formatSoloApprovalPage,
+  formatResolved: formatResolvedPage,
 };

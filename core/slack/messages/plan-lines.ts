@@ -128,11 +128,15 @@ function formatStepLines(operation: Operation): readonly string[] {
 }
 
 /** The applications that use what a step changes too, and what it means for them. */
-function formatNeighbours({ shares }: StepDefinition, region: string, { request: { terms } }: Operation): string {
-  if (shares === undefined) return '';
+function formatNeighbours(
+  { sharedResources }: StepDefinition,
+  region: string,
+  { request: { terms } }: Operation,
+): string {
+  if (sharedResources === undefined) return '';
   const beside = (terms.neighbours ?? []).filter(
-    (neighbour) => shares.kinds.includes(neighbour.kind) && (neighbour.region ?? region) === region,
+    (neighbour) => sharedResources.kinds.includes(neighbour.kind) && (neighbour.region ?? region) === region,
   );
   const names = [...new Set(beside.map(({ application }) => application))];
-  return names.map((name) => ` *Shared with ${name}:* ${shares.says}.`).join('');
+  return names.map((name) => ` *Shared with ${name}:* ${sharedResources.effect}.`).join('');
 }

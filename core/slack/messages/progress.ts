@@ -29,11 +29,11 @@ export function formatProgressLines(operation: Operation, steps: readonly StepSt
   const formatPosition = (id: StepId): string => `Step ${applicableSteps.indexOf(id) + 1} of ${applicableSteps.length}`;
   const shownSteps = applicableSteps.flatMap((id) => steps.filter(({ step }) => step === id));
   if (shownSteps.length > 0) {
-    return shownSteps.map(({ step, startedAt, looked }) => {
+    return shownSteps.map(({ step, startedAt, progress }) => {
       const lastProgress =
-        looked === undefined
+        progress === undefined
           ? ''
-          : ` At ${formatSlackTime(looked.at)}: ${withFullStop(quoteText(firstSentences(looked.says, 100)))}`;
+          : ` At ${formatSlackTime(progress.at)}: ${withFullStop(quoteText(firstSentences(progress.says, 100)))}`;
       return `*${formatPosition(step)}: ${quoteStepTitle(step, operation)}*${formatTypicalDuration(operation, step)}, since ${formatSlackTime(startedAt)}.${lastProgress}`;
     });
   }

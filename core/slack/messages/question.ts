@@ -20,10 +20,10 @@ export function renderApprovalRequest(
   // The votes may be complete a moment before the decision is recorded.
   const decision = round?.decision ?? (phase.phase === 'decided' ? phase : undefined);
   const headline =
-    decision === undefined || decision.what === 'not-needed' ? 'NO LONGER NEEDED' : decision.what.toUpperCase();
+    decision === undefined || decision.outcome === 'not-needed' ? 'NO LONGER NEEDED' : decision.outcome.toUpperCase();
   const by = decision === undefined || decision.by.length === 0 ? '' : ` by ${formatPersonNames(config, decision.by)}`;
   const title = `${headline} · ${formatShortTitle(round?.plan ?? operation.plan)}`;
-  const text = `The request of ${formatSlackTime(round?.askedAt ?? now)} ${by === '' ? 'is closed' : `was ${decision?.what}${by}`}. No action is needed here.`;
+  const text = `The request of ${formatSlackTime(round?.askedAt ?? now)} ${by === '' ? 'is closed' : `was ${decision?.outcome}${by}`}. No action is needed here.`;
   const message = { text: replaceSlackDates(`${title}. ${text}`), blocks: [section(`*${title}*\n${text}`)] };
   // An extension can open a round again whose expiry is not recorded yet.
   return { message, isOpen: round?.decision === undefined && operation.ended === undefined };

@@ -32,7 +32,7 @@ const button = (operation: Operation, action_id: string, text: string, step?: St
 export function renderDecisionButtons(operation: Operation, phase: Phase): readonly Block[] {
   if (phase.phase === 'ended' || phase.phase === 'aborting') return [];
   const openApproval = findOpenApproval(phase);
-  if (phase.phase === 'decided' && phase.what !== 'approved') return [];
+  if (phase.phase === 'decided' && phase.outcome !== 'approved') return [];
   return actions([
     ...(openApproval !== undefined ? [approveButton(operation), declineButton(operation)] : []),
     ...(openApproval !== undefined && countExtensions(openApproval.round) < MAX_EXTENSIONS && !findVetoWindow(operation)

@@ -1,4 +1,4 @@
-import type { Claims } from '../../engine/claims.ts';
+import type { MessageClaims } from '../../engine/claims.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { isMove } from '../../plan/plan.ts';
 import { totalOutage_s } from '../../steps/report/outage.ts';
@@ -6,7 +6,7 @@ import { findOpenApproval, type Phase } from './state.ts';
 import { describeRemainingOutage, describeUsers } from './users.ts';
 
 /** Returns what the top lines of an operation's message say about users, loss and downtime (root-top.ts). */
-export function getClaims(operation: Operation, phase: Phase): Claims {
+export function getClaims(operation: Operation, phase: Phase): MessageClaims {
   const { ended, facts, plan } = operation;
   if (!isMove(plan) || phase.phase === 'starting' || phase.phase === 'aborting') return {};
   if (ended !== undefined) {

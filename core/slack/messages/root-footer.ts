@@ -65,7 +65,7 @@ function formatParticipants(operation: Operation, config: Config, phase: Phase):
   const { requester, reason, notCounted } = operation.request;
   const openApproval = findOpenApproval(phase);
   const approvals =
-    openApproval?.votes ?? rounds.findLast(({ decision }) => decision?.what === 'approved')?.decision?.by ?? [];
+    openApproval?.votes ?? rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.by ?? [];
   const otherApprovers = approvals.filter((id) => id !== requester);
   const hasRequesterApproved = approvals.includes(requester);
   // Said above the buttons, where nothing else says why.

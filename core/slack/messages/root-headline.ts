@@ -24,7 +24,7 @@ export function formatHeadline(operation: Operation, phase: Phase): string {
       if (findVetoWindow(operation) !== undefined) return 'ARMED';
       return phase.round.round > 1 ? 'APPROVAL NEEDED AGAIN' : 'APPROVAL NEEDED';
     case 'decided':
-      return phase.what.toUpperCase();
+      return phase.outcome.toUpperCase();
     case 'aborting':
       return 'ABORTING';
     case 'paused':

@@ -91,7 +91,7 @@ const formatRequestReason = ({ request: { reason } }: Operation): string =>
   quoteText(reason, 120).replace(/\.$/, '') || 'no reason given';
 
 function formatDecision(config: Config, phase: Extract<Phase, { phase: 'decided' }>): string {
-  switch (phase.what) {
+  switch (phase.outcome) {
     case 'approved':
       return `Approved by ${formatPersonNames(config, phase.by)}. Muster continues. No action is needed.`;
     case 'declined':
@@ -99,7 +99,7 @@ function formatDecision(config: Config, phase: Extract<Phase, { phase: 'decided'
     case 'expired':
       return `Not enough approvals came by ${formatSlackTime(phase.at)}.`;
     default:
-      return assertNever(phase.what);
+      return assertNever(phase.outcome);
   }
 }
 

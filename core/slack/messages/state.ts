@@ -34,7 +34,7 @@ export type Phase =
   | ApprovalPhase
   | {
       readonly phase: 'decided';
-      readonly what: 'approved' | 'declined' | 'expired';
+      readonly outcome: 'approved' | 'declined' | 'expired';
       readonly by: readonly string[];
       readonly at: string;
     }
@@ -60,7 +60,7 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
   // People decide one thing at a time. An approval expires, so it comes before a pause in a parallel branch.
   if (quorumPhase?.phase === 'asking') return quorumPhase;
   const answer = decision ?? (quorumPhase?.phase === 'decided' ? quorumPhase : undefined);
-  const isClosing = answer?.what === 'declined' && getDeclineEffect(operation) === 'ends';
+  const isClosing = answer?.outcome === 'declined' && getDeclineEffect(operation) === 'ends';
   if (paused.length > 0 && !isClosing) return { phase: 'paused', steps: paused };
   if (round === undefined && steps.length > 0 && !KIND_TRAITS[operation.plan.kind].needsApproval) {
     return { phase: 'running', steps: steps.filter(({ status }) => status === 'running') };
@@ -69,16 +69,16 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
   // The work that people approved first has begun. If they are asked again in the middle, it goes on, unless a decline
   // ends it.
   const hasBegun = !isClosing && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
-  if (decision.what === 'approved' || decision.what === 'not-needed' || hasBegun) {
+  if (decision.outcome === 'approved' || decision.outcome === 'not-needed' || hasBegun) {
     const running = steps.filter((step) => step.status === 'running' && step.step !== 'request-approval');
     // Preflight continues in the next round, so its end counts as well as a beginning.
     const hasProgressed =
       hasBegun || steps.some(({ startedAt, endedAt = '' }) => startedAt > decision.at || endedAt > decision.at);
-    return decision.what === 'approved' && running.length === 0 && !hasProgressed
-      ? { phase: 'decided', what: 'approved', by: decision.by, at: decision.at }
+    return decision.outcome === 'approved' && running.length === 0 && !hasProgressed
+      ? { phase: 'decided', outcome: 'approved', by: decision.by, at: decision.at }
       : { phase: 'running', steps: running };
   }
-  return { phase: 'decided', what: decision.what, by: decision.by, at: decision.at };
+  return { phase: 'decided', outcome: decision.outcome, by: decision.by, at: decision.at };
 }
 
 export const findOpenApproval = (phase: Phase): ApprovalPhase | undefined =>
@@ -89,13 +89,13 @@ function quorumToPhase(state: QuorumState, round: ApprovalRound): Phase {
     case 'pending':
       return { phase: 'asking', round, votes: state.votes, missing: state.missing };
     case 'approved':
-      return { phase: 'decided', what: 'approved', by: state.by, at: state.at };
+      return { phase: 'decided', outcome: 'approved', by: state.by, at: state.at };
     case 'declined':
-      return { phase: 'decided', what: 'declined', by: state.by, at: round.votes.at(-1)?.at ?? round.askedAt };
+      return { phase: 'decided', outcome: 'declined', by: state.by, at: round.votes.at(-1)?.at ?? round.askedAt };
     case 'aborted':
       return { phase: 'aborting', by: state.by[0] ?? '', reason: state.reason };
     case 'expired':
-      return { phase: 'decided', what: 'expired', by: [], at: round.deadline };
+      return { phase: 'decided', outcome: 'expired', by: [], at: round.deadline };
   }
 }
 

@@ -132,7 +132,7 @@ const sortByTime = (events: readonly LedgerEvent[]): readonly LedgerEvent[] =>
 
 /** People who were asked about this step need not answer any more. */
 const formatApprovalClosedNote = ({ at }: LedgerEvent, { rounds }: Operation): string =>
-  rounds.some(({ decision }) => decision?.what === 'not-needed' && decision.at === at)
+  rounds.some(({ decision }) => decision?.outcome === 'not-needed' && decision.at === at)
     ? '. *No approval is needed any more.*'
     : '';
 
@@ -352,14 +352,14 @@ function formatVote(data: EventData['vote'], operation: Operation, config: Confi
 
 /** Returns whether Muster itself had stopped home by then. Its own fence is no news of a failure. */
 const hasMusterStoppedHome = ({ home, plan, steps }: Operation, by: string): boolean =>
-  [...home.fenceActed, ...[...steps.values()].flatMap(({ acted }) => acted)].some(
+  [...home.fenceActs, ...[...steps.values()].flatMap(({ acts }) => acts)].some(
     ({ act, at }) => at <= by && act.kind === 'set-capacity' && act.region === plan.from && act.capacity.desired === 0,
   );
 
 /** Returns what changed at home while people wait, and what that means for them. */
 function formatHomeChange({ verdict, says }: EventData['home-observed'], at: string, operation: Operation): string {
   const { facts, home, plan, noReturn } = operation;
-  const wasHealthy = (home.states.findLast((state) => state.at < at)?.is ?? facts.verdict) === 'healthy';
+  const wasHealthy = (home.states.findLast((state) => state.at < at)?.state ?? facts.verdict) === 'healthy';
   const part = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
   const detail = capitalize(quoteText(says, 400).replace(/\.$/, ''));
   switch (verdict) {

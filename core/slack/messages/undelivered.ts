@@ -13,12 +13,12 @@ import { formatSlackDateTime } from '../../engine/format/text.ts';
 export interface UndeliveredRequest {
   readonly slackUser: string;
   /** The typed command (`/dr promote shop`), or the button that was pressed. */
-  readonly what: string;
+  readonly description: string;
   /** UTC, ISO 8601: when Slack sent it. */
   readonly at: string;
   readonly operation: string | undefined;
   /** False if no invocation ever began, so that the request certainly had no effect. */
-  readonly ran: boolean;
+  readonly hasRun: boolean;
   /** The function's error message. Empty if it never ran. */
   readonly error: string;
 }
@@ -27,8 +27,8 @@ export interface UndeliveredRequest {
 export function renderUndeliveredMessage(request: UndeliveredRequest): Message {
   const sender = /^[UW][A-Z0-9]{1,20}$/.test(request.slackUser) ? `<@${request.slackUser}>` : 'a person';
   const text = [
-    `*NOT CARRIED OUT:* ${sender} sent ${escapeInline(truncateText(request.what, 200))} at ${formatSlackDateTime(request.at)}${request.operation === undefined ? '' : ` for \`${quoteText(request.operation, 120)}\``}.`,
-    request.ran
+    `*NOT CARRIED OUT:* ${sender} sent ${escapeInline(truncateText(request.description, 200))} at ${formatSlackDateTime(request.at)}${request.operation === undefined ? '' : ` for \`${quoteText(request.operation, 120)}\``}.`,
+    request.hasRun
       ? `Muster failed while it handled this (${quoteText(request.error, 300) || 'no reason given'}). It may have had an effect.`
       : 'Muster never started on it. Nothing was changed.',
     '*Next:* check `/dr status`, then send it again. Sent twice, it takes effect once. If that fails, use a terminal (`npx muster status`), or work by hand: docs/operate.md, section "Muster itself is dead".',

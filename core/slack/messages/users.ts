@@ -1,5 +1,5 @@
 import { getMoveRules } from '../../data/kinds.ts';
-import { type Claims, toUserClaims } from '../../engine/claims.ts';
+import { type MessageClaims, toUserClaims } from '../../engine/claims.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getCurrentUsers, listUsersObserved } from '../../engine/users.ts';
@@ -10,7 +10,7 @@ import { hasDetached } from '../../steps/verify/endpoint.ts';
 /** A sentence about users, and the same as data. */
 export interface UsersStatement {
   readonly sentence: string;
-  readonly claims: Claims;
+  readonly claims: MessageClaims;
 }
 
 function formatUsers({ canWrite, regions }: Pick<UsersObserved, 'canWrite' | 'regions'>): string {
@@ -48,7 +48,7 @@ function isInconclusive(operation: Operation, { at, canWrite, regions, writer }:
 }
 
 const wasHomeLost = ({ facts, home }: Operation, at: string): boolean =>
-  (home.states.findLast((state) => state.at <= at)?.is ?? facts.verdict) === 'lost';
+  (home.states.findLast((state) => state.at <= at)?.state ?? facts.verdict) === 'lost';
 
 function contradictsVerify({ plan, lostRegion }: Operation, users: UsersObserved): boolean {
   const areElsewhere = users.regions.length > 0 && !users.regions.includes(plan.to);

@@ -55,7 +55,7 @@ export function findCopyGap(
   }
   if (olderObjects === undefined) return { why: `Muster does not know whether ${source} was copied before` };
   const { rulesAreOlder, job } = olderObjects;
-  const failed = bucket.failed.known ? bucket.failed.value.count : 0;
+  const failed = bucket.failedCopies.known ? bucket.failedCopies.value.count : 0;
   const failedCopiesGap = {
     why: `S3 could not copy ${formatObjectCount(failed)} from ${source} to ${destination}. Remove the cause, run the command in the thread, then press Retry`,
     commands: [createCommand],
@@ -76,28 +76,28 @@ export function findCopyGap(
 const UNSUCCESSFUL_JOB_STATUSES = ['Failed', 'Failing', 'Cancelled', 'Cancelling'];
 
 function findJobProblem(
-  { id, status, tried, failed }: CopyJob,
+  { id, status, attemptedCount, failedCount }: CopyJob,
   { source }: BucketObserved,
   { from, account }: CopyContext,
   createCommand: string,
 ): CopyGap | undefined {
   const describeCommand = `aws s3control describe-job --region ${from} --account-id ${account} --job-id ${id} --query 'Job.[Status,ProgressSummary,FailureReasons]'`;
   const job = `the job ${id}, which copies ${source},`;
-  if (status === 'Complete' && failed === 0 && tried > 0) return undefined;
-  if (status === 'Complete' && failed > 0) {
+  if (status === 'Complete' && failedCount === 0 && attemptedCount > 0) return undefined;
+  if (status === 'Complete' && failedCount > 0) {
     return {
-      why: `${job} is complete, but could not copy ${failed} of ${tried} objects. Remove the cause, run the command in the thread, then press Retry`,
+      why: `${job} is complete, but could not copy ${failedCount} of ${attemptedCount} objects. Remove the cause, run the command in the thread, then press Retry`,
       commands: [createCommand],
     };
   }
   if (UNSUCCESSFUL_JOB_STATUSES.includes(status) || status === 'Complete') {
     return {
-      why: `${job} is ${status} with ${formatObjectCount(tried - failed)} copied. The first command in the thread shows why. A job that found no object proves nothing: it takes only what a rule selects, and a new rule needs some minutes. Remove the cause, run the second command, then press Retry. Skip only after you have compared both buckets`,
+      why: `${job} is ${status} with ${formatObjectCount(attemptedCount - failedCount)} copied. The first command in the thread shows why. A job that found no object proves nothing: it takes only what a rule selects, and a new rule needs some minutes. Remove the cause, run the second command, then press Retry. Skip only after you have compared both buckets`,
       commands: [describeCommand, createCommand],
     };
   }
   return {
-    why: `Muster continues when S3 has copied ${source}. The job ${id} is ${status}: ${formatObjectCount(tried)} tried, ${failed} failed`,
+    why: `Muster continues when S3 has copied ${source}. The job ${id} is ${status}: ${formatObjectCount(attemptedCount)} tried, ${failedCount} failed`,
     commands: [describeCommand],
   };
 }

@@ -71,7 +71,7 @@ export function getEarlyRoutingState({
   undone,
   home: { restored: homeRestored },
 }: Operation): 'away' | 'home-again' | undefined {
-  const acted = steps.get('early-traffic')?.acted ?? [];
+  const acted = steps.get('early-traffic')?.acts ?? [];
   if (acted.length === 0 || steps.has('switch-traffic')) return undefined;
   const restoredResources = [...(undone?.done ?? []), ...(homeRestored?.done ?? [])];
   const isBack = acted.every(

@@ -34,7 +34,7 @@ export const fence: StepDefinition<'fence', FenceData> = {
   side: 'from',
   permissions: [...FENCE_PERMISSIONS, 'stop-writers:from'],
   data: v.object({ fence: FenceStateSchema }),
-  shares: { kinds: ['listener', 'load balancer', 'target group'], says: 'its users are not turned away' },
+  sharedResources: { kinds: ['listener', 'load balancer', 'target group'], effect: 'its users are not turned away' },
   describe: (plan, app) => {
     const services = listServicesToFence(plan, app);
     const listeners = listListenersToClose(plan, app);

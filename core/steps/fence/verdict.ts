@@ -13,15 +13,14 @@ export interface FenceVerdict {
   readonly at: string;
   /** As `decideFence` names it. */
   readonly atWork?: readonly string[];
-  /** True if the reconciler saw it. */
-  readonly later: boolean;
+  readonly isFromReconciler: boolean;
 }
 
 /** Returns the newest verdict on home's fence, or undefined if this operation has none. */
 export function getLatestFenceVerdict(operation: Operation): FenceVerdict | undefined {
   const reconcilerVerdict = operation.home.fence;
   if (reconcilerVerdict !== undefined && reconcilerVerdict.at > (operation.home.openedAt ?? ''))
-    return { ...reconcilerVerdict, later: true };
+    return { ...reconcilerVerdict, isFromReconciler: true };
   const stepVerdict = getFenceStepVerdict(operation);
   const workersStep = operation.steps.get('switch-workers');
   if (
@@ -30,7 +29,12 @@ export function getLatestFenceVerdict(operation: Operation): FenceVerdict | unde
     (stepVerdict === undefined || isFenceConfirmed(stepVerdict.fence))
   ) {
     // Stopped tasks are not enough, because crons and consumers may work in both regions.
-    return { fence: 'unknown', detail: workersStep?.detail ?? '', at: workersStep?.endedAt ?? '', later: false };
+    return {
+      fence: 'unknown',
+      detail: workersStep?.detail ?? '',
+      at: workersStep?.endedAt ?? '',
+      isFromReconciler: false,
+    };
   }
   // Workers that were stopped after the tasks may have written until then.
   const workersAt = workersStep?.outcome === 'not-needed' ? undefined : workersStep?.endedAt;
@@ -51,14 +55,14 @@ function getFenceStepVerdict(operation: Operation): FenceVerdict | undefined {
   const step = operation.steps.get('fence');
   if (step?.endedAt === undefined) return undefined;
   const gap = findFenceGap(operation);
-  if (gap !== undefined) return { fence: 'unknown', detail: gap, at: step.endedAt, later: false };
+  if (gap !== undefined) return { fence: 'unknown', detail: gap, at: step.endedAt, isFromReconciler: false };
   if (step.outcome === 'not-needed') return undefined;
   // A step that was skipped or gave up saw nothing.
   return {
     fence: getStepData(operation, fence)?.fence ?? 'unknown',
     detail: step.detail,
     at: step.endedAt,
-    later: false,
+    isFromReconciler: false,
   };
 }
 
@@ -72,7 +76,7 @@ export function findFenceGap({ home: { openedAt: homeOpenedAt }, plan, rounds, s
   if (!plan.forced || step === undefined) return undefined;
   if (homeOpenedAt !== undefined) return `${plan.from} was set back while people were asked`;
   const approvedAtStart = rounds.findLast(
-    ({ decision }) => decision?.what === 'approved' && decision.at <= step.startedAt,
+    ({ decision }) => decision?.outcome === 'approved' && decision.at <= step.startedAt,
   );
   return (approvedAtStart ?? rounds[0])?.plan.forced === false
     ? `the move was forced after a planned start: ${plan.from} was not fenced`

@@ -1,5 +1,5 @@
 import { formatList } from '../../engine/format/block-kit.ts';
-import { hasServed, listAwaited } from '../../engine/groups.ts';
+import { hasServed, listAwaitedApplications } from '../../engine/groups.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getLastDecisionTime, secondsSince } from '../../engine/waiting.ts';
 
@@ -11,7 +11,9 @@ export type WaveDecision = { readonly do: 'release' } | { readonly do: 'wait' | 
 /** Decides whether an operation of a later wave may go on. `earlier` has the newest operation of what it waits for. */
 export function decideWave(operation: Operation, earlier: readonly Operation[], now_ms: number): WaveDecision {
   const served = earlier.filter(hasServed);
-  const missing = listAwaited(operation).filter((name) => !served.some(({ application }) => application === name));
+  const missing = listAwaitedApplications(operation).filter(
+    (name) => !served.some(({ application }) => application === name),
+  );
   if (missing.length === 0) return { do: 'release' };
   const state = operation.steps.get('preflight');
   const failed = earlier

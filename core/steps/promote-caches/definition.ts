@@ -11,9 +11,9 @@ export const promoteCaches: StepDefinition<'promote-caches'> = {
   side: 'to',
   // The ledger knows where another application that uses the cache runs.
   permissions: ['promote-caches', 'read-lock'],
-  shares: {
+  sharedResources: {
     kinds: ['Global Datastore'],
-    says: 'the cache stays where it takes that application’s writes, unless the region is lost',
+    effect: 'the cache stays where it takes that application’s writes, unless the region is lost',
   },
   describe: (plan, { caches = [] }) => {
     if (caches.length === 0) return notApplicable('no cache of a Global Datastore is configured');

@@ -63,8 +63,8 @@ function findResyncTime({ steps, notes }: Operation, { home: { fenceLifted } }: 
 function formatFailbackLoss({ plan }: Operation, storeLosses: readonly StoreLoss[] | undefined): string {
   const storesText = formatStoreLosses(storeLosses);
   if (storesText !== '') return storesText;
-  const { whyComplete } = getMoveRules(plan);
-  if (whyComplete !== null) return `nothing, ${whyComplete}`;
+  const { losslessReason } = getMoveRules(plan);
+  if (losslessReason !== null) return `nothing, ${losslessReason}`;
   return storeLosses === undefined ? `not measured, ${NO_STORE_REASON}` : 'nothing';
 }
 
@@ -72,7 +72,7 @@ function formatPromoteLoss({ plan, ended }: Operation): string {
   const report = ended?.report;
   const storesText = formatStoreLosses(report?.data);
   if (!plan.forced && storesText !== '') return storesText;
-  const isMeasured = getMoveRules(plan).whyComplete !== null || report?.data !== undefined;
+  const isMeasured = getMoveRules(plan).losslessReason !== null || report?.data !== undefined;
   if (!plan.forced && isMeasured) return 'nothing, it was planned';
   if (report === undefined || report.rpo_s === null) return report?.rpoHow ?? 'not measured';
   return `at most the last ${formatDuration(report.rpo_s)} of writes`;

@@ -137,7 +137,7 @@ function findOwnFailure(
   const next = placements.find(({ placement }) => placement.at >= interruptedAt)?.placement;
   const frontDoor = next?.regions[plan.from]?.frontDoor;
   if (next === undefined || frontDoor?.known !== true || frontDoor.value.result === 'ok') return undefined;
-  const stoppedAt = steps.get(needsWritesStopped(plan) || plan.forced ? 'fence' : 'stop-writes')?.acted[0]?.at;
+  const stoppedAt = steps.get(needsWritesStopped(plan) || plan.forced ? 'fence' : 'stop-writes')?.acts[0]?.at;
   return stoppedAt !== undefined && stoppedAt <= frontDoor.at ? undefined : next.at;
 }
 
@@ -236,7 +236,7 @@ function splitOutage(
   const noticing_s = notifiedAt === undefined ? 0 : Math.min(toOffset_s(notifiedAt), requested_s);
   const approval_s = rounds.reduce((sum_s, { round, askedAt, decision }) => {
     // If an approval of a fallback was not given, the question cost no time, because AWS went on meanwhile.
-    if (round > 1 && decision?.what !== 'approved') return sum_s;
+    if (round > 1 && decision?.outcome !== 'approved') return sum_s;
     const from = round === 1 ? (requestedAt ?? askedAt) : askedAt;
     return sum_s + toOffset_s(decision?.at ?? until) - toOffset_s(from);
   }, 0);

@@ -10,8 +10,8 @@ export function listWokenWriterObservations(
   { plan, steps }: Operation,
   placements: readonly RecordedPlacement[],
 ): readonly UsersObserved[] {
-  const { acted = [], endedAt = '' } = steps.get('promote-database') ?? {};
-  const calledAt = acted.find(({ act }) => act.kind === 'move-writer')?.at;
+  const { acts = [], endedAt = '' } = steps.get('promote-database') ?? {};
+  const calledAt = acts.find(({ act }) => act.kind === 'move-writer')?.at;
   if (!plan.forced || calledAt === undefined) return [];
   const callIndex = placements.findLastIndex(({ placement }) => placement.at <= calledAt);
   const duringMove = placements.filter(({ placement }, index) => index >= callIndex && placement.at < endedAt);

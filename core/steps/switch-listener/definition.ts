@@ -8,7 +8,10 @@ export const switchListener: StepDefinition<'switch-listener'> = {
   comment: 'Lets the standby load balancer serve the application.',
   side: 'to',
   permissions: ['switch-listener'],
-  shares: { kinds: ['load balancer'], says: 'nothing changes if a listener rule of its own leads its users' },
+  sharedResources: {
+    kinds: ['load balancer'],
+    effect: 'nothing changes if a listener rule of its own leads its users',
+  },
   describe: (plan, app) =>
     app.listener === undefined
       ? notApplicable('no listener is configured')

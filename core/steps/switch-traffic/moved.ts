@@ -22,7 +22,7 @@ export const hasRecordsLeft = (operation: Operation): boolean =>
  * Returns where the newest finished move holds users, or undefined if none does. A rehearsal that runs meanwhile moves
  * nothing. Pure.
  */
-export function findLastMove(newestFirst: readonly Operation[]): Topology['moved'] {
+export function findLastMove(newestFirst: readonly Operation[]): Topology['lastMove'] {
   const lastMove = findDecidingOperation(newestFirst.filter(({ plan }) => isMove(plan)));
   // The reconciler saw users at home again, so another tool has moved them back.
   if (lastMove?.ended?.outcome !== 'succeeded' || lastMove.home.fenceLifted?.cause === 'users-led-back')
@@ -44,7 +44,7 @@ export function isUnpinned(operation: Operation): boolean {
   const step = steps.get('switch-traffic');
   // The fence is lifted and home serves again. A pin would keep users away from it.
   if (ended === undefined || step === undefined || fenceLifted?.restores === true) return false;
-  if (!wereUsersRoutedAway(operation) && step.acted.length === 0) return false;
+  if (!wereUsersRoutedAway(operation) && step.acts.length === 0) return false;
   return (
     getStepData(operation, switchTraffic)?.pinned !== true && !notes.some(({ note }) => isSameData(note, PINNED_NOTE))
   );

@@ -22,7 +22,7 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
     const fix = "name the standby's own routing control: this one is home's";
     return {
       resources: SIDES.map((side) => ({
-        thing: `routing control ${side} ${controls[side]}`,
+        label: `routing control ${side} ${controls[side]}`,
         path: ['controls', side],
         value: controls[side],
       })),
@@ -32,10 +32,10 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
       propagation_s: 60,
       canFailOverAlone: false,
       failback: { fields: {}, notices: [] },
-      leadsHome: null,
+      routesHome: null,
       reverse: () => reverseControls(traffic),
       findFault: (sets) => findRecordSetBlocker(traffic, sets, listControlProblems),
-      listElsewhere: () => [],
+      listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };
   },
@@ -54,10 +54,10 @@ export function listControlProblems(
   const findSetTo = ({ target }: TrafficConfig['home']) => sets.find((set) => set.target === normalizeHostName(target));
   const problems: RecordSetProblem[] = [];
   if (findSetTo(standby) === undefined)
-    problems.push({ says: `no record set leads to ${standby.target}`, stops: true });
+    problems.push({ description: `no record set leads to ${standby.target}`, isBlocking: true });
   if (findSetTo(home) !== undefined && findSetTo(home)?.healthCheckId === undefined) {
-    const says = `the record set to ${home.target} has no health check, which its routing control would switch off`;
-    problems.push({ says, stops: true });
+    const description = `the record set to ${home.target} has no health check, which its routing control would switch off`;
+    problems.push({ description, isBlocking: true });
   }
   return problems;
 }

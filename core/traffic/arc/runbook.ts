@@ -23,7 +23,7 @@ export function createArcRunbook(
     commands: [
       `aws route53-recovery-cluster update-routing-control-states ${first} --update-routing-control-state-entries RoutingControlArn=${controls[to]},RoutingControlState=On RoutingControlArn=${controls[from]},RoutingControlState=Off`,
     ],
-    otherwise: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${others.map((endpointArguments) => `\`${endpointArguments}\``).join(', ')}.`,
+    troubleshooting: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${others.map((endpointArguments) => `\`${endpointArguments}\``).join(', ')}.`,
     variables: { ON: controls[to], OFF: controls[from], ENDPOINTS: ranked.join(' ') },
     lists: {},
     script: bash`

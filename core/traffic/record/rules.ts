@@ -23,11 +23,11 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
     propagation_s: 60,
     canFailOverAlone: true,
     failback: { fields: {}, notices: [] },
-    leadsHome: (sets) => sets.some(({ target }) => isAtHome(target, traffic)),
+    routesHome: (sets) => sets.some(({ target }) => isAtHome(target, traffic)),
     reverse: () => swapSides(traffic),
     findFault: (sets) =>
       findMissingNames(traffic, sets) ?? findRecordProblem(traffic, sets) ?? findRegionalNameProblem(traffic, sets),
-    listElsewhere: (sets) => listForeignSets(traffic, sets),
+    listForeignSets: (sets) => listForeignSets(traffic, sets),
     listNotices: (from, to, { recordSets, traffic: observed }) => {
       if (recordSets?.known === false) return warnOfSilentApi(from, to, observed, recordSets.why);
       const warnings = listForeignSets(traffic, recordSets?.value ?? []).map((set) => {

@@ -25,7 +25,7 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
       `${listCommand} --query "{Changes:$SETS.$MOVED}" | grep -v ': null,$' > records-moved.json`,
       `aws route53 change-resource-record-sets ${zoneArguments} --query ChangeInfo.Id --change-batch file://records-moved.json`,
     ],
-    otherwise:
+    troubleshooting:
       'Route 53’s own API is in us-east-1: without an answer, try again. If the list is `[]`, no record set is left to move. If Route 53 refuses the change, make it in the console.',
     variables: {
       ZONE: traffic.hostedZoneId,

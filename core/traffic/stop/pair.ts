@@ -93,24 +93,27 @@ export function listPairProblems(traffic: StopTraffic, sets: readonly RecordSetS
   const [primary, secondary] = [findSet('PRIMARY'), findSet('SECONDARY')];
   const problems: RecordSetProblem[] = [];
   if (primary?.target !== normalizeHostName(traffic.home.target)) {
-    problems.push({ says: `PRIMARY does not lead to ${traffic.home.target}` });
+    problems.push({ description: `PRIMARY does not lead to ${traffic.home.target}` });
   }
   if (secondary?.target !== normalizeHostName(traffic.standby.target)) {
-    problems.push({ says: `SECONDARY does not lead to ${traffic.standby.target}`, stops: true });
+    problems.push({ description: `SECONDARY does not lead to ${traffic.standby.target}`, isBlocking: true });
   }
   const own = primary?.healthCheckId;
   if (traffic.homeCheckId === undefined && own !== traffic.healthCheckId) {
-    problems.push({ says: `PRIMARY does not use the health check ${traffic.healthCheckId}`, stops: true });
+    problems.push({ description: `PRIMARY does not use the health check ${traffic.healthCheckId}`, isBlocking: true });
   }
   // Which checks it calculates with, only Route 53's API tells (checks.ts).
   if (traffic.homeCheckId !== undefined && (own === undefined || own === traffic.homeCheckId)) {
-    problems.push({ says: `PRIMARY does not use a CALCULATED check that has ${traffic.healthCheckId}`, stops: true });
+    problems.push({
+      description: `PRIMARY does not use a CALCULATED check that has ${traffic.healthCheckId}`,
+      isBlocking: true,
+    });
   }
   if (secondary?.healthCheckId !== undefined) {
-    problems.push({ says: 'SECONDARY has a health check: Route 53 would answer PRIMARY when it fails' });
+    problems.push({ description: 'SECONDARY has a health check: Route 53 would answer PRIMARY when it fails' });
   }
   if ([primary, secondary].some((set) => set?.evaluatesHealth === true)) {
-    problems.push({ says: 'evaluate target health is on: it would fail over without a promote' });
+    problems.push({ description: 'evaluate target health is on: it would fail over without a promote' });
   }
   return problems;
 }

@@ -28,18 +28,18 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
     const fix = 'name your own check of home, or leave it out: this one watches the flag';
     return {
       resources: [
-        { thing: `flag ${flag.bucket}/${flag.key}`, path: ['flag', 'key'], value: flag.key },
-        { thing: `check ${healthCheckId}`, path: ['healthCheckId'], value: healthCheckId },
+        { label: `flag ${flag.bucket}/${flag.key}`, path: ['flag', 'key'], value: flag.key },
+        { label: `check ${healthCheckId}`, path: ['healthCheckId'], value: healthCheckId },
       ],
       accountResources: [{ path: ['flag', 'bucket'], value: flag.bucket }],
       contradictions: homeCheckId === healthCheckId ? [{ path: ['homeCheckId'], value: homeCheckId, fix }] : [],
       propagation_s: traffic.interval_s * traffic.threshold,
       canFailOverAlone: homeCheckId !== undefined,
       failback: { fields: { flag: 'lifted' }, notices: [UNPIN_NOTICE] },
-      leadsHome: null,
+      routesHome: null,
       reverse: () => swapSides(traffic),
       findFault: (sets) => findRecordSetBlocker(traffic, sets, listPairProblems),
-      listElsewhere: () => [],
+      listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };
   },

@@ -16,7 +16,7 @@ export function createStopRunbook(traffic: StopTraffic, app: ApplicationConfig, 
         : `aws s3api delete-object ${objectArguments}`,
       `aws route53 update-health-check --region us-east-1 --health-check-id ${shellQuote(healthCheckId)} ${isAway ? '--disabled' : '--no-disabled'} --inverted --query HealthCheck.Id`,
     ],
-    otherwise: 'Route 53’s own API is in us-east-1: try again until it answers.',
+    troubleshooting: 'Route 53’s own API is in us-east-1: try again until it answers.',
     variables: {
       FLAG_BUCKET: flag.bucket,
       FLAG_KEY: flag.key,

@@ -35,7 +35,7 @@ export function createEc2Client(
   const { group: AutoScalingGroupName, targetGroupArn } = service[side];
 
   const observe: ComputeClient['observe'] = async (scope) => {
-    const { told, untold } = createOptionalReader(scope);
+    const { told, unreadParts } = createOptionalReader(scope);
     const [answer, targets] = await Promise.all([
       autoScaling.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
       scope === 'left' || targetGroupArn === undefined
@@ -63,7 +63,7 @@ export function createEc2Client(
         countCapacityUnits(
           listHealthyIds(targets).map((id) => instances.find((instance) => instance.InstanceId === id)),
         ),
-      ...untold(),
+      ...unreadParts(),
     };
   };
 
@@ -95,13 +95,13 @@ export function createEc2Client(
     setBounds: async ({ min, max }) => {
       await autoScaling.send(new UpdateAutoScalingGroupCommand({ AutoScalingGroupName, MinSize: min, MaxSize: max }));
     },
-    schedules: async () => {
+    listSchedules: async () => {
       const answer = await autoScaling.send(new DescribeScheduledActionsCommand({ AutoScalingGroupName }));
       return (answer.ScheduledUpdateGroupActions ?? []).map((action) =>
         parseGroupScheduledAction(service.name, action),
       );
     },
-    activities: async (MaxRecords) => {
+    listActivities: async (MaxRecords) => {
       const answer = await autoScaling.send(new DescribeScalingActivitiesCommand({ AutoScalingGroupName, MaxRecords }));
       return answer.Activities ?? [];
     },

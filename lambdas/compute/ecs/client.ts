@@ -9,7 +9,7 @@ import { batchCalls } from '../../base/batch-calls.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
 import { type ComputeClient, createOptionalReader, observeServiceTargets } from '../client.ts';
-import { type EcsServiceRef, scalingClient } from './scaling.ts';
+import { createScalingClient, type EcsServiceRef } from './scaling.ts';
 
 export const getEcsClient = cachePerRegion(
   (region, clientOptions: ClientOptions) => new ECSClient(createClientConfig(region, clientOptions)),
@@ -25,18 +25,18 @@ export function createEcsClient(
   clientOptions: ClientOptions,
 ): ComputeClient {
   const ecs = getEcsClient(region, clientOptions);
-  const scaling = scalingClient(region, clientOptions);
+  const scaling = createScalingClient(region, clientOptions);
   const serviceRef = service[side];
   const describe = async (services: readonly string[]): Promise<readonly Service[]> =>
     (await ecs.send(new DescribeServicesCommand({ cluster: serviceRef.cluster, services: [...services] }))).services ??
     [];
 
   const observe: ComputeClient['observe'] = async (scope, previous) => {
-    const { told, untold } = createOptionalReader(scope);
+    const { told, unreadParts } = createOptionalReader(scope);
     const [services, target] = await Promise.all([
       describe([serviceRef.service]),
-      previous === undefined || previous.untold?.bounds !== undefined
-        ? told('bounds', scaling.target(serviceRef))
+      previous === undefined || previous.unreadParts?.bounds !== undefined
+        ? told('bounds', scaling.describeTarget(serviceRef))
         : undefined,
     ]);
     const ecsService = requireActiveService(services[0], serviceRef, region);
@@ -53,9 +53,9 @@ export function createEcsClient(
       running: ecsService.runningCount ?? 0,
       healthy: targets && countHealthy(targets),
     };
-    if (previous !== undefined && previous.untold?.bounds === undefined) {
-      const { untold: _, ...previousFields } = previous;
-      return { ...previousFields, ...counts, ...untold() };
+    if (previous !== undefined && previous.unreadParts?.bounds === undefined) {
+      const { unreadParts: _, ...previousFields } = previous;
+      return { ...previousFields, ...counts, ...unreadParts() };
     }
     return {
       name: service.name,
@@ -65,7 +65,7 @@ export function createEcsClient(
       ...counts,
       ...(ecsService.schedulingStrategy === 'DAEMON' ? { isDaemon: true } : {}),
       ...(target === undefined ? {} : { suspended: listSuspendedFlags(target.SuspendedState) }),
-      ...untold(),
+      ...unreadParts(),
     };
   };
 
@@ -115,9 +115,9 @@ export function createEcsClient(
     },
     set,
     setBounds: (bounds) => scaling.setBounds(serviceRef, bounds),
-    schedules: async () =>
-      (await scaling.schedules(serviceRef)).map((action) => parseEcsScheduledAction(service.name, action)),
-    activities: (max) => scaling.activities(serviceRef, max),
+    listSchedules: async () =>
+      (await scaling.listSchedules(serviceRef)).map((action) => parseEcsScheduledAction(service.name, action)),
+    listActivities: (max) => scaling.listActivities(serviceRef, max),
   };
 }
 

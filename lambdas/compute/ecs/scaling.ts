@@ -22,22 +22,22 @@ export interface EcsServiceRef {
 /** The scaling of ECS services in one region. ECS alone starts and stops tasks, so no call waits long for it. */
 export interface ScalingClient {
   /** Returns undefined if the service has no scaling target. */
-  target(serviceRef: EcsServiceRef): Promise<ScalableTarget | undefined>;
+  describeTarget(serviceRef: EcsServiceRef): Promise<ScalableTarget | undefined>;
   /** Does nothing where the capacity names no bounds. */
   setBounds(serviceRef: EcsServiceRef, capacity: Omit<Capacity, 'desired'>): Promise<void>;
-  schedules(serviceRef: EcsServiceRef): Promise<readonly ScheduledAction[]>;
+  listSchedules(serviceRef: EcsServiceRef): Promise<readonly ScheduledAction[]>;
   /** Newest first. */
-  activities(serviceRef: EcsServiceRef, maxResults: number): Promise<readonly ScalingActivity[]>;
+  listActivities(serviceRef: EcsServiceRef, maxResults: number): Promise<readonly ScalingActivity[]>;
 }
 
 const getScalingClient = cachePerRegion(
   (region, clientOptions: ClientOptions) => new ApplicationAutoScalingClient(createClientConfig(region, clientOptions)),
 );
 
-export function scalingClient(region: string, clientOptions: ClientOptions): ScalingClient {
+export function createScalingClient(region: string, clientOptions: ClientOptions): ScalingClient {
   const scaling = getScalingClient(region, withShortTimeout(clientOptions));
   return {
-    target: async (serviceRef) => {
+    describeTarget: async (serviceRef) => {
       const { ResourceId, ...dimension } = toScalableDimension(serviceRef);
       const answer = await scaling.send(
         new DescribeScalableTargetsCommand({ ...dimension, ResourceIds: [ResourceId] }),
@@ -55,9 +55,9 @@ export function scalingClient(region: string, clientOptions: ClientOptions): Sca
         }),
       );
     },
-    schedules: async (serviceRef) =>
+    listSchedules: async (serviceRef) =>
       (await scaling.send(new DescribeScheduledActionsCommand(toScalableDimension(serviceRef)))).ScheduledActions ?? [],
-    activities: async (serviceRef, MaxResults) =>
+    listActivities: async (serviceRef, MaxResults) =>
       (await scaling.send(new DescribeScalingActivitiesCommand({ ...toScalableDimension(serviceRef), MaxResults })))
         .ScalingActivities ?? [],
   };

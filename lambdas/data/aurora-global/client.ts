@@ -2,21 +2,25 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { isSameResource } from '../../../core/base/resources.ts';
 import { formatDuration } from '../../../core/base/units.ts';
 import type { Aurora } from '../../../core/data/aurora-global/config.ts';
-import type { Regions } from '../../../core/data/database-rules.ts';
+import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { findWriterRegion, getMovement, isInstanceServing } from '../../../core/data/database-state.ts';
 import type { SeriesSelector } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
-import type { Batches, DatabaseClient } from '../database-client.ts';
-import { databaseClient, observeDatabase } from './database.ts';
+import type { DatabaseBatches, DatabaseClient } from '../database-client.ts';
+import { createRegionClient, observeDatabase } from './database.ts';
 import { getFleetReader } from './fleet.ts';
 
-export function createAuroraClient(database: Aurora, { home, standby }: Regions, batches?: Batches): DatabaseClient {
+export function createAuroraClient(
+  database: Aurora,
+  { home, standby }: AppRegions,
+  batches?: DatabaseBatches,
+): DatabaseClient {
   const { globalCluster } = database;
   const getReader = (region: string, clientOptions: ClientOptions) =>
-    batches === undefined ? databaseClient(region, clientOptions) : getFleetReader(region, clientOptions, batches);
+    batches === undefined ? createRegionClient(region, clientOptions) : getFleetReader(region, clientOptions, batches);
   const observeMembers = (region: string, clientOptions: ClientOptions) =>
-    getReader(region, clientOptions).globalCluster(globalCluster);
+    getReader(region, clientOptions).readGlobalCluster(globalCluster);
   return {
     observe: (clientOptions, { now_ms, lagWithin_ms, home: homeOptions } = {}) =>
       observeDatabase(
@@ -27,15 +31,15 @@ export function createAuroraClient(database: Aurora, { home, standby }: Regions,
         lagWithin_ms,
       ),
     pollMove: async (clientOptions, responseCache) => {
-      const client = databaseClient(standby, clientOptions, responseCache);
-      const membership = await tryCall(client.globalCluster(globalCluster));
+      const client = createRegionClient(standby, clientOptions, responseCache);
+      const membership = await tryCall(client.readGlobalCluster(globalCluster));
       if (!membership.ok) return unknown(membership.failure.text);
       const observation = membership.value && { globalCluster, ...membership.value, ...NOT_OBSERVED };
       // While the writer moves, the other calls have no news. So Muster makes one call a second instead of three.
       if (observation && getMovement(observation) !== 'settled' && findWriterRegion(observation, standby) !== standby)
         return known(observation);
       return observeDatabase(
-        { ...client, globalCluster: async () => membership.value },
+        { ...client, readGlobalCluster: async () => membership.value },
         undefined,
         database,
         undefined,
@@ -43,8 +47,8 @@ export function createAuroraClient(database: Aurora, { home, standby }: Regions,
     },
     observeMembers,
     observePart: ({ region, name }, clientOptions) => getReader(region, clientOptions).cluster(name),
-    observeLag: (clientOptions, now_ms) => getReader(standby, clientOptions).lag(database.standby, now_ms),
-    promote: (plan, clientOptions) => databaseClient(plan.callRegion, clientOptions).promote(plan),
+    observeLag: (clientOptions, now_ms) => getReader(standby, clientOptions).readLag(database.standby, now_ms),
+    promote: (plan, clientOptions) => createRegionClient(plan.callRegion, clientOptions).promote(plan),
     readBack: ({ resource, region }, clientOptions) =>
       isSameResource(resource, { kind: 'global-cluster', name: globalCluster })
         ? observeMembers(region, clientOptions).then((global) => ({
@@ -89,12 +93,12 @@ function describeLagMetric(
   };
   const fix = `check the instances of ${standby}, and the load of the writer`;
   return {
-    series: [selector, { ...selector, others: ['SourceRegion'] }],
+    series: [selector, { ...selector, otherDimensions: ['SourceRegion'] }],
     evaluate: async (lagSeries, clientOptions) => {
       const [newest, previous] = lagSeries.flat(2).toSorted((a, b) => a.age_s - b.age_s);
       if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) {
         // A standby that is headless on purpose may have no metric. Its membership still shows whether it follows.
-        const cluster = addInstance && (await tryCall(databaseClient(region, clientOptions).cluster(standby)));
+        const cluster = addInstance && (await tryCall(createRegionClient(region, clientOptions).cluster(standby)));
         if (cluster !== undefined && !(cluster.ok && cluster.value.instances.some(isInstanceServing))) return undefined;
         return {
           says: `Aurora has measured no replication for ${newest ? formatDuration(newest.age_s) : '30 min'}`,

@@ -29,9 +29,9 @@ import type { CallCache } from '../database-client.ts';
 /** Aurora Global Database, seen and changed through one region's endpoint. */
 export interface RegionClient {
   /** Returns undefined if there is none by that name. */
-  globalCluster(id: string): Promise<Membership | undefined>;
+  readGlobalCluster(id: string): Promise<Membership | undefined>;
   cluster(id: string): Promise<ClusterObserved>;
-  lag(clusterId: string, now_ms: number): Promise<Observed<LagPoint>>;
+  readLag(clusterId: string, now_ms: number): Promise<Observed<LagPoint>>;
   promote(move: DatabasePlan): Promise<void>;
 }
 
@@ -39,11 +39,15 @@ export type RegionReader = Omit<RegionClient, 'promote'>;
 
 const NO_CACHE: CallCache = { call: (_, call) => call() };
 
-export function databaseClient(region: string, clientOptions: ClientOptions, responseCache = NO_CACHE): RegionClient {
+export function createRegionClient(
+  region: string,
+  clientOptions: ClientOptions,
+  responseCache = NO_CACHE,
+): RegionClient {
   const rds = getRdsClient(region, clientOptions);
   const metrics = getMetricsClient(region, clientOptions);
   return {
-    globalCluster: async (id) => {
+    readGlobalCluster: async (id) => {
       const command = new DescribeGlobalClustersCommand({ GlobalClusterIdentifier: id });
       const answer = await responseCache.call(`global cluster ${id}`, () =>
         ignoreNotFound('GlobalCluster', rds.send(command)),
@@ -51,7 +55,7 @@ export function databaseClient(region: string, clientOptions: ClientOptions, res
       return answer?.GlobalClusters?.map(toGlobalObservation)[0];
     },
     cluster: async (id) => toClusterObservation(region, id, ...(await describeCluster(rds, id, responseCache))),
-    lag: async (clusterId, now_ms) =>
+    readLag: async (clusterId, now_ms) =>
       (await readLags(metrics, [clusterId], now_ms))[0] ?? unknown('CloudWatch said nothing'),
     promote: (plan) => promoteCluster(rds, plan),
   };
@@ -198,23 +202,27 @@ const LAG_TIMEOUT_MS = 1_500;
  */
 export async function observeDatabase(
   standby: RegionReader,
-  home: Pick<RegionClient, 'cluster' | 'lag'> | undefined,
+  home: Pick<RegionClient, 'cluster' | 'readLag'> | undefined,
   names: { readonly globalCluster: string; readonly home: string; readonly standby: string },
   now_ms: number | undefined,
   lagWithin_ms = LAG_TIMEOUT_MS,
 ): Promise<Observed<DatabaseObserved>> {
-  const globalResult = tryCall(standby.globalCluster(names.globalCluster));
+  const globalResult = tryCall(standby.readGlobalCluster(names.globalCluster));
   const readHomeLag = async (): Promise<Observed<LagPoint> | undefined> => {
     const result = await globalResult;
     const writer = result.ok ? result.value?.members.find(({ isWriter }) => isWriter) : undefined;
     if (home === undefined || now_ms === undefined || !writer?.clusterArn.endsWith(`:${names.standby}`))
       return undefined;
-    return toLag(await tryCall(home.lag(names.home, now_ms)));
+    return toLag(await tryCall(home.readLag(names.home, now_ms)));
   };
   const [global, cluster, lag, homeCluster, homeLag] = await Promise.all([
     globalResult,
     tryCall(standby.cluster(names.standby)),
-    tryCallWithin(lagWithin_ms, 'CloudWatch', now_ms === undefined ? NOT_OBSERVED : standby.lag(names.standby, now_ms)),
+    tryCallWithin(
+      lagWithin_ms,
+      'CloudWatch',
+      now_ms === undefined ? NOT_OBSERVED : standby.readLag(names.standby, now_ms),
+    ),
     home === undefined ? undefined : tryCall(home.cluster(names.home)),
     readHomeLag(),
   ]);

@@ -7,7 +7,7 @@ import { getMetricsClient } from '../../aws/metric-data.ts';
 import { getRdsClient } from '../../aws/rds.ts';
 import { batchCalls } from '../../base/batch-calls.ts';
 import type { ClientOptions } from '../../base/clients.ts';
-import type { Batches } from '../database-client.ts';
+import type { DatabaseBatches } from '../database-client.ts';
 import {
   MAX_LAGS_PER_CALL,
   type RegionReader,
@@ -21,7 +21,7 @@ import {
 const MAX_CLUSTERS_PER_CALL = 100;
 
 /** Returns the reader that all applications of an account share in this region. It reads lists. */
-export function getFleetReader(region: string, clientOptions: ClientOptions, batches: Batches): RegionReader {
+export function getFleetReader(region: string, clientOptions: ClientOptions, batches: DatabaseBatches): RegionReader {
   const key = `aurora-global ${region} ${clientOptions.account?.id ?? 'own'} ${clientOptions.timeout_ms}`;
   if (!batches.has(key)) batches.set(key, createBatchedDatabaseClient(region, clientOptions));
   return batches.get(key) as RegionReader;
@@ -64,8 +64,8 @@ function createBatchedDatabaseClient(region: string, clientOptions: ClientOption
     ),
   );
   return {
-    globalCluster: async (id) => (await loadGlobal(id)).seen,
+    readGlobalCluster: async (id) => (await loadGlobal(id)).seen,
     cluster,
-    lag: (id, now_ms) => lag({ id, now_ms }),
+    readLag: (id, now_ms) => lag({ id, now_ms }),
   };
 }

@@ -14,7 +14,7 @@ import {
 import type { Act } from '../../../core/aws/acts.ts';
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../../core/aws/aurora-instances.ts';
 import type { Aurora } from '../../../core/data/aurora-global/config.ts';
-import type { Regions } from '../../../core/data/database-rules.ts';
+import type { AppRegions } from '../../../core/data/database-rules.ts';
 import {
   findMember,
   formatInstances,
@@ -35,17 +35,17 @@ import type {
   RebuildProgress,
 } from '../database-client.ts';
 import { readSnapshotKeyState } from '../snapshots.ts';
-import { databaseClient } from './database.ts';
+import { createRegionClient } from './database.ts';
 import { describeClusterDetails, readConnectionCounts } from './home-database.ts';
-import { snapshotClient } from './snapshots.ts';
+import { createSnapshotClient } from './snapshots.ts';
 
-export function createAuroraRebuild(database: Aurora, app: Regions, clientOptions: ClientOptions): RebuildClient {
+export function createAuroraRebuild(database: Aurora, app: AppRegions, clientOptions: ClientOptions): RebuildClient {
   const { home: name } = database;
-  const [homeRds, snapshots] = [getRdsClient(app.home, clientOptions), snapshotClient(app.home, clientOptions)];
+  const [homeRds, snapshots] = [getRdsClient(app.home, clientOptions), createSnapshotClient(app.home, clientOptions)];
   return {
     name,
     observeHome: () => describeClusterDetails(app.home, clientOptions, name),
-    observeWriter: () => databaseClient(app.standby, clientOptions).cluster(database.standby),
+    observeWriter: () => createRegionClient(app.standby, clientOptions).cluster(database.standby),
     observeClients: (now_ms) => readConnectionCounts(app.home, clientOptions, name, now_ms),
     observeSnapshot: snapshots.find,
     observeKey: (snapshot) => readSnapshotKeyState(app.home, clientOptions, snapshot),
@@ -80,8 +80,13 @@ export function createAuroraRebuild(database: Aurora, app: Regions, clientOption
       return { do: 'pause', why };
     },
     rescue: (side) => {
-      const { of, copy: keep } = snapshotClient(app[side], clientOptions);
-      return { cluster: database[side], within_days: database.rescueWithin_days, list: () => of(database[side]), keep };
+      const { list, copy: keep } = createSnapshotClient(app[side], clientOptions);
+      return {
+        cluster: database[side],
+        within_days: database.rescueWithin_days,
+        list: () => list(database[side]),
+        keep,
+      };
     },
   };
 }

@@ -19,7 +19,7 @@ import { readAllPages } from './database.ts';
 /** The cluster snapshots of one region, as far as Muster has to do with them. */
 export interface SnapshotClient {
   /** Returns the snapshots of a cluster: rescue snapshots, and those that Muster made. */
-  of(cluster: string): Promise<readonly SnapshotObserved[]>;
+  list(cluster: string): Promise<readonly SnapshotObserved[]>;
   /** Returns the snapshot with this name, of any cluster. Undefined if there is none. */
   find(id: string): Promise<SnapshotObserved | undefined>;
   /** Starts a manual snapshot, tagged with the operation. */
@@ -30,10 +30,10 @@ export interface SnapshotClient {
 
 const SNAPSHOT_PREFIXES = [RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX, STALE_SNAPSHOT_PREFIX];
 
-export function snapshotClient(region: string, clientOptions: ClientOptions): SnapshotClient {
+export function createSnapshotClient(region: string, clientOptions: ClientOptions): SnapshotClient {
   const rds = getRdsClient(region, clientOptions);
   return {
-    of: async (cluster) => {
+    list: async (cluster) => {
       const pages = await readAllPages(
         (cursor) => rds.send(new DescribeDBClusterSnapshotsCommand({ DBClusterIdentifier: cluster, ...cursor })),
         Number.POSITIVE_INFINITY,

@@ -1,7 +1,7 @@
 import { DescribeTableCommand, DynamoDBClient } from '@aws-sdk/client-dynamodb';
 import type { TableDescription, TableObserved } from '../../../core/aws/stores.ts';
 import type { Observed } from '../../../core/base/observed.ts';
-import type { Direction } from '../../../core/data/store.ts';
+import type { ReplicationDirection } from '../../../core/data/store.ts';
 import type { Series, SeriesSelector } from '../../aws/series.ts';
 import { type ClientOptions, createClientConfig } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
@@ -25,7 +25,7 @@ export async function describeTable(
 }
 
 /** The region that writes publishes both, and only while something is written (Developer Guide, "Monitoring global tables"). */
-export const tableSeries = (name: string, { to }: Pick<Direction, 'to'>): readonly SeriesSelector[] => [
+export const tableSeries = (name: string, { to }: Pick<ReplicationDirection, 'to'>): readonly SeriesSelector[] => [
   {
     namespace: 'AWS/DynamoDB',
     name: 'ReplicationLatency',
@@ -38,7 +38,7 @@ export const tableSeries = (name: string, { to }: Pick<Direction, 'to'>): readon
 /** Observes one table. `series` are the answers to `tableSeries`. */
 export async function observeTable(
   name: string,
-  { to }: Direction,
+  { to }: ReplicationDirection,
   clientOptions: ClientOptions,
   series: Promise<Observed<readonly Series[]>>,
 ): Promise<TableObserved> {
@@ -46,7 +46,7 @@ export async function observeTable(
   return {
     kind: 'dynamodb-table',
     name,
-    seen: toObserved(table),
+    description: toObserved(table),
     metrics: metrics.known
       ? { known: true, value: { latency: metrics.value[0]?.[0] ?? [], writes: metrics.value[1]?.[0] ?? [] } }
       : metrics,

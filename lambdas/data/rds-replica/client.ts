@@ -1,15 +1,15 @@
 import type { MetricPoint } from '../../../core/aws/stores.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
-import type { Regions } from '../../../core/data/database-rules.ts';
+import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { NO_GLOBAL_CLUSTER } from '../../../core/data/database-state.ts';
 import { type Replica, type ReplicaApp, reverse } from '../../../core/data/rds-replica/config.ts';
 import {
   findSourceArn,
   PROMOTION_STATUSES,
+  toClusterObserved,
   toFollower,
   toMembership,
-  toPart,
 } from '../../../core/data/rds-replica/instance.ts';
 import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
@@ -92,12 +92,12 @@ async function observeReplica(
       !member.isWriter && member.region === app.home && homeInstance ? toFollower(homeInstance) : member,
     ),
     failover: mayBePromoting ? { status } : undefined,
-    standbyCluster: known(toPart(app, instance)),
+    standbyCluster: known(toClusterObserved(app, instance)),
     replica: { instance, homeInstance, lagPoints, completeAt_ms },
   });
 }
 
-export function createReplicaClient(database: Replica, { home, standby }: Regions): DatabaseClient {
+export function createReplicaClient(database: Replica, { home, standby }: AppRegions): DatabaseClient {
   const app = { database, home, standby };
   const seenFrom = (region: string): ReplicaApp => (region === standby ? app : reverse(app));
   const observeMembers: DatabaseClient['observeMembers'] = async (region, options) => {
@@ -125,7 +125,7 @@ export function createReplicaClient(database: Replica, { home, standby }: Region
     },
     observeMembers,
     observePart: async ({ region }, options) =>
-      toPart(seenFrom(region), await describeInstance(seenFrom(region), options)),
+      toClusterObserved(seenFrom(region), await describeInstance(seenFrom(region), options)),
     observeLag: async (options, now_ms) => toLossLag(await readLags(app, options, now_ms)),
     promote: (plan, options, readShape) => promoteReplica(seenFrom(plan.callRegion), plan, options, readShape),
     readBack: ({ resource, region }, options) =>

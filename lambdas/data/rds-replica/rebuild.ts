@@ -6,9 +6,9 @@ import {
   ModifyDBInstanceCommand,
 } from '@aws-sdk/client-rds';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
-import type { Regions } from '../../../core/data/database-rules.ts';
+import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { isInstanceOf, type Replica, reverse } from '../../../core/data/rds-replica/config.ts';
-import { findSourceArn, toPart } from '../../../core/data/rds-replica/instance.ts';
+import { findSourceArn, toClusterObserved } from '../../../core/data/rds-replica/instance.ts';
 import { isFailedStatus } from '../../../core/data/rebuild.ts';
 import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
 import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
@@ -20,7 +20,7 @@ import { readMetric } from './client.ts';
 import { describeInstance } from './instance.ts';
 import { toInstanceShape, toReplicaInput } from './shape.ts';
 
-export function createReplicaRebuild(database: Replica, regions: Regions, options: ClientOptions): RebuildClient {
+export function createReplicaRebuild(database: Replica, regions: AppRegions, options: ClientOptions): RebuildClient {
   const app = { database, home: regions.home, standby: regions.standby };
   const [name, atHome] = [database.home, reverse(app)];
   const rds = getRdsClient(app.home, options);
@@ -30,7 +30,7 @@ export function createReplicaRebuild(database: Replica, regions: Regions, option
     observeHome: async () => {
       const instance = await ignoreNotFound('DBInstance', describeInstance(atHome, options));
       if (instance === undefined) return undefined;
-      const { arn, id = '', status, instances } = toPart(atHome, instance);
+      const { arn, id = '', status, instances } = toClusterObserved(atHome, instance);
       const [isProtected, encrypted] = [instance.DeletionProtection === true, instance.StorageEncrypted === true];
       const followers = instance.ReadReplicaDBInstanceIdentifiers?.filter(
         (other) => !isInstanceOf(app, 'standby', other),
@@ -48,7 +48,7 @@ export function createReplicaRebuild(database: Replica, regions: Regions, option
         shape: toInstanceShape(instance),
       };
     },
-    observeWriter: async () => toPart(app, await describeInstance(app, options)),
+    observeWriter: async () => toClusterObserved(app, await describeInstance(app, options)),
     observeClients: async (now_ms) =>
       (await readMetric(atHome, options, 'DatabaseConnections', 20, now_ms)).map(({ value, age_s }) => ({
         count: value,

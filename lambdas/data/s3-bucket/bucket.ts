@@ -61,7 +61,7 @@ export const ruleSeries = (
   namespace: 'AWS/S3',
   name,
   dimensions: { SourceBucket: source, DestinationBucket: destination },
-  others: ['RuleId'],
+  otherDimensions: ['RuleId'],
   statistic,
 });
 
@@ -85,7 +85,7 @@ export async function observeSourceBucket(
   clientOptions: ClientOptions,
   failures: Promise<Observed<FailedCopies>>,
 ): Promise<SourceObserved> {
-  const [replication, encryption, failed] = await Promise.all([
+  const [replication, encryption, failedCopies] = await Promise.all([
     tryCall(readReplication(copy.source, region, clientOptions)),
     tryCall(readEncryption(copy.source, region, clientOptions)),
     failures,
@@ -95,6 +95,6 @@ export async function observeSourceBucket(
     rules: replication.ok ? known(replication.value?.Rules ?? []) : toObserved(replication),
     role: replication.ok ? replication.value?.Role : undefined,
     usesKms: encryption.ok ? known(isKmsAlgorithm(encryption.value?.SSEAlgorithm)) : toObserved(encryption),
-    failed,
+    failedCopies,
   };
 }

@@ -26,7 +26,7 @@ export const failureSeries = (copy: BucketCopy, now_ms: number, since_ms = now_m
 interface SourceContext {
   readonly app: Pick<ApplicationConfig, 'account'>;
   readonly region: string;
-  readonly reach: ClientOptions;
+  readonly clientOptions: ClientOptions;
   readonly now_ms: number;
   /** Copies failed earlier, perhaps before the window. */
   readonly hadFailed?: boolean;
@@ -39,19 +39,19 @@ export async function countFailedCopies(
   source: string,
   selector: SeriesSelector,
   failures: Observed<readonly Series[]>,
-  { app, region, reach, now_ms, hadFailed = false }: SourceContext,
+  { app, region, clientOptions, now_ms, hadFailed = false }: SourceContext,
 ): Promise<Observed<FailedCopies>> {
   if (!failures.known) return failures;
   const allFailures = known({ count: sum(failures.value[0]), hasJob: false });
   if (sum(failures.value[0]) === 0 && !hadFailed) return allFailures;
-  const jobs = await tryCall(listBatchJobs(region, getAccountId(app, readEnvironment()), reach));
+  const jobs = await tryCall(listBatchJobs(region, getAccountId(app, readEnvironment()), clientOptions));
   const job = jobs.ok ? findCompleteJob(jobs.value, source) : undefined;
   if (job === undefined || job.created_ms < (selector.since_ms ?? 0)) return allFailures;
   // The job had no failure, so the cause was gone in its first minute.
   const since_ms = Math.ceil(job.created_ms / MINUTE_MS) * MINUTE_MS;
   if (since_ms >= now_ms) return known({ count: 0, hasJob: true });
   const failuresSinceJob = await tryCall(
-    readSeries(getMetricsClient(region, reach), [{ ...selector, since_ms }], now_ms),
+    readSeries(getMetricsClient(region, clientOptions), [{ ...selector, since_ms }], now_ms),
   );
   return failuresSinceJob.ok
     ? known({ count: sum(failuresSinceJob.value[0]), hasJob: true })

@@ -38,9 +38,9 @@ export function findNewestCopyJob(
     .toSorted((a, b) => (b.CreationTime?.getTime() ?? 0) - (a.CreationTime?.getTime() ?? 0));
   if (newest === undefined) return undefined;
   const { JobId = '', Status = 'New', CreationTime, ProgressSummary } = newest;
-  const failed = ProgressSummary?.NumberOfTasksFailed ?? 0;
-  const tried = (ProgressSummary?.NumberOfTasksSucceeded ?? 0) + failed;
-  return { id: JobId, status: Status, created_ms: CreationTime?.getTime() ?? 0, tried, failed };
+  const failedCount = ProgressSummary?.NumberOfTasksFailed ?? 0;
+  const attemptedCount = (ProgressSummary?.NumberOfTasksSucceeded ?? 0) + failedCount;
+  return { id: JobId, status: Status, created_ms: CreationTime?.getTime() ?? 0, attemptedCount, failedCount };
 }
 
 /** Returns the newest job of a bucket that found objects and copied all of them, of any operation or none. */

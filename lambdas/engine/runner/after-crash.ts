@@ -43,7 +43,7 @@ async function decideAfterCrash(
   now_ms: number,
 ): Promise<StepResult> {
   const verdict = evaluateGate(deps.config, operation, input.step, toIsoTime(now_ms));
-  switch (verdict.go) {
+  switch (verdict.do) {
     case 'stop':
       return { status: 'stop', wait_s: 1 };
     case 'ask':

@@ -17,7 +17,7 @@ export interface Attempt<Observation, Action, Data> {
   /** When it began, Unix milliseconds. */
   readonly now_ms: number;
   /** What an earlier check of this call saw. */
-  readonly last?: PreviousObservation<Observation> | undefined;
+  readonly previous?: PreviousObservation<Observation> | undefined;
 }
 
 /** `configured` is the application as the operation's terms have it. */

@@ -4,9 +4,9 @@ import type { ResponseCache } from './response-cache.ts';
 export interface StepDependencies extends Dependencies {
   readonly now_ms: () => number;
   /** Returns a UUID that is impossible to guess. */
-  readonly nonce: () => string;
-  /** Left out: every look asks everything again. */
-  readonly answers?: ResponseCache;
+  readonly createNonce: () => string;
+  /** Left out: every poll asks everything again. */
+  readonly responseCache?: ResponseCache;
 }
 
 /** For functions that check more than once. */

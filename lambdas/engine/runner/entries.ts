@@ -77,7 +77,7 @@ export async function pauseStep(
 ): Promise<StepResult> {
   const { pauseTimeout_minutes } = getStepRules(step);
   const pause_s = pauseTimeout_minutes === undefined ? PAUSE_TIMEOUT_S : pauseTimeout_minutes * 60;
-  const expiry = { deadline: toIsoTime(now_ms + pause_s * 1000), nonce: deps.nonce() };
+  const expiry = { deadline: toIsoTime(now_ms + pause_s * 1000), nonce: deps.createNonce() };
   const data = { step, why, ...expiry, ...options };
   // If the step runs twice at the same time, the other run may have ended it.
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>

@@ -28,7 +28,7 @@ export type AttemptResult<Observation> = StepResult & {
   /** The step is paused, and a decision by people takes minutes. */
   readonly isPaused?: true;
   /** The least time from the beginning of this call to the next, in seconds. Only with `again`. */
-  readonly least_s?: number;
+  readonly minInterval_s?: number;
 };
 
 /** Observes, and carries out what the step decides. */
@@ -84,7 +84,7 @@ async function applyDecision<Observation, Action, Data>(
       return applyWait(attempt, context, evaluation, decision);
     case 'pause':
       await recordCancellation(attempt, decision);
-      return giveUp(attempt, decision.why, decision.more);
+      return giveUp(attempt, decision.why, decision.options);
     case 'cancelled':
       await recordCancellation(attempt, decision);
       return repeatIn(1);
@@ -113,18 +113,18 @@ async function applyWait<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
   context: StepContext,
   { wroteEvents, observation }: StepEvaluation<Observation, Action, Data>,
-  { why: waitsFor, every_s, blind, forStep, isEndless }: Extract<Decision<Action, Data>, { do: 'wait' }>,
+  { why: waitsFor, every_s, isUnobserved, waitsForStep, isEndless }: Extract<Decision<Action, Data>, { do: 'wait' }>,
 ): Promise<AttemptResult<Observation>> {
   const why =
-    isEndless === true || (forStep === true && !isPastLimit(attempt, context))
+    isEndless === true || (waitsForStep === true && !isPastLimit(attempt, context))
       ? findAccessBlocker(attempt, context.app)
       : findReasonToGiveUp(attempt, context, () => `not finished after ${formatElapsed(context)}: ${waitsFor}`);
   if (why !== undefined) return giveUp(attempt, why);
   const wroteProgress = await recordProgress(attempt, context, waitsFor);
-  const next = repeatIn(every_s ?? (blind === true ? RETRY_OBSERVATION_S : nextPoll_s(context)));
+  const next = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : nextPoll_s(context)));
   // The first attempt has written the start of the step, too.
-  const mustReload = wroteEvents || wroteProgress || context.state === undefined || forStep === true;
-  const withMinimumInterval = every_s === undefined ? next : { ...next, least_s: every_s };
+  const mustReload = wroteEvents || wroteProgress || context.state === undefined || waitsForStep === true;
+  const withMinimumInterval = every_s === undefined ? next : { ...next, minInterval_s: every_s };
   return mustReload ? withMinimumInterval : { ...withMinimumInterval, reusable: { observation } };
 }
 
@@ -173,7 +173,7 @@ async function recordProgress<Observation, Action, Data>(
   if (state === undefined) return false;
   const { id } = step.definition;
   const now_ms = deps.now_ms();
-  const since = [state.startedAt, state.resumedAt, state.looked?.at]
+  const since = [state.startedAt, state.resumedAt, state.progress?.at]
     .flatMap((at) => at ?? [])
     .sort()
     .at(-1);

@@ -54,7 +54,7 @@ export async function withdrawNoReturn(
 ): Promise<void> {
   const { ledger } = deps;
   await ledger.append(ledger.abort(operation.id), (existing) =>
-    foldAbort(toEvents(existing)).open.some((entry) => isSameAct(entry.act, act))
+    foldAbort(toEvents(existing)).openNoReturns.some((entry) => isSameAct(entry.act, act))
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }
       : undefined,
   );
@@ -97,7 +97,7 @@ export async function withdrawRefusedCall(
   await ledger.append(ledger.abort(operation.id), async (existing) => {
     const reloaded = await requireOperation(deps, operation.id);
     const noReturnCount = countNoReturnEntries(toEvents(existing), act);
-    const attemptCount = (reloaded.steps.get(step)?.acted ?? []).filter((entry) => isSameAct(entry.act, act)).length;
+    const attemptCount = (reloaded.steps.get(step)?.acts ?? []).filter((entry) => isSameAct(entry.act, act)).length;
     isSoleAttempt = attemptCount <= 1 && (!isFirstTry || noReturnCount <= 1);
     return isSoleAttempt && noReturnCount > 0
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }
@@ -117,8 +117,8 @@ export async function recordExternalPromotion(
 ): Promise<boolean> {
   if (operation.abort !== undefined) return false;
   const promotion = findObservedNoReturn(operation);
-  const observedEntry = operation.closedBy.find(({ how }) => how === 'seen');
-  if (promotion !== undefined && operation.closedBy.length === 0) {
+  const observedEntry = operation.openNoReturns.find(({ how }) => how === 'seen');
+  if (promotion !== undefined && operation.openNoReturns.length === 0) {
     return passNoReturn(deps, operation, step, promotion.act, 'seen');
   }
   if (promotion === undefined && observedEntry !== undefined) {
@@ -137,6 +137,6 @@ export async function wasAccepted(
   step: StepId,
   calls: readonly Act[],
 ): Promise<boolean> {
-  const acted = (await requireOperation(deps, id)).steps.get(step)?.acted ?? [];
+  const acted = (await requireOperation(deps, id)).steps.get(step)?.acts ?? [];
   return acted.some(({ act, acceptedAt }) => acceptedAt !== undefined && calls.some((call) => isSameAct(call, act)));
 }

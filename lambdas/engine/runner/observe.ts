@@ -15,11 +15,11 @@ export interface StepEvaluation<Observation, Action, Data> {
  * `begun` settles when the start of the step is in the ledger.
  */
 export async function observeAndDecide<Observation, Action, Data>(
-  { step, deps, operation, last }: Attempt<Observation, Action, Data>,
+  { step, deps, operation, previous }: Attempt<Observation, Action, Data>,
   context: StepContext,
   startRecorded?: Promise<void>,
 ): Promise<StepEvaluation<Observation, Action, Data>> {
-  const [observation] = await Promise.all([step.observe(context, last), startRecorded]);
+  const [observation] = await Promise.all([step.observe(context, previous), startRecorded]);
   const events = step.eventsToRecord?.(observation, context) ?? [];
   for (const event of events) await appendUnlessEnded(deps, operation, event);
   if (events.length > 0) {

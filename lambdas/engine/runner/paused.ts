@@ -10,12 +10,12 @@ import { DONE, finishStep, repeatIn } from './entries.ts';
 
 /** Records people's decision on a paused step, or that the time for a decision is over. */
 export async function applyPauseVerdict(
-  verdict: Extract<GateDecision, { go: 'resume' | 'give-up' }>,
+  verdict: Extract<GateDecision, { do: 'resume' | 'give-up' }>,
   deps: StepDependencies,
   operation: Operation,
   step: StepId,
 ): Promise<StepResult> {
-  if (verdict.go === 'give-up') {
+  if (verdict.do === 'give-up') {
     const { pauseTimeout_minutes } = getStepRules(step);
     return pauseTimeout_minutes === undefined
       ? finishStep(deps, operation, step, 'failed', 'no one decided in time how to continue')

@@ -16,11 +16,10 @@ import { renewStaleApproval, requestNewApproval } from './round.ts';
 import { isOrderedWithAbort, type PauseOptions, type Step, type StepChange, type StepContext } from './step.ts';
 import { verifyApprovals } from './verify-votes.ts';
 
-/** Every change of this attempt was accepted. */
-export const CHANGED: StepResult = { status: 'again', wait_s: 1 };
+export const CHANGES_ACCEPTED: StepResult = { status: 'again', wait_s: 1 };
 
 export const wasTried = <Action>(stepChange: StepChange<Action>, state: StepState | undefined, since = ''): boolean =>
-  state?.acted.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= since) === true;
+  state?.acts.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= since) === true;
 
 /** Records the changes of one attempt, makes them in parallel, and records AWS's answers. */
 export async function performChanges<Observation, Action, Data>(
@@ -60,7 +59,7 @@ export async function performChanges<Observation, Action, Data>(
     const next = await handleFailedChange(step, deps, context, stepChange, result.reason, giveUp);
     if (next !== undefined) return next;
   }
-  if (results.every((result) => result.status === 'fulfilled')) return CHANGED;
+  if (results.every((result) => result.status === 'fulfilled')) return CHANGES_ACCEPTED;
   // AWS throttled the call, failed or did not answer. The next attempt checks again, and repeats the change if it is
   // still needed.
   return repeatIn(context.elapsed_s < 2 ? 1 : nextPoll_s(context));
@@ -106,7 +105,7 @@ async function handleFailedChange<Observation, Action, Data>(
   const { id } = step.definition;
   const failure = toCallFailure(reason);
   if (failure.kind !== 'refused' || countAttempts(reason) > 1) return undefined;
-  const handling = step.refused?.(stepChange.action, failure, context);
+  const handling = step.handleRefusal?.(stepChange.action, failure, context);
   const isFirstTry = !wasTried(stepChange, context.state);
   const withdraw = (): Promise<boolean> =>
     withdrawRefusedCall(deps, operation, id, stepChange.act, failure.text, { isFirstTry });
@@ -122,7 +121,7 @@ async function handleFailedChange<Observation, Action, Data>(
     await recordStepNote(deps, operation, id, handling.note, isFirstTry ? stepChange.act : undefined);
     return undefined;
   }
-  const isCertain = isFirstTry || handling?.certain === true;
+  const isCertain = isFirstTry || handling?.isCertain === true;
   if (isCertain && (!isOrderedWithAbort(stepChange) || (await withdraw()))) {
     const data = { step: id, act: stepChange.act, error: failure.text };
     await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${id}`, data });
@@ -130,7 +129,7 @@ async function handleFailedChange<Observation, Action, Data>(
   if (handling?.do === 'ask') return requestNewApproval(deps, operation, id, handling);
   return giveUp(
     handling?.why ?? `AWS refused this change (${formatAct(stepChange.act)}): ${failure.text}`,
-    handling?.more,
+    handling?.options,
   );
 }
 
@@ -153,7 +152,7 @@ async function canStillPerform<Action>(
     isAllowed = await passNoReturn(deps, operation, id, stepChange.act, 'called', { isFirstTry });
   }
   if (isAllowed) return true;
-  const acted = reloaded.steps.get(id)?.acted ?? [];
+  const acted = reloaded.steps.get(id)?.acts ?? [];
   for (const stepChange of changes) {
     // If the step ran twice, the other run's change must still be rolled back.
     const isSoleAttempt =

@@ -28,7 +28,7 @@ export async function pollStep<Observation, Action, Data>(
   input: StepInput,
   baseDeps: PollDependencies,
 ): Promise<StepResult> {
-  const deps = { ...baseDeps, answers: new ResponseCache(baseDeps.now_ms) };
+  const deps = { ...baseDeps, responseCache: new ResponseCache(baseDeps.now_ms) };
   const invokedAt_ms = deps.now_ms();
   const isOutOfTime = (): boolean => deps.now_ms() - invokedAt_ms >= MAX_POLLING_MS;
   let readAt_ms = 0;
@@ -43,7 +43,10 @@ export async function pollStep<Observation, Action, Data>(
       fullObservation !== undefined && pollStart_ms - fullObservation.at_ms < OBSERVATION_TTL_MS
         ? fullObservation
         : undefined;
-    const result = await runStep(step, input, deps, { kept: isFresh ? cachedOperation : undefined, last: previous });
+    const result = await runStep(step, input, deps, {
+      cachedOperation: isFresh ? cachedOperation : undefined,
+      previous,
+    });
     if (!isFresh) readAt_ms = pollStart_ms;
     const { status, wait_s, operation, reusable } = result;
     if (status !== 'again' || operation === undefined) return { status, wait_s };
@@ -52,7 +55,7 @@ export async function pollStep<Observation, Action, Data>(
     else if (previous === undefined) fullObservation = { observation: reusable.observation, at_ms: pollStart_ms };
     // The execution's history limits how soon the next call may come. This call's time counts.
     const reinvokeIn = (desired_s: number): StepResult => {
-      const remaining_s = (result.least_s ?? 1) - (deps.now_ms() - invokedAt_ms) / 1000;
+      const remaining_s = (result.minInterval_s ?? 1) - (deps.now_ms() - invokedAt_ms) / 1000;
       return { status, wait_s: Math.max(desired_s, Math.ceil(remaining_s)) };
     };
     if (result.isPaused === true || wait_s > MAX_SLEEP_S) return reinvokeIn(wait_s);
@@ -91,6 +94,6 @@ async function sleepUntilChange(pause_s: number, operation: Operation, deps: Pol
     if (remaining_ms <= 0) return;
     const isLong = remaining_ms > 1000 * LEDGER_POLL_S;
     await deps.sleep(isLong ? 1000 * LEDGER_POLL_S : remaining_ms);
-    if (isLong && (await requireOperation(deps, operation.id)).size > operation.size) return;
+    if (isLong && (await requireOperation(deps, operation.id)).eventCount > operation.eventCount) return;
   }
 }

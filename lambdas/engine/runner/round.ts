@@ -49,7 +49,7 @@ export async function requestNewApproval(
       planHash: hash,
       deadline,
       why: question.why,
-      nonce: deps.nonce(),
+      nonce: deps.createNonce(),
       ...(question.isRenewal === true ? { isRenewal: true } : {}),
       ...(question.lostRegion === undefined ? {} : { lostRegion: question.lostRegion }),
       plan: question.plan,
@@ -88,7 +88,7 @@ export async function renewStaleApproval<Observation, Action, Data>(
   if (getCurrentRound(operation)?.decision === undefined) return repeatIn(2);
   // The call had no effect in all that time, so it no longer prevents an abort.
   for (const act of calls) {
-    const actEntry = state?.acted.find((entry) => isSameAct(entry.act, act));
+    const actEntry = state?.acts.find((entry) => isSameAct(entry.act, act));
     if (actEntry === undefined || actEntry.acceptedAt !== undefined) continue;
     await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect until the approval was too old');
   }
@@ -110,7 +110,7 @@ export async function renewApproval<Observation, Action, Data>(
   const { id } = step.definition;
   const cause = lostRegion === undefined ? {} : { lostRegion };
   const lastRound = getCurrentRound(operation);
-  const { what, at = '' } =
+  const { outcome: what, at = '' } =
     (lastRound?.isRenewal === true && lastRound.lostRegion === lostRegion ? lastRound.decision : undefined) ?? {};
   if ((what === 'declined' || what === 'expired') && !((state?.resumedAt ?? '') > at)) {
     const outcome = what === 'declined' ? 'declined' : 'not answered in time';
@@ -141,7 +141,7 @@ export async function recordRoundDecision(deps: StepDependencies, operation: Ope
   const by = state.state === 'expired' ? [] : state.by;
   const intent = state.state === 'approved' && isMove(asked.plan) ? { intent: deriveIntent(asked.plan) } : {};
   // Read after the votes were counted, so this position covers them all, and perhaps more.
-  const votes = getStreamHead(await deps.ledger.newest(deps.ledger.vote(operation.id), 1));
+  const votes = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some(({ event: { type, data } }) =>
       type === 'approval-decided' ? data.round === asked.round : type === 'operation-ended',

@@ -34,7 +34,7 @@ import { reactToLostRegion } from './lost-region.ts';
 import { recordExternalPromotion } from './no-return.ts';
 import { observeAndDecide } from './observe.ts';
 import { applyPauseVerdict } from './paused.ts';
-import { CHANGED } from './perform.ts';
+import { CHANGES_ACCEPTED } from './perform.ts';
 import { recordRoundDecision } from './round.ts';
 import type { PreviousObservation, Step } from './step.ts';
 import { verifyApprovals } from './verify-votes.ts';
@@ -49,7 +49,7 @@ type RunResult<Observation> = AttemptResult<Observation> & {
 
 /**
  * Makes one attempt of a step. The ledger decides whether the step may run, the step decides what to do, and the ledger
- * records it first. `kept` is an operation that was read a moment ago and is still good for one check. `last` is what
+ * records it first. `cachedOperation` is an operation that was read a moment ago and is still good for one check. `previous` is what
  * the last check saw.
  */
 export async function runStep<Observation, Action, Data>(
@@ -57,22 +57,25 @@ export async function runStep<Observation, Action, Data>(
   input: StepInput,
   deps: StepDependencies,
   {
-    kept,
-    last,
-  }: { readonly kept?: Operation | undefined; readonly last?: PreviousObservation<Observation> | undefined } = {},
+    cachedOperation,
+    previous,
+  }: {
+    readonly cachedOperation?: Operation | undefined;
+    readonly previous?: PreviousObservation<Observation> | undefined;
+  } = {},
 ): Promise<RunResult<Observation>> {
-  const operation = kept ?? (await recordRoundDecision(deps, await requireOperation(deps, input.operation)));
-  const attempt = { step, input, deps, operation, now_ms: deps.now_ms(), last };
+  const operation = cachedOperation ?? (await recordRoundDecision(deps, await requireOperation(deps, input.operation)));
+  const attempt = { step, input, deps, operation, now_ms: deps.now_ms(), previous };
   const throttlesBefore = getThrottleCount();
-  const result = await (kept === undefined ? runIfAllowed(attempt) : evaluateAndRecheck(attempt));
+  const result = await (cachedOperation === undefined ? runIfAllowed(attempt) : evaluateAndRecheck(attempt));
   if (result.status !== 'again') return result;
   return {
     ...result,
     operation,
     ...(getThrottleCount() > throttlesBefore ? { isThrottled: true } : {}),
     // A step that waits for hours by its nature says its own pace.
-    least_s:
-      result.least_s ??
+    minInterval_s:
+      result.minInterval_s ??
       scaleWaitByOpenSteps_s(minInvocationInterval_s(getHistoryUsage(operation, attempt.now_ms)), operation),
   };
 }
@@ -84,13 +87,13 @@ async function runIfAllowed<Observation, Action, Data>(
   const { step, deps, operation, now_ms } = attempt;
   const { id, runsWithoutApproval } = step.definition;
   const verdict = evaluateGate(deps.config, operation, id, toIsoTime(now_ms));
-  const held = verdict.go === 'run' || verdict.go === 'wait' ? await awaitTurn(attempt) : undefined;
+  const held = verdict.do === 'run' || verdict.do === 'wait' ? await awaitTurn(attempt) : undefined;
   if (held !== undefined) return held;
   // Also if the ledger says that the step is done or skipped, which may be forged too.
-  const mustVerify = ['run', 'done', 'resume'].includes(verdict.go) && step.needsVerifiedVotes?.(operation) === true;
+  const mustVerify = ['run', 'done', 'resume'].includes(verdict.do) && step.needsVerifiedVotes?.(operation) === true;
   const unverified = mustVerify ? await verifyApprovals(deps, operation, id, now_ms) : undefined;
   if (unverified !== undefined) return unverified;
-  switch (verdict.go) {
+  switch (verdict.do) {
     case 'done':
       return DONE;
     case 'stop':
@@ -136,12 +139,12 @@ async function evaluateAndRecheck<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
 ): Promise<AttemptResult<Observation>> {
   const result = await evaluateStep(attempt);
-  if (result !== CHANGED) return result;
+  if (result !== CHANGES_ACCEPTED) return result;
   const { step, deps, input } = attempt;
   const operation = await requireOperation(deps, input.operation);
   const now_ms = deps.now_ms();
-  if (evaluateGate(deps.config, operation, step.definition.id, toIsoTime(now_ms)).go !== 'run') return CHANGED;
-  const { reusable: _, ...recheck } = await evaluateStep({ ...attempt, operation, now_ms, last: undefined });
+  if (evaluateGate(deps.config, operation, step.definition.id, toIsoTime(now_ms)).do !== 'run') return CHANGES_ACCEPTED;
+  const { reusable: _, ...recheck } = await evaluateStep({ ...attempt, operation, now_ms, previous: undefined });
   return recheck;
 }
 
@@ -177,7 +180,7 @@ async function recheckPausedStep<Observation, Action, Data>(
   const isEarly = step.delaysUsers === true && !isPastLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isEarly) return undefined;
   try {
-    const { decision } = await observeAndDecide({ ...attempt, last: undefined }, context);
+    const { decision } = await observeAndDecide({ ...attempt, previous: undefined }, context);
     if (decision.do === 'cancelled' || (decision.do === 'pause' && decision.cancelled !== undefined)) {
       await recordCancellation(attempt, decision);
       // The question is obsolete, so people get a new one with the present state.

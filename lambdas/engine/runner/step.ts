@@ -40,7 +40,7 @@ export interface StepContext {
   /** Only in a `waitForTaskToken` state. */
   readonly token: string | undefined;
   /** AWS's answers in the earlier checks of this call. Left out if none are kept. */
-  readonly answers?: ResponseCache;
+  readonly responseCache?: ResponseCache;
 }
 
 export interface PreviousObservation<Observation> {
@@ -82,14 +82,14 @@ export type Decision<Action, Data = unknown> =
   /** Changes run in parallel. Then the step checks again. */
   | { readonly do: 'change'; readonly changes: readonly StepChange<Action>[] }
   /**
-   * `blind` means that the step could not see its subject. That is no sign of a long wait, so it checks again soon.
-   * `forStep` means that it waits for another step, so it reads the ledger again before the next check.
+   * `isUnobserved` means that the step could not see its subject. That is no sign of a long wait, so it checks again soon.
+   * `waitsForStep` means that it waits for another step, so it reads the ledger again before the next check.
    */
   | {
       readonly do: 'wait';
       readonly why: string;
-      readonly blind?: true;
-      readonly forStep?: true;
+      readonly isUnobserved?: true;
+      readonly waitsForStep?: true;
       /** Seconds until the next check, if the work normally takes hours. */
       readonly every_s?: number;
       /** Only AWS's recovery ends the wait, and people could do nothing. So the step's time limit does not apply. */
@@ -99,7 +99,7 @@ export type Decision<Action, Data = unknown> =
   /**
    * Only people can decide how to go on. `cancelled` is an act that AWS accepted and gave up, so the old state is back.
    */
-  | { readonly do: 'pause'; readonly why: string; readonly cancelled?: Act; readonly more?: PauseOptions }
+  | { readonly do: 'pause'; readonly why: string; readonly cancelled?: Act; readonly options?: PauseOptions }
   /**
    * AWS accepted this act and gave it up, while another one is approved. It no longer prevents an abort. Then the step
    * checks again. With `isUnanswered`, AWS never answered the call, and it had no effect.
@@ -123,12 +123,12 @@ export type Decision<Action, Data = unknown> =
 export type RenewalResult = Result<PlanWithFacts, string>;
 
 /**
- * How a step goes on after a refusal by AWS. `certain` means that no try of this act had its effect. `abortable` means
+ * How a step goes on after a refusal by AWS. `isCertain` means that no try of this act had its effect. `abortable` means
  * the same for an act that is tried again. Until then, it does not prevent an abort.
  */
 export type RefusalHandling = { readonly abortable?: true } & (
   | { readonly do: 'retry'; readonly note: Note }
-  | (Extract<Decision<never>, { do: 'pause' | 'ask' }> & { readonly certain: boolean })
+  | (Extract<Decision<never>, { do: 'pause' | 'ask' }> & { readonly isCertain: boolean })
 );
 
 /**
@@ -170,7 +170,7 @@ export interface Step<Observation, Action, Data = unknown> {
    * Decides how to go on after a refusal. If it is left out or returns undefined, people are asked and see AWS's
    * answer.
    */
-  refused?(action: Action, failure: Failure, context: StepContext): RefusalHandling | undefined;
+  handleRefusal?(action: Action, failure: Failure, context: StepContext): RefusalHandling | undefined;
   /**
    * Observes and plans again when an approval is too old, or the region that is left is lost. Required with
    * `needsOldRegion`, or if a change has `noReturn` or `destroys`.

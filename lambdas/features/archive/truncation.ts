@@ -30,7 +30,7 @@ export async function findTruncation(deps: ArchiveDependencies, operation: strin
           `${ledger.vote(operation)}: event ${event.data.votes.seq}, the newest when round ${event.data.round} was decided, is missing`,
         ],
   );
-  const abort = await ledger.newest(ledger.abort(operation), 1);
+  const abort = await ledger.readNewest(ledger.abort(operation), 1);
   const ends = [
     [ledger.op(operation), events.at(-1)],
     [ledger.vote(operation), votes.at(-1)],
@@ -77,7 +77,7 @@ export async function findAllTruncations(deps: ArchiveDependencies, region: stri
   const streams = [...archived];
   for (let offset = 0; offset < streams.length; offset += PARALLEL_STREAMS) {
     const batch = streams.slice(offset, offset + PARALLEL_STREAMS);
-    const newest = await Promise.all(batch.map(([stream]) => deps.ledger.newest(stream, 1)));
+    const newest = await Promise.all(batch.map(([stream]) => deps.ledger.readNewest(stream, 1)));
     for (const [index, [stream, seq]] of batch.entries()) {
       const tableSeq = newest[index]?.at(-1)?.event.seq ?? 0;
       if (tableSeq < seq) problems.push(formatTruncation(stream, tableSeq));

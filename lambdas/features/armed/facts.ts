@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
-import { type ArmedFacts, USED_FOR_S } from '../../../core/features/armed/decide.ts';
+import { ARMED_COOLDOWN_S, type ArmedFacts } from '../../../core/features/armed/decide.ts';
 import { WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
@@ -16,7 +16,7 @@ export async function readArmedFacts(
   app: ApplicationConfig,
   own?: string,
 ): Promise<ArmedFacts> {
-  const isOld = ({ request }: Operation): boolean => secondsSince(request.requestedAt, Date.now()) > USED_FOR_S;
+  const isOld = ({ request }: Operation): boolean => secondsSince(request.requestedAt, Date.now()) > ARMED_COOLDOWN_S;
   const [placements, { recent }, locks, states, readinessCheckedAt] = await Promise.all([
     readPlacements(ledger, application, WATCH_SAMPLES),
     loadOperationsBackTo(ledger, application, isOld),

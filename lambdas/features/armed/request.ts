@@ -1,5 +1,5 @@
 import type { Refusal } from '../../../core/base/refusals.ts';
-import { MUSTER } from '../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
 import { type ArmedDecision, decideArmed, findHoldBeforePlan, hold } from '../../../core/features/armed/decide.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperation } from '../../engine/ledger.ts';
@@ -17,16 +17,21 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
   if (app?.armed === undefined) return hold('needs-people', 'it is not armed');
   const earlyHold = findHoldBeforePlan(await readArmedFacts(ledger, application, app));
   if (earlyHold !== undefined) return earlyHold;
-  const id = createOperationId(`promote-${application}`, Date.now() / 1000, MUSTER);
+  const id = createOperationId(`promote-${application}`, Date.now() / 1000, MUSTER_IDENTITY);
   const planned = await planOperation(deps, {
     id,
     kind: 'promote',
     application,
-    requester: MUSTER,
+    requester: MUSTER_IDENTITY,
     isLiveDrill: false,
   });
   if (!planned.ok) return holdFor(planned.failure);
-  await recordDraft(deps, id, { ...planned.value.draft, requester: MUSTER, requesterSlack: MUSTER, viewId: null });
+  await recordDraft(deps, id, {
+    ...planned.value.draft,
+    requester: MUSTER_IDENTITY,
+    requesterSlack: MUSTER_IDENTITY,
+    viewId: null,
+  });
   const refusal = await planned.value.recheck(() => Promise.resolve());
   if (refusal !== undefined) return holdFor(refusal);
   const [operation, facts] = await Promise.all([loadOperation(ledger, id), readArmedFacts(ledger, application, app)]);
@@ -34,9 +39,9 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
   const decision = decideArmed(facts, operation);
   if (decision.does === 'hold') return decision;
   const reason = `${app.home} is silent, and Route 53 sends users to ${app.standby}`;
-  const input = { requester: MUSTER, shown: operation.request.replaced, region: app.standby, reason };
+  const input = { requester: MUSTER_IDENTITY, shownRevision: operation.request.revision, region: app.standby, reason };
   const result = await requestOperation(deps, operation, input, Date.now());
-  if (result.how === 'started') return decision;
-  if (result.how === 'unread') return hold('locked', 'a person has locked it');
+  if (result.kind === 'started') return decision;
+  if (result.kind === 'unread') return hold('locked', 'a person has locked it');
   return result.holder === undefined ? holdFor(result.refusal) : hold('busy', 'another operation is under way');
 }

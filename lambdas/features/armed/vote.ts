@@ -1,6 +1,6 @@
 import { foldAbort } from '../../../core/engine/abort.ts';
 import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
-import { findVetoWindow, MUSTER, type VetoPoll } from '../../../core/engine/armed.ts';
+import { findVetoWindow, MUSTER_IDENTITY, type VetoPoll } from '../../../core/engine/armed.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
 import { wakeExecution } from '../../aws/executions.ts';
@@ -8,7 +8,7 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { readArmedFacts } from './facts.ts';
 
-const VOTER = { identity: MUSTER, slackUser: MUSTER, click: 'armed' };
+const VOTER = { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, click: 'armed' };
 
 /**
  * Writes the vote `armed` once the veto window is over, or aborts Muster's request if home answers. A hold is a refused
@@ -25,15 +25,17 @@ export async function castArmedVote(deps: Dependencies, poll: VetoPoll): Promise
     const verdict =
       decision.does === 'move' ? { accepted: true } : { accepted: false, refusal: decision.why, reason: decision.says };
     const data = { ...VOTER, round: round.round, planHash: round.planHash, choice: 'armed', ...verdict } as const;
-    return { type: 'vote', by: MUSTER, data };
+    return { type: 'vote', by: MUSTER_IDENTITY, data };
   });
   if (decided === undefined || decided.decision.does === 'wait') return;
   const { decision, round } = decided;
   if (decision.does === 'stop') {
     await ledger.append(ledger.abort(id), (records) => {
-      const { open, isOver, abort } = foldAbort(toEvents(records));
-      const data = { ...VOTER, reason: decision.says };
-      return open.length > 0 || isOver || abort ? undefined : { type: 'abort-accepted', by: MUSTER, data };
+      const { openNoReturns, isOver, abort } = foldAbort(toEvents(records));
+      const data = { ...VOTER, reason: decision.reason };
+      return openNoReturns.length > 0 || isOver || abort
+        ? undefined
+        : { type: 'abort-accepted', by: MUSTER_IDENTITY, data };
     });
   }
   if (round.token !== undefined) await wakeExecution(deps.environment, round.token);

@@ -30,7 +30,7 @@ export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { a
 
 async function loadCostHistory(ledger: QueryContext['ledger'], name: string, now: string) {
   const [records, { recent }] = await Promise.all([
-    ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH),
+    ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH),
     loadRecentOperations(ledger, name, MAX_MOVES),
   ]);
   const detected = findDetectedOutage(toEvents(records), now);

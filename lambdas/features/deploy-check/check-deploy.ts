@@ -22,13 +22,13 @@ const MAX_REASON_LENGTH = 900;
  */
 export async function checkDeploy(event: CloudFormationCustomResourceEvent, deps: Dependencies): Promise<object> {
   const decision = withSlashCommand<DeployDecision>(
-    event.RequestType === 'Create' ? await evaluateDeploy(event, deps) : { go: true, over: [] },
+    event.RequestType === 'Create' ? await evaluateDeploy(event, deps) : { isAllowed: true, overridden: [] },
     deps.config.slack.command,
   );
-  if (!decision.go) logError(decision.why);
+  if (!decision.isAllowed) logError(decision.why);
   return {
-    Status: decision.go ? 'SUCCESS' : 'FAILED',
-    ...(decision.go ? {} : { Reason: decision.why.slice(0, MAX_REASON_LENGTH) }),
+    Status: decision.isAllowed ? 'SUCCESS' : 'FAILED',
+    ...(decision.isAllowed ? {} : { Reason: decision.why.slice(0, MAX_REASON_LENGTH) }),
     PhysicalResourceId: event.RequestType === 'Create' ? event.LogicalResourceId : event.PhysicalResourceId,
     StackId: event.StackId,
     RequestId: event.RequestId,
@@ -45,11 +45,11 @@ async function evaluateDeploy(
     const override: unknown = ResourceProperties['DeployDuringOperation'];
     const running = await loadRunningOperations(deps, await listRunningOperations(deps.environment));
     const decision = decideDeploy(running, typeof override === 'string' ? override : '');
-    if (decision.go)
-      await Promise.all(decision.over.map((operation) => recordForcedDeploy(ledger, operation, StackId)));
+    if (decision.isAllowed)
+      await Promise.all(decision.overridden.map((operation) => recordForcedDeploy(ledger, operation, StackId)));
     return decision;
   } catch (error) {
-    return { go: false, why: formatDeployCheckFailure(toCallFailure(error).text) };
+    return { isAllowed: false, why: formatDeployCheckFailure(toCallFailure(error).text) };
   }
 }
 

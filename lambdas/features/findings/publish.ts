@@ -92,7 +92,7 @@ async function postOrUpdate(
     updated === undefined || (!updated.ok && isMessageGone(updated.failure))
       ? await slack.postMessage(channel, message, {
           thread,
-          once: `${thread}/findings/${postedMessage?.ts ?? 'first'}`,
+          dedupeKey: `${thread}/findings/${postedMessage?.ts ?? 'first'}`,
         })
       : updated;
   if (result.ok) return { channel, thread, ts: result.value.ts };

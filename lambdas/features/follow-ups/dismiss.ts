@@ -14,7 +14,7 @@ export const handleDismiss: CommandHandler<'dismiss'> = async (context, { applic
   const { config, ledger } = context;
   const { id: by } = requirePerson(request);
   const command = request.payload.triggerId;
-  const { recent } = await loadOperationsBackTo(ledger, application, undefined, { first: STATUS_OPERATIONS });
+  const { recent } = await loadOperationsBackTo(ledger, application, undefined, { initialCount: STATUS_OPERATIONS });
   let openFollowUps: readonly FollowUp[] = [];
   let dismissed: FollowUp | undefined;
   let isRepeated = false;

@@ -55,7 +55,11 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
     for (const [index, text] of packLines(lines, SLACK_LIMITS.text).entries()) {
       await deps.sleep(POST_INTERVAL_MS);
       const post = () =>
-        slack.postMessage(root.channel, { text, blocks: [] }, { thread: root.ts, isLoud, once: `${once}/${index}` });
+        slack.postMessage(
+          root.channel,
+          { text, blocks: [] },
+          { thread: root.ts, isLoud, dedupeKey: `${once}/${index}` },
+        );
       let result = await post();
       if (!result.ok && root.channel === config.slack.channel && findChannelProblem(result.failure) !== undefined) {
         root = await postRoot(deps, group, message, root, result);
@@ -72,15 +76,15 @@ export async function publishGroup(deps: PublishDependencies, group: GroupReques
   // The post of the message has notified people of what it showed. An edit does not.
   const isPostedWith = root.channel === config.slack.channel && root.ts !== before?.ts;
   const mentions = formatMentionPrefix(status.people, 8);
-  await notify(status.keys, async (once) => {
+  await notify(status.keys, async (dedupeKey) => {
     const call = `${mentions}*${status.headline}: group ${group.name}.* ${status.lines[0]} <${messageUrl(root)}|Open its message>.`;
-    if (!isPostedWith) await reply([call], once, true);
+    if (!isPostedWith) await reply([call], dedupeKey, true);
     if (root.channel === config.slack.channel || status.buttons.length === 0) return;
     const others = status.people.filter(
       ({ id, slack: accounts }) => id !== first.operation.request.requester && accounts[0],
     );
     for (const { slack: accounts } of others)
-      throwIfRetryable(await slack.postMessage(accounts[0] ?? '', message, { once }));
+      throwIfRetryable(await slack.postMessage(accounts[0] ?? '', message, { dedupeKey }));
   });
   const back = snapshots.find(({ operation, op }) => findHomeBack(operation, op) !== undefined)?.operation;
   await notify(back && status.keys.includes('end') ? ['home'] : [], (once) => {
@@ -124,15 +128,15 @@ function findGroupMessage(view: readonly LedgerEvent[]): MessageRef | undefined 
 /** Most events of most members change no count, and then cost no call of Slack. */
 async function drawRoot(deps: PublishDependencies, group: GroupRequest, content: Message, at: MessageRef | undefined) {
   const message = at && at.channel !== deps.config.slack.channel ? withChannelWarning(content, deps.config) : content;
-  const drawn = JSON.stringify(message);
-  if (at !== undefined && deps.memory.get(group.id)?.drawn === drawn) return at;
+  const renderedJson = JSON.stringify(message);
+  if (at !== undefined && deps.publishedCache.get(group.id)?.renderedJson === renderedJson) return at;
   const state = { opSeq: 0, voteSeq: 0, at_ms: deps.now() };
-  deps.memory.set(group.id, state);
+  deps.publishedCache.set(group.id, state);
   const updated = at && (await sendWithFallback(message, (simplified) => deps.slack.update(at, simplified)));
   if (updated?.ok === false && !isMessageGone(updated.failure))
     throw new SlackRefusal('update the message', updated.failure);
   const root = at !== undefined && updated?.ok ? at : await postRoot(deps, group, content, at);
-  deps.memory.set(group.id, { ...state, drawn });
+  deps.publishedCache.set(group.id, { ...state, renderedJson });
   return root;
 }
 
@@ -145,9 +149,10 @@ async function postRoot(
   refused?: SlackResult<MessageRef>,
 ): Promise<MessageRef> {
   const { config, ledger, slack } = deps;
-  const once = `${id}/${previous?.ts ?? 'first'}`;
+  const dedupeKey = `${id}/${previous?.ts ?? 'first'}`;
   const result =
-    refused ?? (await sendWithFallback(message, (sent) => slack.postMessage(config.slack.channel, sent, { once })));
+    refused ??
+    (await sendWithFallback(message, (sent) => slack.postMessage(config.slack.channel, sent, { dedupeKey })));
   const posted = result.ok ? result : await postToRequester(deps, members[0]?.operation ?? '', message, result);
   const { channel, ts } = requireOk(posted, 'post the message');
   const data = { channel, ts, isOfGroup: true } as const;

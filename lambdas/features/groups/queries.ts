@@ -2,7 +2,7 @@ import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { err } from '../../../core/base/result.ts';
 import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
 import { escapeEntities } from '../../../core/engine/format/block-kit.ts';
-import type { LeftOut } from '../../../core/engine/group-request.ts';
+import type { LeftOutMember } from '../../../core/engine/group-request.ts';
 import { formatGroupText, type GroupView } from '../../../core/features/groups/group-message.ts';
 import * as lines from '../../../core/features/groups/lines.ts';
 import { findGroupOutcome } from '../../../core/features/groups/state.ts';
@@ -42,7 +42,7 @@ export const queryGroupPlan: Query<'plan'> = async function* (context, { applica
     const why = choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence;
     return { ...entry, choices, why, isAwaited: !choices.ok && choices.failure.code.endsWith('-running') };
   });
-  const leftOut = results.flatMap(({ application, wave, why, isAwaited }): LeftOut[] =>
+  const leftOut = results.flatMap(({ application, wave, why, isAwaited }): LeftOutMember[] =>
     why === undefined ? [] : [{ application, wave, why, ...(isAwaited && { isAwaited }) }],
   );
   const group = { id: '', name, members: results.filter(({ why }) => why === undefined), leftOut };

@@ -2,7 +2,7 @@ import { findIdentity, requireRole } from '../../../core/base/people.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
-import type { GroupRequest, LeftOut } from '../../../core/engine/group-request.ts';
+import type { GroupRequest, LeftOutMember } from '../../../core/engine/group-request.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import {
@@ -65,7 +65,7 @@ async function loadGroupDraft(
   const ids = entries.map(({ operation }) => operation);
   const drafts = await loadOperations(ledger, ids);
   const reasons = await Promise.all(
-    entries.map(async ({ application, wave, operation }, index): Promise<LeftOut | undefined> => {
+    entries.map(async ({ application, wave, operation }, index): Promise<LeftOutMember | undefined> => {
       const draft = drafts[index];
       const [first] = draft === undefined ? toEvents(await ledger.read(ledger.op(operation))) : [];
       const refusal = first?.type === 'operation-refused' ? first.data : undefined;
@@ -83,7 +83,7 @@ async function loadGroupDraft(
     return err(refuse('group-cannot-move', { group: name, why: why.join(' ') }));
   }
   const locks = await Promise.all(members.map(({ application }) => loadActiveLocks(ledger, application)));
-  const shown = members.map((member) => [member.id, member.request.replaced, member.request.choices[0]?.planHash]);
+  const shown = members.map((member) => [member.id, member.request.revision, member.request.choices[0]?.planHash]);
   return ok({ group, members, locks, fingerprint: digest(JSON.stringify([shown, locks])).slice(0, 36) });
 }
 
@@ -115,7 +115,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   };
   const requests = draft.value.members.flatMap((member, index) => {
     const override = { seq: draft.value.locks[index]?.at(-1)?.seq ?? 0, reason: overrideReason.trim() };
-    return member.ended ? [] : [{ member, input: { ...shared, shown: member.request.replaced, override } }];
+    return member.ended ? [] : [{ member, input: { ...shared, shownRevision: member.request.revision, override } }];
   });
   const wrong = requests.map(({ member, input }) => checkRequest(config, member, input, now_ms)).find(Boolean);
   const gone = refuse('draft-gone', { why: 'its plans are too old, or over', command: 'promote', application: name });
@@ -125,10 +125,10 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     return reject(refuse('reason-missing'), OVERRIDE_FIELD);
   const refusals = await finishAll(requests, async ({ member, input }) => {
     const result = await requestOperation(context, member, input, now_ms);
-    if (result.how === 'started') return undefined;
+    if (result.kind === 'started') return undefined;
     const why = 'it was locked a moment ago';
     const refusal =
-      result.how === 'refused' ? result.refusal : refuse('not-started', { why, application: member.application });
+      result.kind === 'refused' ? result.refusal : refuse('not-started', { why, application: member.application });
     await recordNotStarted(context, member, refusal);
     return refusal;
   });

@@ -8,7 +8,7 @@ import { formatList, type ModalView } from '../../../core/engine/format/block-ki
 import { isAskingWithGroup, isGroupRound } from '../../../core/engine/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
-import { listHeld } from '../../../core/features/groups/state.ts';
+import { listHeldMembers } from '../../../core/features/groups/state.ts';
 import { leavesHome } from '../../../core/plan/plan.ts';
 import { isConfirmedChoice, isStepChoice } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
@@ -54,7 +54,7 @@ export async function renderGroupVoteModal(context: RequestContext, press: Butto
   const reject = (refusal: Refusal): ModalView => renderRefusalModal(refusal);
   if (view === undefined) return reject(refuse('nothing-running', { application: target }));
   const { members, config, now } = view;
-  const open = isStepChoice(choice) ? listHeld(members, config) : members.filter(isAskingWithGroup);
+  const open = isStepChoice(choice) ? listHeldMembers(members, config) : members.filter(isAskingWithGroup);
   const listRounds = (chosen: readonly Operation[]): readonly number[] =>
     members.map((member) => (chosen.includes(member) ? member.rounds.length : 0));
   const candidates = isStepChoice(choice) ? open : members;

@@ -14,7 +14,7 @@ import { postToChannel, respondWithData, showRefusal } from '../../slack/command
  * `/dr unlock`: removes the caller's own lock, or the named person's. The channel reads it, and so does the lock's
  * owner.
  */
-export const handleUnlock: CommandHandler<'unlock'> = async (context, { application, whose }, request) => {
+export const handleUnlock: CommandHandler<'unlock'> = async (context, { application, personName }, request) => {
   const { id: by } = requirePerson(request);
   const command = request.payload.triggerId;
   let activeLocks: readonly PersonLock[] = [];
@@ -24,7 +24,7 @@ export const handleUnlock: CommandHandler<'unlock'> = async (context, { applicat
     const events = toEvents(records);
     isRepeated = events.some((event) => event.type === 'lock-lifted' && event.data.command === command);
     activeLocks = listActiveLocks(events);
-    removed = findLockToRemove(activeLocks, by, whose);
+    removed = findLockToRemove(activeLocks, by, personName);
     return isRepeated || removed === undefined
       ? undefined
       : { type: 'lock-lifted', by, data: { of: removed.by, command } };
@@ -35,7 +35,7 @@ export const handleUnlock: CommandHandler<'unlock'> = async (context, { applicat
     const refusal =
       activeLocks.length === 0
         ? refuse('not-locked', { application })
-        : refuse('lock-of-others', describeOthersLocks(context.config, application, activeLocks, whose));
+        : refuse('lock-of-others', describeOthersLocks(context.config, application, activeLocks, personName));
     return showRefusal(context, request, refusal);
   }
   const remaining = activeLocks.filter((lock) => lock !== removed);

@@ -25,7 +25,7 @@ export async function showPicker(context: RequestContext, { payload, viewId }: C
     const result = await tryCallWithin(
       READ_LIMIT_MS,
       'DynamoDB',
-      ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH),
+      ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH),
     );
     const lastChange = result.ok ? listServiceChanges(toEvents(result.value)).at(-1) : undefined;
     return lastChange !== undefined && isUrgent(lastChange.data);

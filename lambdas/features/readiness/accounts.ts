@@ -13,21 +13,21 @@ export const READINESS_RETRY: RetryPolicy = { timeout_ms: 4_000, attempts: 2, be
 /** The clients for each account. All applications in an account share its answers, its pace and its access. */
 export class AccountReaders {
   readonly #until_ms: number;
-  readonly #askers = new Map<string | undefined, Promise<CachedReader>>();
+  readonly #readers = new Map<string | undefined, Promise<CachedReader>>();
 
   constructor(until_ms: number) {
     this.#until_ms = until_ms;
   }
 
   getReader(app: ApplicationConfig): Promise<CachedReader> {
-    const reader = this.#askers.get(app.account?.id) ?? this.#open(app);
-    this.#askers.set(app.account?.id, reader);
+    const reader = this.#readers.get(app.account?.id) ?? this.#open(app);
+    this.#readers.set(app.account?.id, reader);
     return reader;
   }
 
-  async calls(): Promise<number> {
-    const readers = await Promise.all(this.#askers.values());
-    return readers.reduce((sum, { calls }) => sum + calls(), 0);
+  async countCalls(): Promise<number> {
+    const readers = await Promise.all(this.#readers.values());
+    return readers.reduce((sum, { countCalls }) => sum + countCalls(), 0);
   }
 
   async #open(app: ApplicationConfig): Promise<CachedReader> {
@@ -39,7 +39,7 @@ export class AccountReaders {
       until_ms: this.#until_ms,
       suggestPermissionFix: () =>
         'npx cdk deploy Muster, whose roles allow it; else a policy of the organisation denies it',
-      retry: () => 'nothing: it is asked again within the hour',
+      suggestRetry: () => 'nothing: it is asked again within the hour',
     });
   }
 }
@@ -49,5 +49,5 @@ function createDeniedReader(account: string, why: string): CachedReader {
   console.error(`account ${account}: ${why}`);
   const fix = `npx cdk deploy ${accessStackName(account)} with credentials of account ${account}`;
   const deniedError = new ReadError('denied', account, `Muster may not enter account ${account}`, fix);
-  return { read: () => Promise.reject(deniedError), calls: () => 0 };
+  return { read: () => Promise.reject(deniedError), countCalls: () => 0 };
 }

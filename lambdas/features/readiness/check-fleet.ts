@@ -41,7 +41,7 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
   const began_ms = Date.now();
   const now = new Date(began_ms).toISOString();
   const readNewest = async (stream: Stream, count: number): Promise<readonly LedgerRecord[]> => {
-    const records = await ledger.newest(stream, count);
+    const records = await ledger.readNewest(stream, count);
     cache.set(stream, records);
     return records;
   };
@@ -67,19 +67,19 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
       const result = await runAllChecks({ name, app, fleet, deployment, isAway, load, read, now });
       const previous = getLatestReadiness(history);
       const state = applyCheckResults(previous, result, now, last?.event.at ?? now);
-      return { name, before: previous, state, news: findReadinessChanges(state, history, now) };
+      return { name, before: previous, state, changes: findReadinessChanges(state, history, now) };
     }),
   );
   const isNotified = await notifyChanges(deps, results);
-  for (const { name, before, state, news } of results) {
-    const next = isNotified ? markNotified(state, news) : state;
+  for (const { name, before, state, changes } of results) {
+    const next = isNotified ? markNotified(state, changes) : state;
     if (!isSameReadiness(before, next))
       await recordEvent(ledger, name, { type: 'readiness-changed', by: ACTOR, data: { state: next } });
   }
   const tables = await observeTableLags(config.applications, Date.now(), READINESS_RETRY);
   const data = {
     applications: results.length,
-    calls: await accounts.calls(),
+    calls: await accounts.countCalls(),
     took_s: Math.round((Date.now() - began_ms) / 1000),
     ...(load.length === 0 ? {} : { load }),
     ...(Object.keys(homeInstances).length === 0 ? {} : { homeInstances }),
@@ -95,7 +95,7 @@ interface ApplicationReadiness {
   readonly name: string;
   readonly before: Readiness;
   readonly state: Readiness;
-  readonly news: ReadinessChanges;
+  readonly changes: ReadinessChanges;
 }
 
 const recordEvent = (ledger: Ledger, name: string, event: NewEvent) => ledger.append(ledger.ready(name), () => event);
@@ -106,8 +106,8 @@ async function notifyChanges(
   results: readonly ApplicationReadiness[],
 ): Promise<boolean> {
   const changes = results
-    .filter((result) => hasReadinessChanges(result.news))
-    .map((result) => [result.name, result.news] as const);
+    .filter((result) => hasReadinessChanges(result.changes))
+    .map((result) => [result.name, result.changes] as const);
   if (changes.length === 0) return true;
   const { channel, selfTestChannel = channel } = config.slack;
   const slack = createSlack(await readBotToken(environment), config.slack.command);

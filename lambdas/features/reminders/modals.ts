@@ -48,13 +48,21 @@ async function requireReminder(
   }
   const { day: today } = toLocalTime(now_ms, config.drills.timeZone);
   const history = await loadRehearsalHistory(context, application, today);
-  const { reminders, passed } = history;
-  const rehearsal = getNextRehearsal(getRehearsalInterval(config, application), passed, reminders, today);
+  const { reminders, lastPassedDrill } = history;
+  const rehearsal = getNextRehearsal(getRehearsalInterval(config, application), lastPassedDrill, reminders, today);
   if (rehearsal.after !== after)
     return err(refuse('reminder-over', { application, due: formatDay(rehearsal.due, today) }));
   const turn = findTurn(reminders, after);
-  const next = pickSuccessor(getRota(config), turn, listTurns(reminders, after));
-  return ok({ ids, rehearsal, wish: reminders.postponement, person: turn?.person ?? null, next, today, history });
+  const nextPerson = pickSuccessor(getRota(config), turn, listTurns(reminders, after));
+  return ok({
+    ids,
+    rehearsal,
+    postponement: reminders.postponement,
+    person: turn?.person ?? null,
+    nextPerson,
+    today,
+    history,
+  });
 }
 
 /** The dialog of a reminder's button, or why there is none. `start` has that of `/dr drill`, and gets undefined here. */
@@ -78,9 +86,9 @@ async function openReminderModal(
     case 'snooze':
       return renderSnoozeModal(context.config, reminderState.value);
     case 'pass':
-      return reminderState.value.next === undefined
+      return reminderState.value.nextPerson === undefined
         ? renderRefusalModal(refuse('nobody-else'))
-        : renderPassModal(context.config, { ...reminderState.value, next: reminderState.value.next });
+        : renderPassModal(context.config, { ...reminderState.value, nextPerson: reminderState.value.nextPerson });
     default:
       return assertNever(action);
   }
@@ -121,7 +129,7 @@ async function submitReminder(
 
 function toChoiceEvent(
   action: ReminderAction,
-  { rehearsal, today, person, next }: ReminderState,
+  { rehearsal, today, person, nextPerson }: ReminderState,
   values: SubmissionPayload['values'],
   origin: { readonly after: string | null; readonly slackUser: string; readonly click: string },
 ): Result<Omit<NewEvent, 'by'>, { readonly refusal: Refusal; readonly block?: string }> {
@@ -142,9 +150,9 @@ function toChoiceEvent(
       return ok({ type: 'reminder-snoozed', data: { ...origin, until, reason } });
     }
     case 'pass':
-      return next === undefined
+      return nextPerson === undefined
         ? err({ refusal: refuse('nobody-else') })
-        : ok({ type: 'turn-passed', data: { ...origin, from: person, to: next } });
+        : ok({ type: 'turn-passed', data: { ...origin, from: person, to: nextPerson } });
     case 'start':
       return err({ refusal: refuse('button-unknown') });
     default:

@@ -19,7 +19,7 @@ import { loadActiveLocks } from '../../operations/person-locks.ts';
 
 /** An application, with what a reminder says of it beside what is due. */
 export interface RehearsalHistory extends ApplicationReminders {
-  readonly measured: string | undefined;
+  readonly lastRecovery: string | undefined;
   readonly openFindings: number;
 }
 
@@ -34,7 +34,9 @@ export async function loadRehearsalHistory(
   const [records, locks, { recent }, moveHistory] = await Promise.all([
     ledger.read(ledger.drill(application)),
     loadActiveLocks(ledger, application),
-    loadOperationsBackTo(ledger, application, (operation) => isPassedDrill(operation, config), { counts: () => true }),
+    loadOperationsBackTo(ledger, application, (operation) => isPassedDrill(operation, config), {
+      isRelevant: () => true,
+    }),
     loadOperationsBackTo(ledger, application, isDecisive),
   ]);
   const events = toEvents(records);
@@ -42,16 +44,16 @@ export async function loadRehearsalHistory(
     app === undefined ? undefined : findAwayFromHomeIssue(application, app, moveHistory.recent, timeZone, today);
   return {
     application,
-    passed: findLastPassedDrill(recent, config),
+    lastPassedDrill: findLastPassedDrill(recent, config),
     reminders: foldReminders(events),
-    standing: [
+    openIssues: [
       ...(awayIssue === undefined ? [] : [awayIssue]),
       ...listLockIssues(config, application, locks, timeZone),
       ...listFindingIssues(config, events, today),
     ],
     // Muster asks for no rehearsal while an operation runs, or while the application is away and has no standby.
-    held: awayIssue !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
-    measured: formatLastRecovery(moveHistory.recent, app, timeZone, today),
+    isOnHold: awayIssue !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
+    lastRecovery: formatLastRecovery(moveHistory.recent, app, timeZone, today),
     openFindings: filterOpenFindings(foldFindings(events)).length,
   };
 }

@@ -19,7 +19,7 @@ export interface ReminderDependencies {
 
 /** An entry whose `reminder-begun` is in the ledger. */
 export interface ReservedReminder {
-  readonly entry: ReminderContent;
+  readonly content: ReminderContent;
   readonly id: string;
 }
 
@@ -41,7 +41,7 @@ export async function reserveReminder(
     const data = { after: rehearsal.after, on: today, about: topicIds, person, passedOver };
     return { type: 'reminder-begun', by: 'muster', data };
   });
-  return appended === undefined ? undefined : { entry: content, id: appended.event.id };
+  return appended === undefined ? undefined : { content, id: appended.event.id };
 }
 
 /**
@@ -56,7 +56,7 @@ export async function sendReminders(
   const { config, slack, today } = deps;
   const message = renderReminderMessage(
     config,
-    reserved.map(({ entry }) => entry),
+    reserved.map(({ content }) => content),
     omittedCount,
     today,
   );
@@ -91,8 +91,8 @@ async function recordDelivery(
   reserved: readonly ReservedReminder[],
   posted: SlackResult<MessageRef>,
 ): Promise<void> {
-  const appends = reserved.map(({ entry, id: reminder }) =>
-    ledger.append(ledger.drill(entry.application), () =>
+  const appends = reserved.map(({ content, id: reminder }) =>
+    ledger.append(ledger.drill(content.application), () =>
       posted.ok
         ? { type: 'reminder-posted', by: 'muster', data: { reminder, ...posted.value } }
         : { type: 'reminder-refused', by: 'muster', data: { reminder, why: posted.failure.kind } },

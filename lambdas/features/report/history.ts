@@ -33,7 +33,7 @@ export const queryHistory: Query<'history'> = async function* (context, { applic
 
 /** After a rollback, the ledger may hold events of a newer Muster. They hide only their own operation. */
 const readStarts = (ledger: Ledger, application: string, beforeSeq?: number): Promise<readonly LedgerRecord[]> =>
-  ledger.newest(ledger.app(application), HISTORY_PAGE_SIZE, beforeSeq, 'newer-too');
+  ledger.readNewest(ledger.app(application), HISTORY_PAGE_SIZE, beforeSeq, 'newer-too');
 
 async function loadApplicationHistory(
   { config, ledger }: QueryContext,

@@ -32,7 +32,7 @@ export async function loadReport(ledger: Ledger, config: Config, id: string): Pr
 
 /** Returns the newest operations, oldest first. One of a newer Muster must not hide the reports of the others. */
 async function loadReadableOperations(ledger: Ledger, application: string): Promise<readonly Operation[]> {
-  const startEvents = toEvents(await ledger.newest(ledger.app(application), MAX_PAST_RUNS, undefined, 'newer-too'));
+  const startEvents = toEvents(await ledger.readNewest(ledger.app(application), MAX_PAST_RUNS, undefined, 'newer-too'));
   const ids = startEvents.flatMap((event) => (event.type === 'operation-started' ? [event.data.operation] : []));
   return (await tryLoadOperations(ledger, ids)).flatMap((loaded) =>
     loaded === undefined || loaded instanceof Error ? [] : [loaded],

@@ -30,9 +30,9 @@ export async function startSelfTest(
   const sender = { requester: REQUESTER, requesterSlack: SELF_TEST_USER, viewId: null };
   await recordDraft(deps, id, { application: SELF_TEST, choices, terms, ...sender });
   const operation = await loadOperation(ledger, id);
-  const input = { requester: REQUESTER, shown: 0, region: plan.to, reason: 'daily' };
+  const input = { requester: REQUESTER, shownRevision: 0, region: plan.to, reason: 'daily' };
   const result = operation && (await requestOperation(deps, operation, input, Date.now()));
-  if (result?.how !== 'refused' || result.holder === undefined) return;
+  if (result?.kind !== 'refused' || result.holder === undefined) return;
   const why = `the self-test before it, ${result.holder}, has not ended`;
   await ledger.append(ledger.op(id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')

@@ -7,7 +7,7 @@ import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffort } from '../../base/clients.ts';
 import { startDeadline, withDeadline } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
-import { capacityClient } from '../../compute/capacity.ts';
+import { createCapacityClient } from '../../compute/capacity.ts';
 import type { ObservationLimits } from '../../plan/limits.ts';
 import type { TrafficReader } from '../../traffic/client.ts';
 import { getTrafficReader } from '../../traffic/kinds.ts';
@@ -23,7 +23,7 @@ export async function observeStatusDetails(
 ): Promise<DetailedObservation> {
   const deadline = startDeadline(all_ms);
   const timeoutText = formatNoAnswer(all_ms);
-  const homeClient = capacityClient(app.home, 'home', getClientOptions(app, bestEffort(home_ms)));
+  const homeClient = createCapacityClient(app.home, 'home', getClientOptions(app, bestEffort(home_ms)));
   const timedOut = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const check = getTrafficReader(app).healthCheck;
   const timedOutStatus = { isPinned: null, seesFlag: null, checkers: null, why: timeoutText };
@@ -32,7 +32,7 @@ export async function observeStatusDetails(
     check && withDeadline(deadline, readHealthCheck(check, home_ms), timedOutStatus),
     withDeadline(
       deadline,
-      tryCall(Promise.all(app.services.map((service) => homeClient.schedules(service)))),
+      tryCall(Promise.all(app.services.map((service) => homeClient.listSchedules(service)))),
       timedOut,
     ),
   ]);

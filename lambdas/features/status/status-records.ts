@@ -14,12 +14,12 @@ export async function loadStatusRecords(
   application: string,
   pendingRecent: Promise<readonly Operation[]>,
 ): Promise<ApplicationRecords> {
-  const [drill, states, lookedAt, watchRecords, recent] = await Promise.all([
+  const [drill, states, readinessCheckedAt, watchRecords, recent] = await Promise.all([
     ledger.read(ledger.drill(application)),
     readReadinessHistory(ledger, application, 1),
     readLastCheckTime(ledger),
     // Each change is followed by an event that says where people were told of it.
-    ledger.newest(ledger.watch(application), 2),
+    ledger.readNewest(ledger.watch(application), 2),
     pendingRecent,
   ]);
   const drills = toEvents(drill);
@@ -27,13 +27,13 @@ export async function loadStatusRecords(
   const isPassed = (operation: Operation): boolean => isPassedDrill(operation, config);
   // A pipeline's rehearsals push people's own out of the newest operations, long before a reminder names it.
   const older = recent.some((operation) => isPipelineRehearsal(operation, config))
-    ? (await loadOperationsBackTo(ledger, application, isPassed, { counts: () => true })).recent
+    ? (await loadOperationsBackTo(ledger, application, isPassed, { isRelevant: () => true })).recent
     : await loadLastPassedDrill(ledger, drills, recent);
   return {
     drills,
     operations: [...recent, ...older],
     readiness: getLatestReadiness(states),
-    lookedAt,
+    readinessCheckedAt,
     watch: change?.type === 'service-changed' ? change.data : undefined,
   };
 }

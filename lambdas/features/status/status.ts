@@ -78,7 +78,7 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
 
 /** A list is sent again only for a time-out. A home that the application has left need not answer. */
 function needsRecheck({ observation, status }: ObservedStatus, isSingle: boolean): boolean {
-  if (observation.topology.noAccess !== undefined) return false;
+  if (observation.topology.accessError !== undefined) return false;
   if (status.users.isUnconfirmed) return true;
   return isSingle ? status.home.verdict !== 'healthy' : status.home.isUnconfirmed === true && !isAway(status);
 }
@@ -162,9 +162,9 @@ async function observeStatus(
     url,
     locks: listActiveLocks(lockEvents),
     followUps: listFollowUps(recent, lockEvents),
-    unread: ledgerResult.ok ? undefined : ledgerResult.failure.text,
-    recorded: recorded?.ok === true ? recorded.value : undefined,
-    closer: detailedObservation,
+    ledgerError: ledgerResult.ok ? undefined : ledgerResult.failure.text,
+    records: recorded?.ok === true ? recorded.value : undefined,
+    details: detailedObservation,
     now: new Date().toISOString(),
   };
   return { app, observation: observed, status: buildApplicationStatus(app, config, observed) };
@@ -176,7 +176,7 @@ async function loadStatusOperations(
   name: string,
   max: number,
 ): Promise<{ readonly recent: readonly Operation[]; readonly url: string | undefined }> {
-  const { recent } = await loadOperationsBackTo(ledger, name, undefined, { first: max });
+  const { recent } = await loadOperationsBackTo(ledger, name, undefined, { initialCount: max });
   const [newest] = recent;
   if (newest === undefined || newest.ended !== undefined) return { recent, url: undefined };
   const view = toEvents(await ledger.read(ledger.view(newest.id)));

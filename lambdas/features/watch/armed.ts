@@ -62,14 +62,14 @@ async function askCommand({ environment, name }: WatchTarget, timeout_ms: number
 /** Adds a line to the open alert that says what Muster does, and records that. */
 export async function showArmedDecision(target: WatchTarget, found: ArmedDecision): Promise<void> {
   const { config, environment, ledger, name, app } = target;
-  const history = toEvents(await ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH));
+  const history = toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH));
   const change = listServiceChanges(history).at(-1);
   if (change === undefined || change.data.service === 'served') return;
   const stream = ledger.watch(`${name}/armed`);
   const [holder, { region }, [last]] = await Promise.all([
     findLockHolder(target, name),
     loadWatchContext(target),
-    ledger.newest(stream, 1),
+    ledger.readNewest(stream, 1),
   ]);
   if (region !== app.home) return;
   const decision: ArmedDecision = holder !== undefined && isArmedRequest(holder) ? { does: 'move' } : found;

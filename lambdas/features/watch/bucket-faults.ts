@@ -74,7 +74,7 @@ async function observeFaults(
       const source = {
         app,
         region: app.home,
-        reach: clientOptions,
+        clientOptions,
         now_ms,
         hadFailed: earlierFaults.some(({ kind }) => kind === 'failed'),
       };

@@ -33,7 +33,7 @@ export async function pageOutage(
   const pageGroup = async (): Promise<void> => {
     const stream = ledger.watch(`${group}/pages`);
     // A second page is better than none.
-    const [last] = await ledger.newest(stream, 1).catch(() => []);
+    const [last] = await ledger.readNewest(stream, 1).catch(() => []);
     if (last !== undefined && Date.now() - Date.parse(last.event.at) < GROUP_PAGE_WINDOW_MS) return;
     await send(`${subject} (group ${group})`, formatGroupPageLine(group, change));
     const event = { type: 'group-paged', by: 'muster', data: { application: name } } as const;

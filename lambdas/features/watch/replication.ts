@@ -120,7 +120,7 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
         const metrics = known({ latency: withoutPeaks(latency[0] ?? []), writes: writes[0] ?? [] });
         const lagging = toVerdict(
           evaluateStoreReplication(
-            { kind: 'dynamodb-table', name: store.name, seen: tableDescription, metrics },
+            { kind: 'dynamodb-table', name: store.name, description: tableDescription, metrics },
             direction,
           ),
         );

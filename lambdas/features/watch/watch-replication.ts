@@ -29,7 +29,7 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   }
   if (getDatabaseRules(app).parts.length + listStores(app).length === 0) return;
   const stream = ledger.watch(`${name}/copies`);
-  const history = toEvents(await ledger.newest(stream, REPLICATION_HISTORY_LENGTH));
+  const history = toEvents(await ledger.readNewest(stream, REPLICATION_HISTORY_LENGTH));
   const results = await Promise.all([
     recordCopyFaults(target, name, app),
     findLaggingReplicas(app, Date.now(), listReportedReplicas(history)),
@@ -39,7 +39,7 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   // After a move home resynchronises, and an operation's own messages tell about its data.
   if ((!isChanged && notification === undefined) || !(await isAtRest(target))) return;
   // A lost region copies nothing. Beside the alert of the outage, that would only confuse people.
-  const watchRecords = await ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH);
+  const watchRecords = await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH);
   if (getReportedAvailability(toEvents(watchRecords)) === 'not-served') return;
   if (isChanged) await ledger.append(stream, () => ({ type: 'copies-read', by: 'muster', data: { behind } }));
   if (notification === undefined) return;

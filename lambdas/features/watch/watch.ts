@@ -55,7 +55,7 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
 }
 
 const readHistory = async ({ ledger, name }: WatchTarget): Promise<readonly LedgerEvent[]> =>
-  toEvents(await ledger.newest(ledger.watch(name), WATCH_HISTORY_LENGTH));
+  toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH));
 
 /** Returns a check of this run by its place, and makes it once it is due. */
 type GetSample = (index: number) => Promise<RecordedPlacement>;

@@ -8,7 +8,7 @@ interface IncidentEvent {
   /** Unix time in ms, from what is signed. */
   readonly sentAt_ms: number;
   /** Undefined if the request is about no new incident. */
-  readonly says: string | undefined;
+  readonly summary: string | undefined;
 }
 
 interface WebhookSender {
@@ -18,7 +18,7 @@ interface WebhookSender {
   readonly signature: RegExp;
   readonly encoding: 'hex' | 'base64';
   /** Returns the text that is signed before the body. */
-  readonly before?: (header: GetHeader) => string;
+  readonly getSignedPrefix?: (header: GetHeader) => string;
   /** Throws where the body is not what this sender sends. */
   readonly parse: (body: unknown, header: GetHeader) => IncidentEvent;
 }
@@ -47,8 +47,8 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     encoding: 'hex',
     parse: (body) => {
       const { event } = v.parse(PagerDutyPayload, body);
-      const says = event.event_type === 'incident.triggered' ? (event.data.title ?? 'an incident') : undefined;
-      return { sentAt_ms: Date.parse(event.occurred_at), says };
+      const summary = event.event_type === 'incident.triggered' ? (event.data.title ?? 'an incident') : undefined;
+      return { sentAt_ms: Date.parse(event.occurred_at), summary };
     },
   },
   {
@@ -61,7 +61,7 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
       const { timestamp, webhookEvent, issue } = v.parse(JiraPayload, body);
       return {
         sentAt_ms: timestamp,
-        says: webhookEvent === 'jira:issue_created' ? issue?.fields.summary : undefined,
+        summary: webhookEvent === 'jira:issue_created' ? issue?.fields.summary : undefined,
       };
     },
   },
@@ -71,15 +71,15 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
     header: 'webhook-signature',
     signature: /v1,([A-Za-z0-9+/]{43}=)/g,
     encoding: 'base64',
-    before: (header) => `${header('webhook-id')}.${header('webhook-timestamp')}.`,
+    getSignedPrefix: (header) => `${header('webhook-id')}.${header('webhook-timestamp')}.`,
     parse: (body, header) => {
       const event = v.parse(StandardPayload, body);
       const { event_type = '', title } = event;
       const isNew = event_type.endsWith('.incident_created_v2');
       // incident.io sends no name for a private incident.
       const incident = v.safeParse(NamedIncident, event[event_type]);
-      const says = title ?? (isNew ? (incident.success ? incident.output.name : 'a private incident') : undefined);
-      return { sentAt_ms: Number(header('webhook-timestamp') || Number.NaN) * 1000, says };
+      const summary = title ?? (isNew ? (incident.success ? incident.output.name : 'a private incident') : undefined);
+      return { sentAt_ms: Number(header('webhook-timestamp') || Number.NaN) * 1000, summary };
     },
   },
 ];
@@ -96,7 +96,7 @@ export function hasValidSignature(
   );
   return keys.some((key) => {
     const expected = createHmac('sha256', decodeKey(key))
-      .update(sender.before?.(header) ?? '')
+      .update(sender.getSignedPrefix?.(header) ?? '')
       .update(body)
       .digest();
     return signatures.some((buffer) => buffer.length === expected.length && timingSafeEqual(buffer, expected));

@@ -207,10 +207,10 @@ async function finalizeVote(
   if (voteRecord === undefined || votedRound === undefined || !ROUND_CHOICES.includes(incoming.choice))
     return undefined;
   // The round may have been closed while the vote was being written.
-  if (votedRound.decision?.what === 'not-needed')
+  if (votedRound.decision?.outcome === 'not-needed')
     return refuse('request-not-needed', { application: operation.application });
   const isLate =
-    isVoteTooLate(incoming.choice, voteRecord.event.at, votedRound) || votedRound.decision?.what === 'expired';
+    isVoteTooLate(incoming.choice, voteRecord.event.at, votedRound) || votedRound.decision?.outcome === 'expired';
   if (!isLate) return undefined;
   return refuse('request-expired', { at: votedRound.deadline, ...getRepeatCommand(operation.plan) });
 }

@@ -4,8 +4,8 @@ import { modalView } from '../../../core/slack/messages/view.ts';
 import type { CommandHandler } from './handler.ts';
 import { respondPrivately } from './respond.ts';
 
-export const handleHelp: CommandHandler<'help'> = async (context, { about }, request) => {
-  const text = escapeEntities(formatHelp(about, Object.keys(context.config.applications)[0]));
+export const handleHelp: CommandHandler<'help'> = async (context, { topic }, request) => {
+  const text = escapeEntities(formatHelp(topic, Object.keys(context.config.applications)[0]));
   const { viewId } = request;
   // After `/dr promote help`, the receiver has already opened a dialog.
   if (viewId !== undefined && context.terminal === undefined) {

@@ -34,11 +34,11 @@ export async function submitPlan(
     return reject(refuse('draft-gone', { why, command: spec.name, application: '<application>' }));
   }
   const { region = '', reason = '' } = values;
-  const [methodBlock, override] = [methodBlockId(operation.request.replaced), readOverride(values)];
+  const [methodBlock, override] = [methodBlockId(operation.request.revision), readOverride(values)];
   const shownRevision = ids?.isChecking ? null : (ids?.shown ?? 0);
   const input = {
     requester: person.value.id,
-    shown: shownRevision,
+    shownRevision,
     region,
     reason,
     choice: values[methodBlock],
@@ -46,8 +46,8 @@ export async function submitPlan(
   };
   // People outside the Slack group may request a move, but others must approve it.
   const result = await requestOperation(context, operation, { ...input, notCounted: groupRefusal?.sentence }, now_ms);
-  if (result.how === 'started') return null;
-  if (result.how === 'refused') {
+  if (result.kind === 'started') return null;
+  if (result.kind === 'refused') {
     const blocks = { region: 'region', reason: 'reason', choice: methodBlock, override: override?.block };
     return reject(result.refusal, result.field && blocks[result.field]);
   }

@@ -82,7 +82,7 @@ export async function requestByDirectMessage(
     const approvers = candidates.filter(({ id }) => id !== operation.request.requester);
     const dedupeKey = `${operation.id}/round/${round.round}${pausedAt ?? ''}`;
     const postResults = await Promise.all(
-      approvers.map(({ slack: [account = ''] }) => slack.postMessage(account, message, { once: dedupeKey })),
+      approvers.map(({ slack: [account = ''] }) => slack.postMessage(account, message, { dedupeKey })),
     );
     throwIfRetryable('ask every approver directly', postResults);
     const copies = postResults.flatMap((result) => (result.ok ? [result.value] : []));

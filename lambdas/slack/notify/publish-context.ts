@@ -12,7 +12,7 @@ export interface PublishedState extends ThreadCursor {
   readonly at_ms: number;
   readonly thread?: ThreadProgress;
   /** Of a group: its message as JSON. */
-  readonly drawn?: string;
+  readonly renderedJson?: string;
 }
 
 /** What features add to the messages of operations. The function's entry point passes it in. */
@@ -32,7 +32,7 @@ export interface PublishDependencies {
   /** Unix milliseconds. */
   readonly now: () => number;
   readonly sleep: (delay_ms: number) => Promise<void>;
-  readonly memory: Map<string, PublishedState>;
+  readonly publishedCache: Map<string, PublishedState>;
   readonly parts: MessageParts;
   /** Collects the groups of the operations that have news, by id. The caller draws each of them once. */
   readonly groups?: Map<string, GroupRequest>;
@@ -44,8 +44,8 @@ export interface OperationSnapshot {
   readonly op: readonly LedgerRecord[];
   readonly votes: readonly LedgerRecord[];
   /** The newest root message. Undefined if there is none yet. */
-  readonly posted: MessageRef | undefined;
-  readonly told: ThreadCursor;
+  readonly rootMessage: MessageRef | undefined;
+  readonly cursor: ThreadCursor;
   /** The report's files are already in the thread, or cannot be attached. */
   readonly isAttached: boolean;
   readonly questions: readonly OpenQuestion[];
@@ -54,7 +54,7 @@ export interface OperationSnapshot {
 /** What this execution environment sent into an operation's thread. The ledger may not have recorded it. */
 export interface ThreadProgress {
   /** Slack has taken all up to here. */
-  readonly told?: ThreadCursor;
+  readonly cursor?: ThreadCursor;
   /** The event whose call Slack has taken. */
   readonly callSeq?: number;
   /** The same for notices (core/slack/messages/notices.ts). */
@@ -69,7 +69,7 @@ export interface ThreadProgress {
 export interface ThreadBatch {
   readonly texts: readonly string[];
   /** The news that the thread contains once Slack has accepted the texts. */
-  readonly told: ThreadCursor;
+  readonly cursor: ThreadCursor;
 }
 
 /** A reply that asks for an approval, and whose round was open when it was last drawn. */

@@ -37,7 +37,7 @@ const MAX_RATE_LIMIT_WAIT_S = 10;
 export async function publishOperation(deps: PublishDependencies, update: OperationUpdate): Promise<void> {
   const { id } = update;
   setLogContext(id);
-  if (isUpdatePublished(deps.memory, update)) return;
+  if (isUpdatePublished(deps.publishedCache, update)) return;
   for (let round = 1; round <= MAX_ROUNDS; round += 1) {
     // In the first round, the stream record has already said that there is something to draw.
     const hasNewEvents = round === 1 && update.upTo !== undefined;
@@ -60,8 +60,8 @@ export async function publishOperation(deps: PublishDependencies, update: Operat
  * The question follows within seconds. Only the first post notifies people, so it must contain the question. No clock
  * decides that, because the clocks of two functions may differ.
  */
-const isApprovalImminent = ({ operation, posted }: OperationSnapshot): boolean =>
-  posted === undefined &&
+const isApprovalImminent = ({ operation, rootMessage }: OperationSnapshot): boolean =>
+  rootMessage === undefined &&
   KIND_TRAITS[operation.plan.kind].needsApproval &&
   operation.rounds.length === 0 &&
   operation.abort === undefined &&
@@ -80,7 +80,7 @@ export function isUpdatePublished(
 
 function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: OperationSnapshot | undefined): boolean {
   if (snapshot === undefined) return true;
-  const published = deps.memory.get(id);
+  const published = deps.publishedCache.get(id);
   return published !== undefined && isCoveredBy(snapshot, published);
 }
 
@@ -89,7 +89,7 @@ function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: Op
  * date.
  */
 export async function waitForUpdateSlot(deps: PublishDependencies, id: string): Promise<void> {
-  const previous = deps.memory.get(id);
+  const previous = deps.publishedCache.get(id);
   const remaining_ms = previous === undefined ? 0 : previous.at_ms + UPDATE_INTERVAL_MS - deps.now();
   if (remaining_ms > 0) await deps.sleep(remaining_ms);
 }
@@ -99,7 +99,7 @@ const getRetryAfter_s = (error: unknown): number | undefined =>
 
 /** Returns undefined if the channel should not see it: an operation that is not requested yet, one that its group shows, or an unknown id. */
 async function loadSnapshot(
-  { ledger, memory, groups }: PublishDependencies,
+  { ledger, publishedCache, groups }: PublishDependencies,
   id: string,
 ): Promise<OperationSnapshot | undefined> {
   const streams = [ledger.op(id), ledger.vote(id), ledger.abort(id), ledger.view(id)];
@@ -113,8 +113,8 @@ async function loadSnapshot(
     operation,
     op,
     votes,
-    posted: findRootMessage(view),
-    told: maxCursor(findThreadCursor(view), memory.get(id)?.thread?.told),
+    rootMessage: findRootMessage(view),
+    cursor: maxCursor(findThreadCursor(view), publishedCache.get(id)?.thread?.cursor),
     isAttached: isReportAttached(view),
     questions: listOpenQuestions(view),
   };
@@ -131,9 +131,9 @@ const maxCursor = (cursor: ThreadCursor, other: ThreadCursor = cursor): ThreadCu
 
 async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSnapshot): Promise<void> {
   const { id } = snapshot.operation;
-  const previousState = deps.memory.get(id) ?? { opSeq: 0, voteSeq: 0 };
+  const previousState = deps.publishedCache.get(id) ?? { opSeq: 0, voteSeq: 0 };
   // Noted before the call, because a failed call also counts for the rate limit.
-  deps.memory.set(id, { ...previousState, at_ms: deps.now() });
+  deps.publishedCache.set(id, { ...previousState, at_ms: deps.now() });
   const now = new Date(deps.now()).toISOString();
   let rootMessage = renderRoot(deps, snapshot.operation, now);
   const isOutsideChannel = (messageRef: MessageRef | undefined): boolean =>
@@ -146,9 +146,9 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   };
   const phase = getPhase(snapshot.operation, deps.config, now);
   const isNewQuestion = findOpenApproval(phase) !== undefined && !isAskedInThread(snapshot);
-  let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootMessage) : rootMessage, snapshot.posted);
+  let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootMessage) : rootMessage, snapshot.rootMessage);
   const notificationMessage = renderNotificationReply(snapshot.operation, deps.config, now, deps.parts.renderEndBlocks);
-  const notification = { words: isNewQuestion ? withoutButtons(notificationMessage) : notificationMessage, phase };
+  const notification = { message: isNewQuestion ? withoutButtons(notificationMessage) : notificationMessage, phase };
   let latest = snapshot;
   try {
     await updateThread(deps, snapshot, root, notification);
@@ -169,7 +169,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   if (isOutsideChannel(root)) await requestByDirectMessage(deps, snapshot.operation, rootMessage);
   if (hasReport(snapshot.operation)) await deps.parts.postReport(deps, snapshot, root);
   const published = { opSeq: lastSeq(snapshot.op), voteSeq: lastSeq(snapshot.votes), at_ms: deps.now() };
-  deps.memory.set(id, { ...deps.memory.get(id), ...published });
+  deps.publishedCache.set(id, { ...deps.publishedCache.get(id), ...published });
 }
 
 const renderRoot = ({ config, parts }: PublishDependencies, operation: Operation, now: string): Message =>
@@ -178,8 +178,8 @@ const renderRoot = ({ config, parts }: PublishDependencies, operation: Operation
     : renderRootMessage(operation, config, now);
 
 /** Returns whether the thread already has the plan of the open question. It must be there before the buttons. */
-const isAskedInThread = ({ op, told }: OperationSnapshot): boolean =>
-  (op.findLast(({ event }) => event.type === 'approval-asked')?.event.seq ?? 0) <= told.opSeq;
+const isAskedInThread = ({ op, cursor }: OperationSnapshot): boolean =>
+  (op.findLast(({ event }) => event.type === 'approval-asked')?.event.seq ?? 0) <= cursor.opSeq;
 
 const withoutButtons = ({ text, blocks }: Message): Message => ({
   text,
@@ -195,7 +195,7 @@ async function postRoot(
 ): Promise<MessageRef> {
   const { channel } = getOperationConfig(deps.config, id).slack;
   const postResult = await sendWithFallback(message, (simplified) =>
-    deps.slack.postMessage(channel, simplified, { once: `${id}/${previousRoot?.ts ?? 'first'}` }),
+    deps.slack.postMessage(channel, simplified, { dedupeKey: `${id}/${previousRoot?.ts ?? 'first'}` }),
   );
   const isChannelUsable = postResult.ok || findChannelProblem(postResult.failure) === undefined;
   const posted = requireOk(

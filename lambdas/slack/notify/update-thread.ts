@@ -32,12 +32,12 @@ function cutAtEnd({ events, votes, head }: OperationHistory): OperationHistory |
   return { events: events.filter(({ seq }) => seq <= end.seq), votes: votes.filter(({ at }) => at <= end.at), head };
 }
 
-/** `words` is the message that notifies people, if `phase` is worth a notification. */
+/** `message` is the message that notifies people, if `phase` is worth a notification. */
 export async function updateThread(
   deps: PublishDependencies,
   snapshot: OperationSnapshot,
   root: MessageRef,
-  { words, phase }: { readonly words: Message; readonly phase: Phase },
+  { message: words, phase }: { readonly message: Message; readonly phase: Phase },
 ): Promise<void> {
   const { operation } = snapshot;
   const history = {
@@ -45,10 +45,10 @@ export async function updateThread(
     votes: toEvents(snapshot.votes),
     head: snapshot.op.at(-1)?.mac ?? '',
   };
-  const getProgress = (): ThreadProgress => deps.memory.get(operation.id)?.thread ?? {};
+  const getProgress = (): ThreadProgress => deps.publishedCache.get(operation.id)?.thread ?? {};
   const saveProgress = (progress: ThreadProgress): void => {
-    const published = deps.memory.get(operation.id) ?? { opSeq: 0, voteSeq: 0, at_ms: deps.now() };
-    deps.memory.set(operation.id, { ...published, thread: { ...published.thread, ...progress } });
+    const published = deps.publishedCache.get(operation.id) ?? { opSeq: 0, voteSeq: 0, at_ms: deps.now() };
+    deps.publishedCache.set(operation.id, { ...published, thread: { ...published.thread, ...progress } });
   };
   let isFirst = true;
   const postReply = async (message: Message, options: PostOptions): Promise<MessageRef | undefined> => {
@@ -66,55 +66,55 @@ export async function updateThread(
     logError(`the thread of ${operation.id} lacks a message: ${result.failure.code} ${result.failure.why}`);
     return undefined;
   };
-  const postBatch = async ({ texts, told }: ThreadBatch): Promise<void> => {
+  const postBatch = async ({ texts, cursor }: ThreadBatch): Promise<void> => {
     for (const [index, text] of texts.entries()) {
-      saveProgress({ pendingBatch: { texts: texts.slice(index), told } });
+      saveProgress({ pendingBatch: { texts: texts.slice(index), cursor } });
       await postReply(
         { text, blocks: [] },
-        { once: `${root.ts}/${told.opSeq}/${told.voteSeq}/${texts.length - index}` },
+        { dedupeKey: `${root.ts}/${cursor.opSeq}/${cursor.voteSeq}/${texts.length - index}` },
       );
     }
-    saveProgress({ pendingBatch: { texts: [], told } });
-    if (notification !== undefined && notification.seq <= told.opSeq) await postNotification(notification);
-    saveProgress({ pendingBatch: undefined, told });
+    saveProgress({ pendingBatch: { texts: [], cursor } });
+    if (notification !== undefined && notification.seq <= cursor.opSeq) await postNotification(notification);
+    saveProgress({ pendingBatch: undefined, cursor });
   };
   const postNotification = async ({
     seq,
     shouldNotify: isBroadcast,
   }: NonNullable<ThreadUpdate['notification']>): Promise<void> => {
     if (seq === getProgress().callSeq) return;
-    const posted = await postReply(words, { isLoud: isBroadcast, once: `${root.ts}/call/${seq}` });
+    const posted = await postReply(words, { isLoud: isBroadcast, dedupeKey: `${root.ts}/call/${seq}` });
     if (posted !== undefined && phase.phase === 'asking')
       await recordQuestion(deps, operation.id, { channel: posted.channel, ts: posted.ts, round: phase.round.round });
     saveProgress({ callSeq: seq });
   };
 
   const posted_ms = 1000 * Number(root.ts);
-  const { notification, cursor: postedCursor } = buildThreadUpdate(operation, history, snapshot.told, deps.config, {
+  const { notification, cursor: postedCursor } = buildThreadUpdate(operation, history, snapshot.cursor, deps.config, {
     phase,
     posted_ms,
   });
   // A question cannot wait. The end comes last: below it there is nothing left to read.
   if (notification !== undefined && phase.phase !== 'ended') await postNotification(notification);
-  for (const { seq, message } of listNotices(operation, history.events, snapshot.told.opSeq, deps.config)) {
+  for (const { seq, message } of listNotices(operation, history.events, snapshot.cursor.opSeq, deps.config)) {
     const { noticeSeqs = [] } = getProgress();
     if (noticeSeqs.includes(seq)) continue;
-    await postReply(message, { isLoud: true, once: `${root.ts}/notice/${seq}` });
+    await postReply(message, { isLoud: true, dedupeKey: `${root.ts}/notice/${seq}` });
     saveProgress({ noticeSeqs: [...noticeSeqs, seq] });
   }
   const { pendingBatch } = getProgress();
   if (pendingBatch !== undefined) await postBatch(pendingBatch);
-  let told = pendingBatch?.told ?? snapshot.told;
+  let told = pendingBatch?.cursor ?? snapshot.cursor;
   // Slack may have the last lines although the ledger does not say so. It recognises a batch by where it ends, so what
   // the reconciler adds later is a batch of its own.
   const untilEnd = cutAtEnd(history);
   const closing = untilEnd && buildThreadUpdate(operation, untilEnd, told, deps.config);
   if (closing !== undefined && closing.lines.length > 0) {
-    await postBatch({ texts: packThreadLines(closing.lines, operation), told: closing.cursor });
+    await postBatch({ texts: packThreadLines(closing.lines, operation), cursor: closing.cursor });
     told = closing.cursor;
   }
   const remainingLines = buildThreadUpdate(operation, history, told, deps.config).lines;
-  await postBatch({ texts: packThreadLines(remainingLines, operation), told: postedCursor });
+  await postBatch({ texts: packThreadLines(remainingLines, operation), cursor: postedCursor });
   await deps.ledger.append(deps.ledger.view(operation.id), (view) => {
     const recordedCursor = findThreadCursor(view);
     return recordedCursor.opSeq >= postedCursor.opSeq && recordedCursor.voteSeq >= postedCursor.voteSeq

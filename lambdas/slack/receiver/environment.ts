@@ -11,7 +11,7 @@ export interface ReceiverEnvironment {
    * Accounts of the people in muster.yaml. Undefined if they are not known here. Then the functions behind the receiver
    * refuse.
    */
-  readonly listed: ReadonlySet<string> | undefined;
+  readonly listedAccounts: ReadonlySet<string> | undefined;
   readonly credentials: {
     readonly accessKeyId: string;
     readonly secretAccessKey: string;
@@ -38,7 +38,7 @@ export function readReceiverEnvironment(variables: Variables): ReceiverEnvironme
     },
     slackAppId: requireVariable(variables, 'MUSTER_SLACK_APP_ID'),
     slackTeamId: requireVariable(variables, 'MUSTER_SLACK_TEAM_ID'),
-    listed: parseListedAccounts(variables['MUSTER_SLACK_LISTED']),
+    listedAccounts: parseListedAccounts(variables['MUSTER_SLACK_LISTED']),
     credentials: {
       accessKeyId: requireVariable(variables, 'AWS_ACCESS_KEY_ID'),
       secretAccessKey: requireVariable(variables, 'AWS_SECRET_ACCESS_KEY'),

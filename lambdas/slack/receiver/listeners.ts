@@ -119,7 +119,7 @@ const toBoltResponse = (answer: NonNullable<SubmissionResponse>): ViewResponseAc
   answer as unknown as ViewResponseAction;
 
 /** A button or a dialog costs calls of Slack's Web API. Its rate limits belong to the listed people. */
-const isListed = (env: ReceiverEnvironment, user: string): boolean => env.listed?.has(user) ?? true;
+const isListed = (env: ReceiverEnvironment, user: string): boolean => env.listedAccounts?.has(user) ?? true;
 
 function getRequest(context: AllMiddlewareArgs['context']): ReceiverRequest {
   return context['muster'] as ReceiverRequest;

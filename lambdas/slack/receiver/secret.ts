@@ -12,19 +12,19 @@ export function createSecretReader(
   id: string,
   now_ms: () => number,
 ): (budget: TimeBudget) => Promise<string> {
-  let cached: { readonly word: string; readonly until_ms: number } | undefined;
+  let cached: { readonly secret: string; readonly until_ms: number } | undefined;
   return async (budget) => {
-    if (cached !== undefined && now_ms() < cached.until_ms) return cached.word;
+    if (cached !== undefined && now_ms() < cached.until_ms) return cached.secret;
     try {
       const secret = (await readSecret(env, id, budget)).trim();
       // The error does not quote the value, because it may contain the secret.
       if (!isBareSecret(secret)) throw new Error(`the secret ${id} is not one bare word`);
-      cached = { word: secret, until_ms: now_ms() + CACHE_TTL_MS };
+      cached = { secret, until_ms: now_ms() + CACHE_TTL_MS };
       return secret;
     } catch (error) {
       if (cached === undefined) throw error;
       logError(`the secret ${id} could not be read again, the last one is used: ${String(error)}`);
-      return cached.word;
+      return cached.secret;
     }
   };
 }

@@ -107,7 +107,7 @@ export function decideSync(
   if (observation.known && getWriterKind(observation.value, targetArn) !== undefined) {
     return { do: 'done', outcome: 'adopted', detail: `${targetArn} is the writer already` };
   }
-  const syncBlocker = observation.known ? sync.findGone(observation.value, targetArn) : undefined;
+  const syncBlocker = observation.known ? sync.findSyncBlocker(observation.value, targetArn) : undefined;
   if (syncBlocker !== undefined) {
     return {
       do: 'pause',
@@ -133,5 +133,5 @@ function findSyncProblem(
   { app, operation: { plan } }: Pick<StepContext, 'app' | 'operation'>,
 ): string | undefined {
   if (!observation.known) return `Muster cannot see the database in ${plan.to} (${observation.why})`;
-  return getDatabaseRules(app).sync?.findBehind(observation.value, plan.database.targetArn ?? '');
+  return getDatabaseRules(app).sync?.findLagReason(observation.value, plan.database.targetArn ?? '');
 }

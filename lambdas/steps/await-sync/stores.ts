@@ -17,7 +17,7 @@ import { type CopyJobLookup, observeJobs, observeOlderObjects } from './older-ob
 export interface StoresObservation {
   readonly stores: readonly Observed<StoreObserved>[];
   /** For each store, what shows that its older objects are copied. Undefined for a table, or if no rule is known. */
-  readonly older: readonly (OlderObjects | undefined)[];
+  readonly olderObjects: readonly (OlderObjects | undefined)[];
   /** Since when users may write in the region that is left, UTC, ISO 8601. Undefined if Muster did not move them. */
   readonly since: string | undefined;
 }
@@ -31,7 +31,7 @@ const EARLY_FAILOVER_MARGIN_MS = 86_400_000;
 export async function observeStoresHome(context: StepContext): Promise<StoresObservation> {
   const { configured, operation, ledger, now_ms } = context;
   const stores = listStores(configured);
-  if (stores.length === 0) return { stores: [], older: [], since: undefined };
+  if (stores.length === 0) return { stores: [], olderObjects: [], since: undefined };
   const { recent } = await loadOperationsBackTo(
     ledger,
     operation.application,
@@ -52,7 +52,7 @@ export async function observeStoresHome(context: StepContext): Promise<StoresObs
   const observation = await observeStores(stores, configured, operation.plan, now_ms, limits);
   return {
     stores: observation,
-    older: await observeOlderObjects(observation, leftAt_ms, context, findJob),
+    olderObjects: await observeOlderObjects(observation, leftAt_ms, context, findJob),
     since: leftAt_ms === undefined ? undefined : new Date(leftAt_ms - EARLY_FAILOVER_MARGIN_MS).toISOString(),
   };
 }
@@ -78,7 +78,11 @@ export function decideStores(
   const needingCommands = unsynced.filter(({ commands }) => commands !== undefined);
   if (needingCommands.length > 0) {
     const commands = needingCommands.flatMap((command) => command.commands ?? []);
-    return { do: 'pause', why: needingCommands.map(({ says }) => says).join('. '), more: { canSkip: true, commands } };
+    return {
+      do: 'pause',
+      why: needingCommands.map(({ says }) => says).join('. '),
+      options: { canSkip: true, commands },
+    };
   }
   const why = unsynced.map(({ title, says }) => `${title}: ${says}`).join('; ');
   const isStuck =
@@ -87,7 +91,7 @@ export function decideStores(
     ? {
         do: 'pause',
         why: `${why}. ${first.fix === '' ? 'Check it' : `To fix it: ${first.fix}`}`,
-        more: { canSkip: true },
+        options: { canSkip: true },
       }
     : { do: 'wait', why, every_s: 30 };
 }
@@ -105,7 +109,7 @@ interface UnsyncedStore {
 function listIfUnsynced(
   store: StoreConfig,
   index: number,
-  { stores, older, since }: StoresObservation,
+  { stores, olderObjects, since }: StoresObservation,
   context: Pick<StepContext, 'configured' | 'operation' | 'environment'>,
 ): readonly UnsyncedStore[] {
   const observation = stores[index];
@@ -116,7 +120,7 @@ function listIfUnsynced(
   if (observation.value.kind === 's3-bucket') {
     const { from, to } = plan;
     const account = getAccountId(context.configured, context.environment);
-    const copyGap = findCopyGap(observation.value, older[index], { from, to, since, operation: id, account });
+    const copyGap = findCopyGap(observation.value, olderObjects[index], { from, to, since, operation: id, account });
     if (copyGap !== undefined) {
       const { why: says, commands } = copyGap;
       return [{ title, follows: 'unknown', says, fix: '', ...(commands === undefined ? {} : { commands }) }];

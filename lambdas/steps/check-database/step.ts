@@ -20,7 +20,7 @@ export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, 
     getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY), { now_ms, lagWithin_ms: LAG_TIMEOUT_MS }),
   decide: (observation, { app }) => {
     if (observation?.known === false)
-      return { do: 'wait', why: `the database cannot be seen (${observation.why})`, blind: true };
+      return { do: 'wait', why: `the database cannot be seen (${observation.why})`, isUnobserved: true };
     const checks = observation === undefined ? [] : [...getDatabaseRules(app).checkStandby(observation.value)];
     return { do: 'done', outcome: 'done', detail: formatChecks(checks), data: { checks } };
   },

@@ -90,7 +90,7 @@ export function getCloseOutcome(operation: Operation, config: Config): { outcome
   const failed = [...operation.steps.values()].find((step) => step.outcome === 'failed');
   if (failed !== undefined) return { outcome: 'failed', why: `${stepTitle(failed.step, operation)}: ${failed.detail}` };
   const round = getCurrentRound(operation);
-  switch (round?.decision?.what) {
+  switch (round?.decision?.outcome) {
     case 'declined': {
       const vote = round.votes.find((candidate) => candidate.choice === 'decline');
       return {

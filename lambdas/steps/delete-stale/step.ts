@@ -67,7 +67,7 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
   },
   decide: decideDeletion,
   perform: async ({ apply }) => void (await apply()),
-  refused: handleDeletionRefusal,
+  handleRefusal: handleDeletionRefusal,
   renew: ({ operation, now_ms }) =>
     Promise.resolve({ ok: true, value: { plan: operation.plan, facts: withObservedAt(operation, now_ms) } }),
 };
@@ -116,8 +116,8 @@ function requestDeletionApproval(
     const { decision } = round;
     if (decision === undefined) return { do: 'wait', why: `people are asked whether ${name} may be deleted` };
     // If they decline, the operation ends. A new failback continues from the snapshot and the cluster.
-    if (decision.what === 'declined') return { do: 'stop' };
-    if (decision.what === 'expired' && !((state?.resumedAt ?? '') > decision.at)) {
+    if (decision.outcome === 'declined') return { do: 'stop' };
+    if (decision.outcome === 'expired' && !((state?.resumedAt ?? '') > decision.at)) {
       return { do: 'pause', why: `the approval to delete ${name} was not completed. Retry asks again` };
     }
   }
@@ -146,7 +146,7 @@ const withObservedAt = ({ facts }: Operation, now_ms: number): Operation['facts'
 
 function decideCleanUp(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
   const active = toActiveDatabase(observation.active);
-  if (!active.known) return { do: 'wait', why: active.why, blind: true };
+  if (!active.known) return { do: 'wait', why: active.why, isUnobserved: true };
   const client = requireRebuildClient(context);
   const next = client.planCleanUp(active.value);
   if (next !== undefined) return next;
@@ -166,7 +166,7 @@ function handleDeletionRefusal(
   // aws_rds_global_cluster).
   const isAlreadyDetached = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';
   if (!isAlreadyDetached && !/NotFound|Invalid(DBCluster|DBInstance|GlobalCluster)State/.test(code)) return undefined;
-  const since = [state?.resumedAt, state?.acted.at(-1)?.at]
+  const since = [state?.resumedAt, state?.acts.at(-1)?.at]
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);

@@ -12,7 +12,7 @@ import {
   isMoveCancelled,
 } from '../../../core/steps/early-traffic/early.ts';
 import { preflight } from '../../../core/steps/preflight/definition.ts';
-import { listenerClient } from '../../aws/listener.ts';
+import { createListenerClient } from '../../aws/listener.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -73,14 +73,14 @@ const CHANGE_VISIBLE_MS = 15_000;
  */
 function shouldObserveSwitch(membership: Membership | undefined, showsPage: boolean, context: StepContext): boolean {
   const { operation, state, now_ms } = context;
-  const routedAt = state?.acted.at(-1)?.at;
+  const routedAt = state?.acts.at(-1)?.at;
   if (routedAt === undefined) {
     return findPendingEarlyCondition(operation, getStepData(operation, preflight), membership, showsPage) === undefined;
   }
   return now_ms - Date.parse(routedAt) < CHANGE_VISIBLE_MS;
 }
 
-const hasRoutedUsers = ({ state }: Pick<StepContext, 'state'>): boolean => (state?.acted.length ?? 0) > 0;
+const hasRoutedUsers = ({ state }: Pick<StepContext, 'state'>): boolean => (state?.acts.length ?? 0) > 0;
 
 export function decideEarlyTraffic(
   observation: EarlyTrafficObservation,
@@ -113,7 +113,7 @@ export function decideEarlyTraffic(
     const isUnderWay = failover !== undefined && !members.some(({ isWriter, region }) => isWriter && region === to);
     return {
       ...waitDecision(`users are sent there, and ${service} still moves the writer`),
-      ...(isUnderWay ? {} : { forStep: true }),
+      ...(isUnderWay ? {} : { waitsForStep: true }),
     };
   }
   if (observation.fault !== undefined) return waitDecision(observation.fault);
@@ -123,7 +123,7 @@ export function decideEarlyTraffic(
     observation.global,
     observation.showsPage,
   );
-  if (pendingCondition !== undefined) return { ...waitDecision(pendingCondition), forStep: true };
+  if (pendingCondition !== undefined) return { ...waitDecision(pendingCondition), waitsForStep: true };
   return observation.pendingChanges.length > 0
     ? { do: 'change', changes: observation.pendingChanges }
     : waitDecision('users are sent there already');
@@ -134,7 +134,7 @@ const waitDecision = (why: string) => ({ do: 'wait', why }) as const;
 /** Asked until users are led. After that, the listener is switched while they are there. */
 async function isShowingPage({ app, operation, state }: StepContext): Promise<boolean> {
   if (app.listener === undefined || !hasMaintenancePage(operation.plan, app) || hasRoutedUsers({ state })) return false;
-  const client = listenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
+  const client = createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
   const observation = await tryCall(client.observe(app.listener.arn));
   return observation.ok && observation.value.leads.startsWith('fixed-response');
 }
@@ -142,7 +142,7 @@ async function isShowingPage({ app, operation, state }: StepContext): Promise<bo
 async function observeGlobalCluster(context: StepContext): Promise<Membership | undefined> {
   const { app, operation } = context;
   // Before the move was accepted and seen nothing can follow from it.
-  const moveStarted = operation.database !== undefined || operation.steps.get('promote-database')?.acted.length;
+  const moveStarted = operation.database !== undefined || operation.steps.get('promote-database')?.acts.length;
   if (moveStarted === undefined) return undefined;
   const observation = await tryCall(
     getDatabaseClient(app).observeMembers(operation.plan.to, getClientOptions(app, STANDARD_RETRY)),

@@ -26,7 +26,7 @@ function withoutWait(context: StepContext): StepContext {
 }
 
 /** Returns a step that stops nothing at home for the minutes that the instance takes. AWS may never create it. */
-export const afterInstance = <Observation, Action, Data>(
+export const withInstanceWait = <Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
 ): Step<Observation, Action, Data> => ({
   ...step,
@@ -38,7 +38,11 @@ export const afterInstance = <Observation, Action, Data>(
   observe: (context, last) => step.observe(withoutWait(context), last),
   decide: (observation, context) =>
     isAwaitingInstance(context.operation)
-      ? { do: 'wait', why: `${context.operation.plan.from} runs until the standby has its instance`, forStep: true }
+      ? {
+          do: 'wait',
+          why: `${context.operation.plan.from} runs until the standby has its instance`,
+          waitsForStep: true,
+        }
       : step.decide(observation, withoutWait(context)),
   perform: (action, context) => step.perform(action, withoutWait(context)),
 });

@@ -6,12 +6,12 @@ import { listServicesToFence } from '../../../core/plan/capacity-calls.ts';
 import { getOtherGroupOwners } from '../../../core/plan/neighbours.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { listListenersToClose } from '../../../core/steps/fence/definition.ts';
-import { workerClient } from '../../aws/workers.ts';
+import { createWorkerClient } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffort } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
-import { blockRuleClient } from '../../compute/block-rule.ts';
-import { capacityClient } from '../../compute/capacity.ts';
+import { createBlockRuleClient } from '../../compute/block-rule.ts';
+import { createCapacityClient } from '../../compute/capacity.ts';
 
 /**
  * Observes the region that is left. The step `fence`, a fallback that becomes a forced move, and the reconciler all use
@@ -36,7 +36,7 @@ export async function observeFence(
     Promise.all(
       (includesPart('workers') ? app.workers : []).map(async (worker) => ({
         worker,
-        seen: await tryCall(workers.observe(worker)),
+        result: await tryCall(workers.observe(worker)),
       })),
     ),
   ]);
@@ -70,8 +70,8 @@ function createFenceClients(plan: Plan, app: ApplicationConfig, config: Config, 
   const clientOptions = getClientOptions(app, bestEffort(limit_ms));
   const side = getSide(app, plan.from);
   return {
-    capacity: capacityClient(plan.from, side, clientOptions),
-    rules: blockRuleClient(plan.from, clientOptions, app, getOtherGroupOwners(config, plan.application)),
-    workers: workerClient(plan.from, side, clientOptions),
+    capacity: createCapacityClient(plan.from, side, clientOptions),
+    rules: createBlockRuleClient(plan.from, clientOptions, app, getOtherGroupOwners(config, plan.application)),
+    workers: createWorkerClient(plan.from, side, clientOptions),
   };
 }

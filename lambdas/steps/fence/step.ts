@@ -28,7 +28,7 @@ export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   decide: decideFenceStep,
   perform: async (action, context) =>
     applyFenceAction(action, getFenceScope(context), context.config, callTimeout_ms(context), context.now_ms),
-  refused: (_, failure) => handleFenceRefusal(failure),
+  handleRefusal: (_, failure) => handleFenceRefusal(failure),
 };
 
 /**
@@ -90,7 +90,11 @@ export function decideFenceStep(
   const { operation } = context;
   const capacityWait_s = getCapacityWait_s(operation);
   if (capacityWait_s === MAX_CAPACITY_WAIT_S) {
-    return { do: 'wait', why: `${operation.plan.from} serves users until the capacity has started`, forStep: true };
+    return {
+      do: 'wait',
+      why: `${operation.plan.from} serves users until the capacity has started`,
+      waitsForStep: true,
+    };
   }
   const elapsed_s = context.elapsed_s - capacityWait_s;
   const { changes, fence, detail } = decideFence(observation, getFenceScope(context));

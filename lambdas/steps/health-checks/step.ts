@@ -23,7 +23,7 @@ export interface HealthObservation {
   /** Why the standby's address is unknown. */
   readonly addressProblem: string | undefined;
   /** Duration of each answer, and what was wrong with it. */
-  readonly answers: readonly { readonly took_ms: number; readonly wrong: string | undefined }[];
+  readonly answers: readonly { readonly took_ms: number; readonly fault: string | undefined }[];
   /** The scale test is still starting the standby's first tasks. */
   readonly isStarting?: true;
 }
@@ -53,15 +53,15 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
         result.ok
           ? {
               took_ms: result.value.took_ms,
-              wrong: isSuccessStatus(result.value.status) ? undefined : `HTTP ${result.value.status}`,
+              fault: isSuccessStatus(result.value.status) ? undefined : `HTTP ${result.value.status}`,
             }
-          : { took_ms: REQUEST_TIMEOUT_MS, wrong: result.failure.text },
+          : { took_ms: REQUEST_TIMEOUT_MS, fault: result.failure.text },
       );
     }
     return { addressProblem: undefined, answers };
   },
   decide: (observation) => {
-    if (observation.isStarting === true) return { do: 'wait', why: 'the standby has no task yet', forStep: true };
+    if (observation.isStarting === true) return { do: 'wait', why: 'the standby has no task yet', waitsForStep: true };
     const check = evaluateHealthResponses(observation);
     return { do: 'done', outcome: 'done', detail: formatChecks([check]), data: { checks: [check] } };
   },
@@ -75,7 +75,7 @@ export function evaluateHealthResponses({ addressProblem, answers }: HealthObser
   const name = 'health checks through the standby’s load balancer';
   if (addressProblem !== undefined) return unmeasuredCheck(name, addressProblem);
   const slowest_ms = Math.max(...answers.map(({ took_ms }) => took_ms));
-  const problems = answers.flatMap((answer) => answer.wrong ?? []);
+  const problems = answers.flatMap((answer) => answer.fault ?? []);
   if (problems.length === 0) {
     const says = `${answers.length} of ${answers.length}, the slowest in ${formatMilliseconds(slowest_ms)}`;
     return passedCheck(name, says, { value: slowest_ms, unit: 'ms' });

@@ -65,7 +65,7 @@ export const isolate: Step<IsolationObservation, Action, IsolateData> = {
 
 async function checkUsers(context: StepContext): Promise<string | undefined> {
   const [health, write] = await Promise.all([checkHealthOnce(context), checkWrite(context.app)]);
-  return health.wrong ?? write.wrong;
+  return health.fault ?? write.fault;
 }
 
 /** An alarm that is missing or has no data would stop nothing. */
@@ -85,7 +85,7 @@ const hasNote = ({ operation }: StepContext, kind: Note['kind']): boolean =>
 function toNote({ usersProblem, experiment }: IsolationObservation, { now_ms, state }: StepContext): Note | undefined {
   const status = experiment?.ok ? experiment.value?.state?.status : undefined;
   // A start without an answer may have cut the standby off, too.
-  if (!state?.acted.length || status === 'pending' || status === 'cancelled') return undefined;
+  if (!state?.acts.length || status === 'pending' || status === 'cancelled') return undefined;
   if (usersProblem !== undefined) return { kind: 'isolation-failed', says: usersProblem };
   return status === 'running' ? { kind: 'checks-pass', since: new Date(now_ms).toISOString() } : undefined;
 }
@@ -94,7 +94,7 @@ function toNote({ usersProblem, experiment }: IsolationObservation, { now_ms, st
 function decideStart({ usersProblem, alarmsProblem }: IsolationObservation, context: StepContext): IsolationDecision {
   const { operation, environment, elapsed_s, state } = context;
   const { application, lostRegion, plan, steps } = operation;
-  const wasCalled = (state?.acted.length ?? 0) > 0;
+  const wasCalled = (state?.acts.length ?? 0) > 0;
   const effect = wasCalled ? 'If FIS started an experiment, it ends by itself' : 'Nothing was cut off';
   const giveUp = (why: string) => ({ do: 'done', outcome: 'unconfirmed', detail: `${why}. ${effect}` }) as const;
   const startTemplate = environment.experimentTemplates?.[application];

@@ -4,7 +4,7 @@ import { liftFence as definition, listListenersToOpen } from '../../../core/step
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
-import { blockRuleClient } from '../../compute/block-rule.ts';
+import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import type { Decision, Step, StepChange } from '../../engine/runner/step.ts';
 
 /** Lets users into the region that takes over again. It deletes Muster's own rule, and no other. */
@@ -14,18 +14,18 @@ export const liftFence: Step<readonly CallResult<ListenerObservation>[], string>
   atLimit: 'pause',
   observe: ({ configured, operation }) => {
     const { to } = operation.plan;
-    const rules = blockRuleClient(to, getClientOptions(configured, STANDARD_RETRY), configured);
+    const rules = createBlockRuleClient(to, getClientOptions(configured, STANDARD_RETRY), configured);
     const observation = async (arn: string): Promise<ListenerObservation> => ({
       arn,
       isClosed: await rules.exists(arn),
-      barred: undefined,
+      blocker: undefined,
     });
     return Promise.all(listListenersToOpen(to, configured).map((arn) => tryCall(observation(arn))));
   },
   decide: (observation, { operation, state }) =>
-    decideFenceLift(observation, operation.plan.to, (state?.acted.length ?? 0) > 0),
+    decideFenceLift(observation, operation.plan.to, (state?.acts.length ?? 0) > 0),
   perform: (listener, { configured, operation }) =>
-    blockRuleClient(operation.plan.to, getClientOptions(configured, STANDARD_RETRY), configured).open(listener),
+    createBlockRuleClient(operation.plan.to, getClientOptions(configured, STANDARD_RETRY), configured).open(listener),
 };
 
 function decideFenceLift(

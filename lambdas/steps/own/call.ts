@@ -25,7 +25,7 @@ const FunctionErrorSchema = v.pipe(v.string(), v.parseJson(), v.object({ errorMe
 export interface OwnAnswer {
   readonly status: 'done' | 'again' | 'failed';
   /** For people. It names the function. */
-  readonly says: string;
+  readonly description: string;
 }
 
 /** Calls a team's function once. A call that Lambda throttles or does not answer counts as `again`. */
@@ -35,7 +35,7 @@ export async function callOwnFunction(app: ApplicationConfig, name: string, call
   if (result.ok) return parseOwnAnswer(name, result.value);
   const { failure } = result;
   const isFinal = failure.kind === 'refused' && !isRetryable(failure);
-  return { status: isFinal ? 'failed' : 'again', says: `${name} in ${call.to}: ${failure.text}` };
+  return { status: isFinal ? 'failed' : 'again', description: `${name} in ${call.to}: ${failure.text}` };
 }
 
 export function parseOwnAnswer(
@@ -44,16 +44,19 @@ export function parseOwnAnswer(
 ): OwnAnswer {
   if (error !== undefined) {
     const thrown = v.safeParse(FunctionErrorSchema, body);
-    return { status: 'failed', says: `${name} threw: ${truncate(thrown.success ? thrown.output.errorMessage : body)}` };
+    return {
+      status: 'failed',
+      description: `${name} threw: ${truncate(thrown.success ? thrown.output.errorMessage : body)}`,
+    };
   }
   const answer = v.safeParse(OwnAnswerSchema, body);
   if (!answer.success) {
-    const says = `${name} gave no valid answer. It must return {"status": "done"}, "again" or "failed", and returned: ${truncate(body)}`;
-    return { status: 'failed', says };
+    const description = `${name} gave no valid answer. It must return {"status": "done"}, "again" or "failed", and returned: ${truncate(body)}`;
+    return { status: 'failed', description };
   }
   const { status, detail } = answer.output;
   const text = truncate(detail ?? '');
-  return { status, says: `${name} ${STATUS_TEXTS[status]}${text === '' ? '' : `: ${text}`}` };
+  return { status, description: `${name} ${STATUS_TEXTS[status]}${text === '' ? '' : `: ${text}`}` };
 }
 
 const STATUS_TEXTS = { done: 'is done', again: 'is still working', failed: 'failed' } as const;
@@ -68,9 +71,10 @@ const UNDO_TIMEOUT_MS = 12_000;
 export async function undoOwnCall(app: ApplicationConfig, name: string, call: OwnCall): Promise<void> {
   const stopwatch = startStopwatch();
   for (;;) {
-    const { status, says } = await callOwnFunction(app, name, { ...call, do: 'undo' });
+    const { status, description } = await callOwnFunction(app, name, { ...call, do: 'undo' });
     if (status === 'done') return;
-    if (status === 'failed' || stopwatch.waited_ms() + CALL_INTERVAL_S * 1000 > UNDO_TIMEOUT_MS) throw new Error(says);
+    if (status === 'failed' || stopwatch.waited_ms() + CALL_INTERVAL_S * 1000 > UNDO_TIMEOUT_MS)
+      throw new Error(description);
     await sleep(CALL_INTERVAL_S * 1000);
   }
 }

@@ -20,7 +20,7 @@ export function createOwnStep(definition: OwnStepDefinition): Step<OwnAnswer | u
     pollInterval_s: CALL_INTERVAL_S,
     observe: async ({ app, operation, state }) => {
       const name = getOwnStep(point, operation).function;
-      if (name === undefined || !state?.acted.length) return undefined;
+      if (name === undefined || !state?.acts.length) return undefined;
       return callOwnFunction(app, name, buildOwnCall(operation.id, point, operation.plan));
     },
     decide: (answer, context) => (answer === undefined ? decideStart(point, context) : decideAnswer(answer, context)),
@@ -40,7 +40,7 @@ function decideStart(point: OwnPoint, { operation }: StepContext): Decision<unde
     return { do: 'done', outcome: 'unconfirmed', detail: 'not run, because the move was not verified: do it by hand' };
   }
   const { function: name, ask = '', undo } = getOwnStep(point, operation);
-  if (name === undefined) return { do: 'pause', why: ask, more: { isQuestion: true } };
+  if (name === undefined) return { do: 'pause', why: ask, options: { isQuestion: true } };
   const region = operation.plan.to;
   const call = buildOwnCall(operation.id, point, operation.plan);
   const change = { resource: { kind: 'function', name }, region, before: 'undone', after: 'called', call } as const;
@@ -50,9 +50,9 @@ function decideStart(point: OwnPoint, { operation }: StepContext): Decision<unde
   };
 }
 
-function decideAnswer({ status, says }: OwnAnswer, { state }: StepContext): Decision<undefined> {
-  if (status === 'done') return { do: 'done', outcome: 'done', detail: says };
-  if (status === 'failed') return { do: 'pause', why: says };
+function decideAnswer({ status, description }: OwnAnswer, { state }: StepContext): Decision<undefined> {
+  if (status === 'done') return { do: 'done', outcome: 'done', detail: description };
+  if (status === 'failed') return { do: 'pause', why: description };
   // The first try keeps its pace in an old operation too. Retries share the execution's history like those of any step.
-  return { do: 'wait', why: says, ...(state?.retries === 0 && { every_s: CALL_INTERVAL_S }) };
+  return { do: 'wait', why: description, ...(state?.retries === 0 && { every_s: CALL_INTERVAL_S }) };
 }

@@ -29,9 +29,9 @@ type PreflightResult =
   | { readonly why: undefined; readonly data: PreflightData }
   | { readonly why: undefined; readonly blocker: Blocker }
   /** Muster alone approved, and home is back. */
-  | { readonly why: undefined; readonly stop: string }
+  | { readonly why: undefined; readonly holdReason: string }
   /** The approval holds only if what cannot be seen is well. */
-  | { readonly why: undefined; readonly unseen: string }
+  | { readonly why: undefined; readonly unobservedReason: string }
   /** `isNext` means that the plan is still right, and that its second half or its late start needs its own approval. */
   | { readonly why: string; readonly topology: Topology; readonly isNext?: true }
   | { readonly why: string; readonly topology: undefined };
@@ -81,7 +81,7 @@ async function findServingProblem(app: ApplicationConfig): Promise<string | unde
  */
 function findSecondApprovalReason({ rounds, steps }: Operation, app: ApplicationConfig): string | undefined {
   const readyAt = steps.get('lift-fence')?.endedAt ?? steps.get('scale-out')?.endedAt ?? '';
-  const isReapproved = rounds.some(({ askedAt, decision }) => askedAt > readyAt && decision?.what === 'approved');
+  const isReapproved = rounds.some(({ askedAt, decision }) => askedAt > readyAt && decision?.outcome === 'approved');
   if (isReapproved) return undefined;
   const state = isServedByWorkers(app)
     ? 'home was not checked, because only workers serve users there'
@@ -126,12 +126,15 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
       recheckHome(operation, app),
       findArmedObjection(context),
     ]);
-    if (objection?.isHomeBack) return { why: undefined, stop: objection.why };
+    if (objection?.isHomeBack) return { why: undefined, holdReason: objection.why };
     if (objection !== undefined) return { why: objection.why, topology: await reobserve() };
     const at = new Date(now_ms).toISOString();
     const why = findApprovalInvalidation(withArmedLimit(operation), operation.facts, { database, at, home });
     if (why !== undefined && database?.known === false) {
-      return { why: undefined, unseen: `the database cannot be seen (${database.why}), and without it ${why}` };
+      return {
+        why: undefined,
+        unobservedReason: `the database cannot be seen (${database.why}), and without it ${why}`,
+      };
     }
     if (why !== undefined) return { why, topology: await reobserve() };
     // This comes last, because people may skip it.
@@ -142,8 +145,9 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
   },
   decide: (observation, { configured, operation, elapsed_s }) => {
     if ('blocker' in observation) return decideBlocked(observation.blocker, elapsed_s, { canSkip: true });
-    if ('stop' in observation) return { do: 'done', outcome: 'failed', detail: formatHold(observation.stop) };
-    if ('unseen' in observation) return { do: 'wait', why: observation.unseen, blind: true };
+    if ('holdReason' in observation)
+      return { do: 'done', outcome: 'failed', detail: formatHold(observation.holdReason) };
+    if ('unobservedReason' in observation) return { do: 'wait', why: observation.unobservedReason, isUnobserved: true };
     if (observation.why === undefined) {
       const detail = `the approved plan still fits what is there${formatReadinessReminder(operation.request.readiness)}`;
       return { do: 'done', outcome: 'done', detail, data: observation.data };

@@ -1,4 +1,4 @@
-import { hasServed, listAwaited } from '../../../core/engine/groups.ts';
+import { hasServed, listAwaitedApplications } from '../../../core/engine/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { decideWave } from '../../../core/steps/preflight/waves.ts';
@@ -23,7 +23,7 @@ export async function awaitEarlierWaves(deps: StepDependencies, operation: Opera
   if (state?.status === 'paused') return undefined;
   if (decision.do === 'pause')
     return pauseStep(deps, operation, STEP, decision.why, deps.now_ms(), { canSkip: true, isOfWave: true });
-  if (state?.looked?.says !== decision.why) {
+  if (state?.progress?.says !== decision.why) {
     const data = { step: STEP, says: decision.why } as const;
     await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${STEP}`, data });
   }
@@ -32,7 +32,7 @@ export async function awaitEarlierWaves(deps: StepDependencies, operation: Opera
 
 /** People may have moved an application by itself, after its operation in the group failed or in its place. */
 async function loadEarlier({ ledger }: StepDependencies, operation: Operation): Promise<readonly Operation[]> {
-  const names = listAwaited(operation);
+  const names = listAwaitedApplications(operation);
   const members = operation.request.group?.members.filter(({ application }) => names.includes(application)) ?? [];
   const ids = members.map((member) => member.operation);
   const loaded = (await loadOperations(ledger, ids)).filter((other) => other !== undefined);

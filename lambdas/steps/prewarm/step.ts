@@ -9,7 +9,7 @@ import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
-import { capacityClient } from '../../compute/capacity.ts';
+import { createCapacityClient } from '../../compute/capacity.ts';
 import { lacksOnlyBounds } from '../../compute/client.ts';
 import type { PreviousObservation, Step, StepContext } from '../../engine/runner/step.ts';
 import { createInstance, createInstanceChange, getInstanceClient, type InstanceAction } from '../add-instance.ts';
@@ -47,7 +47,7 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | InstanceAction> 
         detail: 'the requester is no approver: nothing starts before an approval',
       };
     }
-    if (context.state !== undefined && context.state.acted.length > 0) {
+    if (context.state !== undefined && context.state.acts.length > 0) {
       return { do: 'done', outcome: 'done', detail: 'the standby is starting its active capacity' };
     }
     const changes = context.app.services.flatMap((service, index) => {
@@ -71,7 +71,11 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | InstanceAction> 
       observation[index]?.known === false ? [name] : [],
     );
     return unobserved.length > 0
-      ? { do: 'wait', why: `${unobserved.join(', ')} in ${context.operation.plan.to} cannot be seen`, blind: true }
+      ? {
+          do: 'wait',
+          why: `${unobserved.join(', ')} in ${context.operation.plan.to} cannot be seen`,
+          isUnobserved: true,
+        }
       : { do: 'done', outcome: 'not-needed', detail: 'the standby already has its active capacity' };
   },
   perform: (action, context) =>
@@ -83,7 +87,11 @@ export async function observeStandbyServices(
   context: StepContext,
   previous?: PreviousObservation<readonly Observed<ServiceObserved>[]>,
 ): Promise<readonly Observed<ServiceObserved>[]> {
-  const client = capacityClient(context.operation.plan.to, 'standby', getClientOptions(context.app, STANDARD_RETRY));
+  const client = createCapacityClient(
+    context.operation.plan.to,
+    'standby',
+    getClientOptions(context.app, STANDARD_RETRY),
+  );
   return Promise.all(
     context.app.services.map(async (service, index): Promise<Observed<ServiceObserved>> => {
       const previousService = previous?.observation[index];
@@ -98,7 +106,11 @@ export async function observeStandbyServices(
 export async function setStandbyCapacity(action: CapacityAction, context: StepContext): Promise<void> {
   const service = context.app.services.find((candidate) => candidate.name === action.service);
   if (service === undefined) throw new Error(`muster.yaml no longer has the service ${action.service}`);
-  const client = capacityClient(context.operation.plan.to, 'standby', getClientOptions(context.app, STANDARD_RETRY));
+  const client = createCapacityClient(
+    context.operation.plan.to,
+    'standby',
+    getClientOptions(context.app, STANDARD_RETRY),
+  );
   try {
     await client.set(service, action.capacity);
   } catch (error) {

@@ -2,7 +2,7 @@ import type { CacheConfig } from '../../../core/base/config/cache.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { promoteCaches as definition } from '../../../core/steps/promote-caches/definition.ts';
-import { type CacheObserved, cacheClient } from '../../base/caches.ts';
+import { type CacheObserved, createCacheClient } from '../../base/caches.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
@@ -12,7 +12,7 @@ import { findOtherWriter } from './shared-writer.ts';
 
 export interface CacheObservation {
   readonly cache: CacheConfig;
-  readonly seen: Observed<CacheObserved>;
+  readonly observed: Observed<CacheObserved>;
   /** The application that still writes to it in the region that is left. Left out if there is none. */
   readonly neededBy?: string | undefined;
 }
@@ -28,20 +28,20 @@ export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
   atLimit: 'go-on',
   observe: async (context) => {
     const { app, operation } = context;
-    const client = cacheClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
+    const client = createCacheClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
     return Promise.all(
       (app.caches ?? []).map(async (cache) => ({
         cache,
-        seen: toObserved(await tryCall(client.observe(cache))),
+        observed: toObserved(await tryCall(client.observe(cache))),
         neededBy: await findOtherWriter(cache.globalDatastore, context),
       })),
     );
   },
   decide: decideCaches,
   perform: (cache, { app, operation }) =>
-    cacheClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).promote(cache),
+    createCacheClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).promote(cache),
   // While it is being changed it takes no other change (API reference, FailoverGlobalReplicationGroup).
-  refused: ({ globalDatastore }, failure) =>
+  handleRefusal: ({ globalDatastore }, failure) =>
     isRetryable(failure) ? { do: 'retry', note: { kind: 'cache-busy', globalDatastore } } : undefined,
 };
 
@@ -52,21 +52,21 @@ export function decideCaches(
   const { from, to } = operation.plan;
   const movable = observations.filter(({ neededBy }) => neededBy === undefined);
   const pending = movable.filter(
-    ({ seen }) => !seen.known || seen.value.primary !== to || seen.value.status === 'modifying',
+    ({ observed }) => !observed.known || observed.value.primary !== to || observed.value.status === 'modifying',
   );
-  const changes = pending.flatMap(({ cache, seen }) =>
-    seen.known && seen.value.status !== 'modifying' ? [createPromotionChange(cache, seen.value, to)] : [],
+  const changes = pending.flatMap(({ cache, observed }) =>
+    observed.known && observed.value.status !== 'modifying' ? [createPromotionChange(cache, observed.value, to)] : [],
   );
   // Without a database, nothing has closed the abort yet. It would leave users with a cache that takes no writes.
   const closesAbort = getMoveRules(operation.plan).decidingStep === 'switch-traffic';
   if (changes.length > 0)
     return { do: 'change', changes: changes.map((change) => ({ ...change, ...(closesAbort && { closesAbort }) })) };
   const why = pending.map(
-    ({ cache, seen }) => `${cache.globalDatastore}: ${seen.known ? seen.value.status : seen.why}`,
+    ({ cache, observed }) => `${cache.globalDatastore}: ${observed.known ? observed.value.status : observed.why}`,
   );
   if (why.length > 0) return { do: 'wait', why: why.join('; ') };
   const names = movable.map(({ cache }) => cache.globalDatastore).join(', ');
-  const hasActed = (state?.acted.length ?? 0) > 0;
+  const hasActed = (state?.acts.length ?? 0) > 0;
   const unmovedNotes = observations.flatMap(({ cache, neededBy }) =>
     neededBy === undefined
       ? []

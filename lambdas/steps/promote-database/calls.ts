@@ -16,7 +16,7 @@ export const getCallMethod = (recordedCall: RecordedAct | undefined): MoveMethod
 
 /** The newest call of a method that was not refused for good. */
 export const findNewestCall = ({ state }: HasStepState, method: DatabaseMethod): RecordedAct | undefined =>
-  state?.acted.findLast((call) => getCallMethod(call) === method);
+  state?.acts.findLast((call) => getCallMethod(call) === method);
 
 export const hasSwitchedOver = (context: HasStepState): boolean => findNewestCall(context, 'switchover') !== undefined;
 
@@ -38,6 +38,6 @@ export function findMovingCall(
   const matchesWriterKind = (method: MoveMethod | undefined): boolean =>
     method !== undefined &&
     (getMoveRules({ database: { ...plan, method } }).oldSide === 'stale') === (writerKind === 'standalone');
-  const calls = state?.acted.filter((call) => matchesWriterKind(getCallMethod(call))) ?? [];
+  const calls = state?.acts.filter((call) => matchesWriterKind(getCallMethod(call))) ?? [];
   return calls.findLast(({ acceptedAt }) => acceptedAt !== undefined) ?? calls.at(-1);
 }

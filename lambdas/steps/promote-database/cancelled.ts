@@ -54,7 +54,7 @@ export function findOtherCancelledMove(
   observation: DatabaseObserved,
   context: Context,
 ): CancellationDecision | undefined {
-  const earlier = context.state?.acted.findLast((call) => {
+  const earlier = context.state?.acts.findLast((call) => {
     const method = getCallMethod(call);
     return (
       call.acceptedAt !== undefined && method !== undefined && (isAwaitingApproval(context) || method !== plan.method)
@@ -71,7 +71,7 @@ function findLostCall(observation: DatabaseObserved, context: Context): Cancella
   const recordedCall = findNewestCall(context, 'switchover');
   const round = context.operation.rounds.at(-1);
   if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isIdle(observation)) return undefined;
-  if (round?.lostRegion === undefined || round.decision?.what === 'not-needed') return undefined;
+  if (round?.lostRegion === undefined || round.decision?.outcome === 'not-needed') return undefined;
   if (isCallPending({ ...recordedCall, at: round.askedAt }, context)) return undefined;
   return {
     do: 'cancelled',

@@ -18,7 +18,7 @@ const RESTORE_WAIT_S = 60;
 const mustFenceFirst = ({ operation, state }: Pick<StepContext, 'operation' | 'state'>): boolean =>
   findFenceGap(operation) !== undefined &&
   // This applies until AWS accepts the call, because home may have been started again between two tries.
-  !(state?.acted ?? []).some(
+  !(state?.acts ?? []).some(
     (call) => getCallMethod(call) === operation.plan.database.method && call.acceptedAt !== undefined,
   );
 
@@ -44,14 +44,14 @@ export function decideFallbackFence(
   const decidedAt = getLastDecisionTime(operation, state);
   // Counts from the first part that was stopped here, because the database may have been unavailable for longer than
   // the bound.
-  const stoppedAt = state?.acted.find(
+  const stoppedAt = state?.acts.find(
     (call) => call.noReturn !== true && call.act.kind !== 'create-instance' && call.at >= decidedAt,
   )?.at;
   const waited_s = secondsBetween(stoppedAt ?? decidedAt, now_ms);
   const isTimedOut = waited_s >= fenceBound_s(operation) && (stoppedAt !== undefined || changes.length === 0);
   if (isFenceConfirmed(fence) || isTimedOut) return { first: undefined, fence };
   return {
-    first: changes.length > 0 ? { do: 'change', changes } : { do: 'wait', why: detail, blind: true },
+    first: changes.length > 0 ? { do: 'change', changes } : { do: 'wait', why: detail, isUnobserved: true },
     fence,
   };
 }

@@ -32,7 +32,7 @@ export function decideInstance(
   const { operation, state } = context;
   const instance = findPlannedInstance(operation.plan, 'before-move');
   if (instance === undefined) return undefined;
-  if (!standbyCluster.known) return { do: 'wait', why: standbyCluster.why, blind: true };
+  if (!standbyCluster.known) return { do: 'wait', why: standbyCluster.why, isUnobserved: true };
   const cluster = standbyCluster.value;
   if (cluster.instances.some(isInstanceServing)) return undefined;
   const { to } = operation.plan;
@@ -70,13 +70,13 @@ export function handleInstanceRefusal(
 ): RefusalHandling | undefined {
   if (isRetryable(failure) && secondsSinceFirstTry(context) < RETRY_REFUSAL_S) return undefined;
   const why = `AWS refused to create the instance ${action.instance.id}: ${failure.text}`;
-  return { ...pauseForInstance(why, action, context.operation.plan.to), certain: false };
+  return { ...pauseForInstance(why, action, context.operation.plan.to), isCertain: false };
 }
 
 /** Counts only tries since people last decided something. */
 function secondsSinceFirstTry(context: Context): number {
   const decidedAt = getLastDecisionTime(context.operation, context.state);
-  const tried = context.state?.acted.find(({ act, at }) => act.kind === 'create-instance' && at >= decidedAt);
+  const tried = context.state?.acts.find(({ act, at }) => act.kind === 'create-instance' && at >= decidedAt);
   return tried === undefined ? 0 : secondsSince(tried.at, context);
 }
 
@@ -85,6 +85,6 @@ function pauseForInstance(why: string, { instance, cluster }: InstanceAction, re
   return {
     do: 'pause',
     why: `${why.replace(/\.$/, '')}. Press Retry, or first create an instance of another class`,
-    more: { commands: [formatCreateInstanceCommand(region, other, cluster.engine)] },
+    options: { commands: [formatCreateInstanceCommand(region, other, cluster.engine)] },
   } as const;
 }

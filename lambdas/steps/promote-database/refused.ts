@@ -74,13 +74,13 @@ function handleFinalRefusal(
   const fallbackProposal = canDetach ? proposeFallback(context, `${why}${retryText}`) : undefined;
   if (fallbackProposal?.do === 'ask')
     return refusalKind === undefined
-      ? { ...fallbackProposal, certain: false }
-      : { ...fallbackProposal, certain: false, abortable: true };
+      ? { ...fallbackProposal, isCertain: false }
+      : { ...fallbackProposal, isCertain: false, abortable: true };
   const versionHint =
     getMoveRules({ database: plan }).oldSide === 'stale'
       ? ''
       : ' If it speaks of engine versions, patch both clusters to the same version first.';
-  return { do: 'pause', why: `${why}.${versionHint} Retry calls it again`, certain: refusalKind !== undefined };
+  return { do: 'pause', why: `${why}.${versionHint} Retry calls it again`, isCertain: refusalKind !== undefined };
 }
 
 /** Returns whether to retry a refused failover now, while people decide about the detach. */

@@ -48,7 +48,7 @@ export function replan(
 
 /** AWS took a call of this operation, and has not given it up. */
 const isUnderWay = ({ state }: Pick<StepContext, 'state'>): boolean =>
-  state?.acted.some((call) => call.acceptedAt !== undefined) === true;
+  state?.acts.some((call) => call.acceptedAt !== undefined) === true;
 
 /** Pure. */
 function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topology: Topology): PlanFacts {

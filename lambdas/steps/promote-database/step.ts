@@ -110,7 +110,7 @@ export const promoteDatabase: Step<
   },
   renew: renewPromotion,
   needsOldRegion: (operation) => findObservedNoReturn(operation) === undefined,
-  refused: (action, failure, context) => {
+  handleRefusal: (action, failure, context) => {
     if ('instance' in action) return handleInstanceRefusal(action, failure, context);
     return 'plan' in action ? handlePromotionRefusal(action, failure, context) : handleFenceRefusal(failure);
   },
@@ -138,11 +138,11 @@ function findLateBlocker(context: StepContext): Promise<Blocker | undefined> | u
 }
 
 function observeWriter(context: StepContext): Promise<DatabaseObservation> {
-  const { answers, app, now_ms } = context;
+  const { responseCache, app, now_ms } = context;
   const [client, clientOptions] = [getDatabaseClient(app), getClientOptions(app, STANDARD_RETRY)];
   // After the call nothing more is called, so an answer of the last polls is good enough.
   if (isAccepted(context))
-    return hasLostTarget(context) ? observeOldWriter(context) : client.pollMove(clientOptions, answers);
+    return hasLostTarget(context) ? observeOldWriter(context) : client.pollMove(clientOptions, responseCache);
   const oldWriter = isAwaitingLastWrites(context) ? getClientOptions(app, bestEffort(OLD_REGION_CALL_MS)) : undefined;
   return client.observe(clientOptions, { now_ms: canStillCall(context) ? now_ms : undefined, oldWriter });
 }
@@ -183,7 +183,11 @@ export function decidePromotion(
   const recordedCall = findNewestCall(context, database.method);
   if (!observation.known)
     return (
-      escalateIfUnobserved(context, recordedCall, observation) ?? { do: 'wait', why: observation.why, blind: true }
+      escalateIfUnobserved(context, recordedCall, observation) ?? {
+        do: 'wait',
+        why: observation.why,
+        isUnobserved: true,
+      }
     );
   const completion = decideIfPromoted(observation.value, database, context);
   if (completion !== undefined) return completion;
@@ -213,7 +217,7 @@ export function decidePromotion(
   const instanceDecision = decideInstance(observation.value, context);
   if (instanceDecision !== undefined) return instanceDecision;
   const prerequisite = findPendingPrerequisite(context, database);
-  if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, forStep: true };
+  if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, waitsForStep: true };
   return (
     decideIfObstructed(observation.value, oldRegion, recordedCall, context) ??
     planPromotionCall(database, observation.value, context, home)

@@ -29,7 +29,7 @@ export async function readApproval(input: StepInput, deps: PagingDependencies): 
 
 async function getApprovalStatus(operation: Operation, deps: StepDependencies): Promise<StepResult['status']> {
   if (operation.ended !== undefined || operation.abort !== undefined) return 'stop';
-  switch (getCurrentRound(operation)?.decision?.what) {
+  switch (getCurrentRound(operation)?.decision?.outcome) {
     case undefined:
       return 'again';
     case 'approved':
@@ -45,7 +45,7 @@ async function getApprovalStatus(operation: Operation, deps: StepDependencies): 
 /** Returns true if people are asked again. After two rounds in a row without an answer, they are not. */
 async function repeatRequest(operation: Operation, deps: StepDependencies): Promise<boolean> {
   const [lastRound, previousRound] = operation.rounds.toReversed();
-  if (lastRound === undefined || previousRound?.decision?.what === 'expired') return false;
+  if (lastRound === undefined || previousRound?.decision?.outcome === 'expired') return false;
   const deadline = new Date(deps.now_ms() + getApprovalRule(operation).expires_minutes * 60_000).toISOString();
   const nextRound = await replanExpiredRound(operation, lastRound);
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
@@ -58,8 +58,8 @@ async function repeatRequest(operation: Operation, deps: StepDependencies): Prom
             round: lastRound.round + 1,
             planHash: nextRound.planHash,
             deadline,
-            why: `the earlier request expired, and this is the last one${nextRound.seen}`,
-            nonce: deps.nonce(),
+            why: `the earlier request expired, and this is the last one${nextRound.observationText}`,
+            nonce: deps.createNonce(),
             ...(lastRound.isRenewal ? { isRenewal: true } : {}),
             plan: nextRound.plan,
             facts: nextRound.facts,
@@ -74,7 +74,7 @@ async function repeatRequest(operation: Operation, deps: StepDependencies): Prom
  * checks again after the approval.
  */
 async function replanExpiredRound(operation: Operation, lastRound: ApprovalRound) {
-  const unchanged = { plan: lastRound.plan, planHash: lastRound.planHash, facts: lastRound.facts, seen: '' };
+  const unchanged = { plan: lastRound.plan, planHash: lastRound.planHash, facts: lastRound.facts, observationText: '' };
   const app = getApprovedApp(operation);
   if (app === undefined) return unchanged;
   try {
@@ -85,8 +85,11 @@ async function replanExpiredRound(operation: Operation, lastRound: ApprovalRound
       getPlanner(operation.plan.kind).observe,
     );
     const repeated = planRepeatedRound(operation, lastRound, app, topology);
-    return { ...repeated, seen: `; ${repeated.seen}` };
+    return { ...repeated, observationText: `; ${repeated.observationText}` };
   } catch (error) {
-    return { ...unchanged, seen: `; what is there now could not be observed (${toCallFailure(error).text})` };
+    return {
+      ...unchanged,
+      observationText: `; what is there now could not be observed (${toCallFailure(error).text})`,
+    };
   }
 }

@@ -5,7 +5,7 @@ import type { DatabaseShape } from '../../../core/data/shape.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { recreateHome as definition, type RecreateHomeData } from '../../../core/steps/recreate-home/definition.ts';
 import { snapshotStale } from '../../../core/steps/snapshot-stale/definition.ts';
-import { buildClient } from '../../aws/code-builds.ts';
+import { createBuildClient } from '../../aws/code-builds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toFailureCause } from '../../base/errors.ts';
@@ -46,7 +46,7 @@ export const recreateHome: Step<RecreationObservation, RebuildCall, RecreateHome
   decide: decideRecreation,
   perform: async ({ apply }) => void (await apply()),
   // AWS may not list a new cluster yet right after the call.
-  refused: (_, failure) =>
+  handleRefusal: (_, failure) =>
     isRetryable(failure) || /AlreadyExists/.test(toFailureCause(failure).code)
       ? { do: 'retry', note: { kind: 'recreation-waits' } }
       : undefined,
@@ -58,7 +58,7 @@ function getProject({ configured, operation }: Context) {
   if (recreate === null || typeof recreate !== 'object') return undefined;
   const { project, region } = recreate.terraform;
   return {
-    client: buildClient(region, getClientOptions(configured, STANDARD_RETRY)),
+    client: createBuildClient(region, getClientOptions(configured, STANDARD_RETRY)),
     build: applyBuildKey(project, operation.id),
   };
 }
@@ -67,7 +67,7 @@ async function observeApply(context: StepContext): Promise<ApplyObservation | un
   const project = getProject(context);
   if (project === undefined) return undefined;
   const { client, build } = project;
-  const builds = await client.of(build);
+  const builds = await client.list(build);
   const newest = builds.known ? builds.value[0] : undefined;
   return { builds, log: newest?.isComplete === true ? await client.readLogTail(newest, LOG_LINES) : undefined };
 }
@@ -77,7 +77,7 @@ function decideRecreation(
   context: Context,
 ): Decision<RebuildCall, RecreateHomeData> {
   const active = toActiveDatabase(observation.active);
-  if (!active.known) return { do: 'wait', why: active.why, blind: true };
+  if (!active.known) return { do: 'wait', why: active.why, isUnobserved: true };
   const { home } = observation;
   const client = requireRebuildClient(context);
   const { name } = client;

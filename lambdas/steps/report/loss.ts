@@ -59,7 +59,7 @@ function computeDatabaseLoss(
   const { plan, facts } = operation;
   if (database === undefined) return { rpo_s: null, how: 'not measured' };
   if (database.by === 'switchover')
-    return { rpo_s: 0, how: `${getMoveRules(plan).whyComplete} until everything is copied` };
+    return { rpo_s: 0, how: `${getMoveRules(plan).losslessReason} until everything is copied` };
   const { copiedUntil } = database;
   const fence = getLatestFenceVerdict(operation);
   const silentSince = findSilentSince(operation);
@@ -70,7 +70,7 @@ function computeDatabaseLoss(
   const wasBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
   return computeReportedLoss({
     from: plan.from,
-    copied: copiedUntil === null ? unknown(database.why) : known(copiedUntil),
+    copiedUntil: copiedUntil === null ? unknown(database.why) : known(copiedUntil),
     silentSince: isSilent && !wasBack ? silentSince : undefined,
     fencedAt: fence?.fence === 'fenced' ? fence.at : undefined,
     writesAcross: facts.writesAcross ?? undefined,

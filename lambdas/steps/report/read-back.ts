@@ -10,12 +10,12 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { findRestoreTarget } from '../../../core/engine/undo.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { mergeChanges } from '../../../core/steps/report/drift.ts';
-import { workerClient } from '../../aws/workers.ts';
+import { createWorkerClient } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffort } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
-import { blockRuleClient } from '../../compute/block-rule.ts';
-import { capacityClient } from '../../compute/capacity.ts';
+import { createBlockRuleClient } from '../../compute/block-rule.ts';
+import { createCapacityClient } from '../../compute/capacity.ts';
 import { getAddedInstanceClient, getDatabaseClient } from '../../data/kinds.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
 
@@ -46,13 +46,15 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
   const target = findRestoreTarget(change, app);
   switch (target?.kind) {
     case 'service':
-      return capacityClient(app[target.side], target.side, clientOptions).observe(target.service).then(toCapacity);
+      return createCapacityClient(app[target.side], target.side, clientOptions)
+        .observe(target.service)
+        .then(toCapacity);
     case 'worker':
-      return workerClient(app[target.side], target.side, clientOptions)
+      return createWorkerClient(app[target.side], target.side, clientOptions)
         .observe(target.worker)
-        .then(({ raw }) => raw);
+        .then(({ awsState }) => awsState);
     case 'users':
-      return blockRuleClient(app[target.side], clientOptions, app)
+      return createBlockRuleClient(app[target.side], clientOptions, app)
         .exists(target.listener)
         .then((isClosed) => (isClosed ? LISTENER_CLOSED : LISTENER_OPEN));
     case 'instance':
@@ -87,7 +89,7 @@ export async function listInstanceToDos(
 /** Whether the region that was left can take over again. */
 export interface OldSideState {
   readonly follows: boolean;
-  readonly says: string;
+  readonly description: string;
 }
 
 /**
@@ -103,10 +105,11 @@ export async function observeOldSide(plan: Plan, app: ApplicationConfig): Promis
   const members = global.value?.members ?? [];
   const oldMember = members.find(({ region }) => region === plan.from);
   const hasWriter = members.some(({ region, isWriter }) => isWriter && region === plan.to);
-  if (oldMember === undefined || !hasWriter) return { follows: false, says: `${plan.from} does not follow ${plan.to}` };
+  if (oldMember === undefined || !hasWriter)
+    return { follows: false, description: `${plan.from} does not follow ${plan.to}` };
   const { synchronization } = oldMember;
   return {
     follows: synchronization === 'connected',
-    says: `${plan.from} is ${synchronization ?? 'in the global cluster'}`,
+    description: `${plan.from} is ${synchronization ?? 'in the global cluster'}`,
   };
 }

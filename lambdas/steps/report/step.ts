@@ -89,21 +89,22 @@ function getOutcome(operation: Operation): { readonly outcome: OperationOutcome;
 interface FinalObservation {
   readonly home: HomeResponse;
   /** The database of the region that was left. Undefined if there is none, or if Muster could not read it. */
-  readonly left: OldSideState | undefined;
+  readonly oldSide: OldSideState | undefined;
   /** The operations since the application left the region to which this one returns it. */
-  readonly since: readonly Operation[];
+  readonly operationsSinceMove: readonly Operation[];
   /** The present value of everything that these operations changed (read-back.ts). */
-  readonly read: ReadonlyMap<string, unknown>;
+  readonly currentValues: ReadonlyMap<string, unknown>;
   /** The loss of each store beside the database. Left out if muster.yaml names none. */
   readonly data?: readonly StoreLoss[];
-  readonly watched?: WatchRecords;
+  readonly watchRecords?: WatchRecords;
   readonly instanceToDos?: readonly string[];
 }
 
 async function observeFinalState(operation: Operation, deps: StepDependencies): Promise<FinalObservation> {
   const app = getApprovedApp(operation);
   const home = recheckHome(operation, deps);
-  if (app === undefined) return { home: await home, left: undefined, since: [], read: new Map() };
+  if (app === undefined)
+    return { home: await home, oldSide: undefined, operationsSinceMove: [], currentValues: new Map() };
   const { plan, application } = operation;
   const isReturningHome = plan.to === app.home;
   const operationsSinceMove = isReturningHome
@@ -118,10 +119,10 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   ]);
   return {
     home: await home,
-    left: oldSideState,
-    since: operationsSinceMove,
-    read: currentValues,
-    watched: watchRecords,
+    oldSide: oldSideState,
+    operationsSinceMove,
+    currentValues,
+    watchRecords,
     instanceToDos,
     ...(data && { data }),
   };
@@ -136,7 +137,7 @@ async function readWatchRecords(
 ): Promise<WatchRecords> {
   const [placements, alerts] = await Promise.all([
     readPlacements(ledger, application, MAX_PLACEMENTS),
-    ledger.newest(ledger.watch(application), WATCH_HISTORY_LENGTH),
+    ledger.readNewest(ledger.watch(application), WATCH_HISTORY_LENGTH),
   ]);
   return { placements, notifiedAt: findDetectedOutage(toEvents(alerts), request.requestedAt ?? '')?.notifiedAt };
 }
@@ -144,7 +145,7 @@ async function readWatchRecords(
 /** The changes by steps and by the reconciler, oldest first. */
 const listRecordedChanges = (operations: readonly Operation[]): readonly Change[] =>
   operations
-    .flatMap(({ steps, home: { fenceActed } }) => [...[...steps.values()].flatMap(({ acted }) => acted), ...fenceActed])
+    .flatMap(({ steps, home: { fenceActs } }) => [...[...steps.values()].flatMap(({ acts }) => acts), ...fenceActs])
     .toSorted(byTime)
     .flatMap(({ change }) => change ?? []);
 
@@ -164,11 +165,11 @@ async function recheckHome(operation: Operation, { now_ms }: StepDependencies): 
 function buildReport(operation: Operation, observation: FinalObservation): Report {
   const database = getStepData(operation, promoteDatabase);
   const loss = computeLoss(operation, database, observation.home, observation.data);
-  const outage = measureOutage(operation, observation.watched);
+  const outage = measureOutage(operation, observation.watchRecords);
   const fence = operation.steps.get('fence');
   const { forced, from } = operation.plan;
   const { changesEndpoint, oldSide, standbyCommands } = getMoveRules(operation.plan);
-  const [firstMoveAway] = observation.since;
+  const [firstMoveAway] = observation.operationsSinceMove;
   const rescue = firstMoveAway && findRescue(firstMoveAway, getStepData(operation, rescueSnapshot)?.copy ?? null);
   const promotedAt = operation.steps.get('promote-database')?.endedAt ?? null;
   const { instanceToDos = [] } = observation;
@@ -195,15 +196,15 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     ...(loss.data === undefined ? {} : { data: loss.data }),
     ...(forced ? { lag: getPlannedLag(operation) } : {}),
     drift: computeDrift(
-      listRecordedChanges([...observation.since, operation]).filter(createNotBakingFilter(operation)),
-      observation.read,
+      listRecordedChanges([...observation.operationsSinceMove, operation]).filter(createNotBakingFilter(operation)),
+      observation.currentValues,
     ),
     ...getStandbyStatus(operation, observation, promotedAt),
-    ...(observation.since.length === 0
+    ...(observation.operationsSinceMove.length === 0
       ? {}
-      : { failback: [...summarizeFailback(operation, observation.since, loss.data), ...instanceToDos] }),
+      : { failback: [...summarizeFailback(operation, observation.operationsSinceMove, loss.data), ...instanceToDos] }),
     ...(rescue && { rescue }),
-    ...(observation.since.some(wasIsolationStopped) && { followsStoppedIsolation: true }),
+    ...(observation.operationsSinceMove.some(wasIsolationStopped) && { followsStoppedIsolation: true }),
     fence: fence === undefined ? 'not part of this operation' : fence.detail,
     notes: [
       ...operation.notes.map(({ note }) => formatNote(note)),
@@ -229,13 +230,13 @@ const createNotBakingFilter =
  */
 function getStandbyStatus(
   { plan }: Operation,
-  { left }: FinalObservation,
+  { oldSide }: FinalObservation,
   promotedAt: string | null,
 ): Pick<Report, 'noStandbySince' | 'standby'> {
   if (getMoveRules(plan).oldSide === 'unchanged') return { noStandbySince: null };
-  if (left === undefined)
+  if (oldSide === undefined)
     return { noStandbySince: plan.forced || getMoveRules(plan).oldSide === 'stale' ? promotedAt : null };
-  return { noStandbySince: left.follows ? null : promotedAt, standby: left.says };
+  return { noStandbySince: oldSide.follows ? null : promotedAt, standby: oldSide.description };
 }
 
 const MAX_LIKELY_LAG_AGE_S = 420;
@@ -258,7 +259,7 @@ function listCapacityFollowUps(operation: Operation): string[] {
   const { starting = [], unseen = [], silent = [], bounds = [] } = getStepData(operation, verify) ?? {};
   return [
     // Only a repeated call shows that capacity was taken away.
-    ...(operation.steps.get('verify')?.acted ?? []).flatMap(({ act }) => ('again' in act ? [formatAct(act)] : [])),
+    ...(operation.steps.get('verify')?.acts ?? []).flatMap(({ act }) => ('again' in act ? [formatAct(act)] : [])),
     ...(bounds.length === 0
       ? []
       : [`Muster could not set the scaling bounds of ${bounds.join(', ')} yet. It tries again every minute`]),

@@ -1,5 +1,5 @@
 import { createBallot, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
-import { MUSTER } from '../../../core/engine/armed.ts';
+import { MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
 import { readDraft } from '../../../core/engine/drafts.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
@@ -26,7 +26,7 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     const chosen = draft.choices.find((candidate) => candidate.choice === choice) ?? draft.choices[0];
     const rule = getApprovalRule({ plan: chosen.plan, request: draft });
     // If Muster holds after its veto window, people still have their whole time.
-    const veto_s = request?.by === MUSTER ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
+    const veto_s = request?.by === MUSTER_IDENTITY ? (draft.terms.app?.armed?.veto_s ?? 0) : 0;
     const deadline = new Date(deps.now_ms() + (veto_s + rule.expires_minutes * 60) * 1000).toISOString();
     return {
       type: 'approval-asked',
@@ -36,7 +36,7 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
         planHash: chosen.planHash,
         deadline,
         why: null,
-        nonce: deps.nonce(),
+        nonce: deps.createNonce(),
         plan: chosen.plan,
         facts: chosen.facts,
       },
@@ -59,7 +59,7 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     if (isDecided || operation.ended !== undefined) await wakeExecution(environment, token);
     else {
       await pageIfDue(operation, deps);
-      if (operation.request.requester === MUSTER) await pollVetoWindow(deps, operation.id, started_ms);
+      if (operation.request.requester === MUSTER_IDENTITY) await pollVetoWindow(deps, operation.id, started_ms);
     }
   }
   return { status: 'again', wait_s: 1 };

@@ -39,7 +39,7 @@ function decideRescue(
   const rescue = getRescueState(cluster, snapshots, digest);
   switch (rescue.state) {
     case 'copied': {
-      const outcome = rescue.status === 'failed' ? 'unconfirmed' : (state?.acted.length ?? 0) > 0 ? 'done' : 'adopted';
+      const outcome = rescue.status === 'failed' ? 'unconfirmed' : (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted';
       const statusText = rescue.status === 'available' ? 'is kept' : `is ${rescue.status}`;
       return { do: 'done', outcome, detail: `${rescue.id} ${statusText} in ${to}`, data: { copy: rescue.id } };
     }

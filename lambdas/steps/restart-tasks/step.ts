@@ -94,7 +94,7 @@ export function decideRestart(
   }
   if (changes.length > 0) return { do: 'change', changes };
   if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
-  return (context.state?.acted.length ?? 0) === 0
+  return (context.state?.acts.length ?? 0) === 0
     ? { do: 'done', outcome: 'not-needed', detail: 'no task is older than the promotion' }
     : { do: 'done', outcome: 'done', detail: 'every task has started since the promotion' };
 }
@@ -118,7 +118,7 @@ function planTaskReplacement(
     observation.controller === 'ECS'
       ? createRedeployChange(service, since_ms, context)
       : createStopChange(service, oldest, context);
-  const lastAttempt = context.state?.acted.findLast((entry) => isSameAct(entry.act, change.act));
+  const lastAttempt = context.state?.acts.findLast((entry) => isSameAct(entry.act, change.act));
   if (lastAttempt !== undefined && context.now_ms - Date.parse(lastAttempt.at) < DEPLOYMENT_VISIBLE_MS)
     return progressText;
   // Any deployment since the promotion replaces all tasks, even if Muster did not start it.
@@ -133,7 +133,7 @@ const isStartedBefore = (task: TaskObserved, since_ms: number): boolean =>
 const tasksResource = ({ name }: ServiceConfig): Resource => ({ kind: 'tasks', name });
 
 const wasRestarted = (service: ServiceConfig, context: Pick<StepContext, 'state'>): boolean =>
-  context.state?.acted.some(
+  context.state?.acts.some(
     ({ change }) => change !== undefined && isSameResource(change.resource, tasksResource(service)),
   ) === true;
 

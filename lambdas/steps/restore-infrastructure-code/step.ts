@@ -4,7 +4,7 @@ import { listHeldMinimums } from '../../../core/engine/held-minimums.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { formatCodeVariables, listCodeVariables } from '../../../core/plan/infrastructure-code.ts';
 import { restoreInfrastructureCode as definition } from '../../../core/steps/restore-infrastructure-code/definition.ts';
-import { type BuildKey, buildClient } from '../../aws/code-builds.ts';
+import { type BuildKey, createBuildClient } from '../../aws/code-builds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
@@ -47,8 +47,8 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
   observe: ({ configured, operation }) =>
     Promise.all(
       (configured.infrastructureCode?.plans ?? []).map(async ({ project, region }): Promise<CodePlanObservation> => {
-        const client = buildClient(region, getClientOptions(configured, STANDARD_RETRY));
-        const builds = await client.of(planBuildKey({ project, region }, operation));
+        const client = createBuildClient(region, getClientOptions(configured, STANDARD_RETRY));
+        const builds = await client.list(planBuildKey({ project, region }, operation));
         const newest = builds.known ? builds.value[0] : undefined;
         const log = newest?.isComplete === true ? await client.readLogTail(newest, LOG_LINES) : undefined;
         return { project, region, builds, log };
@@ -62,7 +62,7 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
       : decideCodeRestore(observation, context);
   },
   perform: ({ attempt, ...target }, { configured, operation }) =>
-    buildClient(target.region, getClientOptions(configured, STANDARD_RETRY)).start(
+    createBuildClient(target.region, getClientOptions(configured, STANDARD_RETRY)).start(
       planBuildKey(target, operation),
       attempt,
     ),
@@ -106,7 +106,7 @@ export function decideCodeRestore(
   if (differing.length === 0) {
     return { do: 'done', outcome: 'done', detail: `no changes: ${verdicts.map(({ place }) => place).join(', ')}` };
   }
-  const differences = differing.map(({ place, says }) => `${place}: ${says}`).join('; ');
+  const differences = differing.map(({ place, summary }) => `${place}: ${summary}`).join('; ');
   return {
     do: 'pause',
     why: `the infrastructure code does not say what is there. ${differences}.${variablesHint} Retry plans again`,
@@ -117,7 +117,7 @@ const formatProject = ({ project, region }: BuildProject): string => `${project}
 
 function evaluateNewestPlan({ builds, log }: CodePlanObservation): ReturnType<typeof evaluatePlanBuild> {
   const newest = builds.known ? builds.value[0] : undefined;
-  return newest === undefined ? { verdict: 'running', says: '' } : evaluatePlanBuild(newest, log);
+  return newest === undefined ? { verdict: 'running', summary: '' } : evaluatePlanBuild(newest, log);
 }
 
 /** A stack that has no plan yet, or whose last one did not pass before people said Retry. */

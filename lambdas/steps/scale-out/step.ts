@@ -54,9 +54,9 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
       const gap = findCapacityGap(service, current.value, required, context.state);
       const isCappedByBounds = gap.isHeld === true && context.elapsed_s >= RETRY_HELD_COUNT_S;
       if (gap.change !== undefined && !isCappedByBounds) changes.push(gap.change);
-      if (gap.bounds !== undefined) bounds.push(gap.bounds);
+      if (gap.boundsProblem !== undefined) bounds.push(gap.boundsProblem);
       const progress = formatScalingProgress(current.value, required.desired);
-      const { health } = current.value.untold ?? {};
+      const { health } = current.value.unreadParts ?? {};
       const awaitedCount = context.elapsed_s < AWAIT_GROWTH_S ? required.desired : getAwaitedCount(service, operation);
       if (isCappedByBounds && !isServiceUp(current.value, required.desired)) starting.push(progress);
       else if (!isServiceUp(current.value, getMinimumHealthy(awaitedCount, app.enough_percent)))
@@ -73,8 +73,8 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
       return { do: 'pause', why: `${missingText}. Create it, then press Retry. Skip moves users without it` };
     }
     if (waitReasons.length > 0)
-      return { do: 'wait', why: waitReasons.join('; '), ...(waitsForFence ? { forStep: true } : {}) };
-    const hasActed = (context.state?.acted.length ?? 0) > 0 || wasPrewarmed(context);
+      return { do: 'wait', why: waitReasons.join('; '), ...(waitsForFence ? { waitsForStep: true } : {}) };
+    const hasActed = (context.state?.acts.length ?? 0) > 0 || wasPrewarmed(context);
     const startingNote = starting.length === 0 ? '' : `; the rest is starting: ${starting.join('; ')}`;
     return {
       do: 'done',
@@ -87,5 +87,5 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
   callsPerPoll: (app) => app.services.length,
 };
 
-const wasPrewarmed = (context: { operation: { steps: ReadonlyMap<string, { acted: readonly unknown[] }> } }): boolean =>
-  (context.operation.steps.get('prewarm')?.acted.length ?? 0) > 0;
+const wasPrewarmed = (context: { operation: { steps: ReadonlyMap<string, { acts: readonly unknown[] }> } }): boolean =>
+  (context.operation.steps.get('prewarm')?.acts.length ?? 0) > 0;

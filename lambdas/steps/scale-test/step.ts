@@ -46,12 +46,12 @@ export function decideScaleTest(
   });
   const unobserved = tested.flatMap(({ one }) => (one.known ? [] : [one.why]));
   if (unobserved.length > 0)
-    return { do: 'wait', why: `services cannot be seen (${unobserved.join('; ')})`, blind: true };
+    return { do: 'wait', why: `services cannot be seen (${unobserved.join('; ')})`, isUnobserved: true };
   const changes = tested.flatMap(({ service, one, share }) => {
     const next = one.known ? planRaise(one.value, share) : undefined;
     return one.known && next !== undefined ? [createCapacityChange(service, one.value, next)] : [];
   });
-  if (changes.length > 0 && (state?.acted ?? []).length === 0) return { do: 'change', changes };
+  if (changes.length > 0 && (state?.acts ?? []).length === 0) return { do: 'change', changes };
   const waiting = tested.filter(({ one, share }) => one.known && !isServiceUp(one.value, share.desired));
   if (waiting.length > 0 && elapsed_s < START_TIMEOUT_S) return { do: 'wait', why: 'the share is starting' };
   const duration = { value: Math.round(elapsed_s), unit: 's' } as const;

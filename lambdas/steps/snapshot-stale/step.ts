@@ -18,7 +18,7 @@ export interface StaleClusterObservation {
   readonly keyState: string | undefined;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
   readonly obstacle?: string | undefined;
-  readonly before: EarlierResults;
+  readonly earlierResults: EarlierResults;
 }
 
 /** Keeps the data that only home's old cluster has. Done only when the snapshot can be restored. */
@@ -41,12 +41,12 @@ export const snapshotStale: Step<StaleClusterObservation, string, SnapshotData> 
       client.observeKey(snapshot),
       home && findRebuildBlocker(context, home, writer.engineVersion),
     ]);
-    return { home, snapshot, keyState, obstacle: rebuildBlocker, before: earlierResults };
+    return { home, snapshot, keyState, obstacle: rebuildBlocker, earlierResults };
   },
   decide: decideSnapshot,
   perform: (name, context) => requireRebuildClient(context).takeSnapshot(name, context.operation.id),
   // AWS may not list a new snapshot yet right after the call.
-  refused: (_, failure) =>
+  handleRefusal: (_, failure) =>
     /AlreadyExists/.test(toFailureCause(failure).code)
       ? { do: 'retry', note: { kind: 'snapshot-requested' } }
       : undefined,
@@ -56,13 +56,13 @@ const getSnapshotName = (context: Pick<StepContext, 'configured' | 'operation' |
   staleSnapshotName(requireRebuildClient(context).name, context.operation.id, context.state?.retries ?? 0, digest);
 
 function decideSnapshot(
-  { home, snapshot, keyState, obstacle, before: { copiedUntil, kept } }: StaleClusterObservation,
+  { home, snapshot, keyState, obstacle, earlierResults: { copiedUntil, keptSnapshot } }: StaleClusterObservation,
   context: Pick<StepContext, 'configured' | 'operation' | 'state' | 'elapsed_s'>,
 ): Decision<string, SnapshotData> {
   const { operation } = context;
   const { to } = operation.plan;
   const stale = getRebuild(operation.plan)?.stale;
-  if (stale == null) return adoptEarlierSnapshot(kept);
+  if (stale == null) return adoptEarlierSnapshot(keptSnapshot);
   const nextSteps = `Abort, and type /dr failback ${operation.application} for a plan that fits`;
   if (home === undefined) return { do: 'pause', why: `${stale.arn} is not there any more. ${nextSteps}` };
   if (home.id !== stale.id)

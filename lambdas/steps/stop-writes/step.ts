@@ -13,8 +13,7 @@ import { renewPromotion } from '../promote-database/renew.ts';
 import { listTablesBehind, observeTables, type TableObservations } from './tables.ts';
 
 interface StopWritesObservation {
-  /** The region that is left. */
-  readonly left: FenceObservation;
+  readonly oldRegion: FenceObservation;
   readonly tables: TableObservations;
 }
 
@@ -41,10 +40,10 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
       observeFence(getFenceScope(context), context.config, CALL_TIMEOUT_MS),
       observeTables(context),
     ]);
-    return { left: sourceRegion, tables };
+    return { oldRegion: sourceRegion, tables };
   },
-  eventsToRecord: ({ left }, context) => {
-    const isStopped = decideFence(left, getFenceScope(context)).fence === 'fenced';
+  eventsToRecord: ({ oldRegion }, context) => {
+    const isStopped = decideFence(oldRegion, getFenceScope(context)).fence === 'fenced';
     if (isStopped === (stoppedSince_ms(context) !== undefined)) return [];
     const at = new Date(context.now_ms).toISOString();
     const note = isStopped ? ({ kind: 'writes-stopped', since: at } as const) : ({ kind: 'writes-again' } as const);
@@ -53,7 +52,7 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   decide: decideStopWrites,
   perform: (action, context) =>
     applyFenceAction(action, getFenceScope(context), context.config, CALL_TIMEOUT_MS, context.now_ms),
-  refused: (_, failure) => handleFenceRefusal(failure),
+  handleRefusal: (_, failure) => handleFenceRefusal(failure),
   // Until then `promote-database` asks.
   needsOldRegion: hasWriterMoved,
   renew: renewPromotion,
@@ -77,7 +76,7 @@ function stoppedSince_ms({ operation }: Pick<StepContext, 'operation'>): number 
 }
 
 export function decideStopWrites(
-  { left, tables }: StopWritesObservation,
+  { oldRegion, tables }: StopWritesObservation,
   context: Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>,
 ): Decision<FenceAction> {
   const { operation, state, now_ms } = context;
@@ -87,15 +86,15 @@ export function decideStopWrites(
       ? { do: 'pause', why: `not finished after ${formatDuration(MAX_WAIT_S)}: ${why}` }
       : { do: 'wait', why };
   if (!hasWriterMoved(operation)) {
-    return { do: 'wait', why: 'the writer has not moved yet', forStep: true };
+    return { do: 'wait', why: 'the writer has not moved yet', waitsForStep: true };
   }
   const ownStepBlocker = findOwnCapacityBlocker(operation);
-  if (ownStepBlocker !== undefined) return { do: 'wait', why: ownStepBlocker, forStep: true };
-  const isStopping = (state?.acted.length ?? 0) > 0;
+  if (ownStepBlocker !== undefined) return { do: 'wait', why: ownStepBlocker, waitsForStep: true };
+  const isStopping = (state?.acts.length ?? 0) > 0;
   const laggingTables = listTablesBehind(tables, plan);
   if (!isStopping && laggingTables.length > 0)
     return waitOrPause(`${plan.from} still serves users: ${laggingTables.join('; ')}`);
-  const { changes, fence, detail } = decideFence(left, getFenceScope(context));
+  const { changes, fence, detail } = decideFence(oldRegion, getFenceScope(context));
   if (changes.length > 0) return { do: 'change', changes };
   if (fence !== 'fenced') return waitOrPause(detail);
   const drainTime_s = Math.max(...tables.map(replicationDrainTime_s));
@@ -121,7 +120,7 @@ function waited_s({
     steps.get('own-capacity')?.endedAt,
     state.startedAt,
     state.resumedAt,
-    state.acted[0]?.at,
+    state.acts[0]?.at,
   ];
   return Math.min(...times.flatMap((at) => (at === undefined ? [] : [(now_ms - Date.parse(at)) / 1000])));
 }

@@ -1,7 +1,7 @@
 import type { ListenerConfig } from '../../../core/base/config/schema.ts';
 import { getOtherGroupOwners } from '../../../core/plan/neighbours.ts';
 import { switchListener as definition } from '../../../core/steps/switch-listener/definition.ts';
-import { type ListenerObserved, listenerClient } from '../../aws/listener.ts';
+import { createListenerClient, type ListenerObserved } from '../../aws/listener.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
@@ -28,14 +28,18 @@ export const switchListener: Step<ListenerSwitchObservation | undefined, Listene
     const { to } = operation.plan;
     const clientOptions = getClientOptions(app, STANDARD_RETRY);
     const [listener, active] = await Promise.all([
-      listenerClient(to, clientOptions).observe(app.listener.arn),
+      createListenerClient(to, clientOptions).observe(app.listener.arn),
       observeActiveGroup(app, app.listener, to, clientOptions),
     ]);
     return { listener, active };
   },
   decide: (observation, context) => decideListener(observation, context.app.listener, context),
   perform: async ({ arn, group }, { app, operation }) =>
-    listenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).forward(arn, group.arn, group.others),
+    createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).forward(
+      arn,
+      group.arn,
+      group.alternates,
+    ),
 };
 
 export function decideListener(
@@ -47,11 +51,11 @@ export function decideListener(
   const { arn } = configured;
   const { active, listener } = observation;
   if (listener.targetGroupArn === active.arn) {
-    const hasActed = (context.state?.acted.length ?? 0) > 0;
+    const hasActed = (context.state?.acts.length ?? 0) > 0;
     return { do: 'done', outcome: hasActed ? 'done' : 'adopted', detail: `the listener forwards to ${active.arn}` };
   }
   const neighbours = getOtherGroupOwners(context.config, context.operation.application);
-  const otherApplication = listener.groups?.flatMap((group) => neighbours.get(group) ?? [])[0];
+  const otherApplication = listener.targetGroups?.flatMap((group) => neighbours.get(group) ?? [])[0];
   if (otherApplication !== undefined) {
     const why = `the default action of the listener ${arn} leads to ${otherApplication}: forwarding it would take the users of ${otherApplication} away`;
     return { do: 'pause', why: `${why}. Give ${otherApplication} a listener rule of its own, then retry` };

@@ -65,7 +65,7 @@ export function isSharedAgain(context: StepContext): boolean {
   const { operation, app, state, now_ms } = context;
   const at = findAcceptedAt(operation);
   if (at === undefined || !isReturningHome(context)) return false;
-  const sets = (state?.acted ?? []).flatMap(({ change }) => change?.sets ?? []);
+  const sets = (state?.acts ?? []).flatMap(({ change }) => change?.sets ?? []);
   const hasSharedRouting = sets.some(
     ({ after }) => !/^(undefined|failover .*)$/.test(`${summarizeRecordSet(after).routing}`),
   );

@@ -38,12 +38,12 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     const pendingRouting = observeUsers(context);
     const acceptedAt = findAcceptedAt(operation);
     const progress: SwitchProgress = {
-      tried: (state?.acted ?? []).map(({ act }) => act),
+      attemptedActs: (state?.acts ?? []).map(({ act }) => act),
       wasSet: previous?.observation.isSet === true,
-      wereRoutedEarly: (operation.steps.get('early-traffic')?.acted.length ?? 0) > 0,
+      wereRoutedEarly: (operation.steps.get('early-traffic')?.acts.length ?? 0) > 0,
       acceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
       changedAgo_s: (before) => {
-        const at = state?.acted.findLast(({ change }) => change?.before === before)?.at;
+        const at = state?.acts.findLast(({ change }) => change?.before === before)?.at;
         return at === undefined ? undefined : (now_ms - Date.parse(at)) / 1000;
       },
       hasArrived: () => pendingRouting.then((answer) => answer.known && answer.value.answer === 'standby'),
@@ -57,7 +57,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
   },
   decide: (observation, context) => {
     if (observation.fault !== undefined) return { do: 'pause', why: `${observation.fault}, then choose Retry` };
-    if (observation.silent !== undefined && !isRouted(observation)) return waitForRoute53(observation.silent);
+    if (observation.apiProblem !== undefined && !isRouted(observation)) return waitForRoute53(observation.apiProblem);
     const pending = observation.changes.filter((change) => !(change.isBestEffort && wasTried(context, change)));
     if (pending.length > 0)
       return { do: 'change', changes: pending.map((change) => withAbortOrdering(change, context)) };
@@ -74,7 +74,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
       const hint = isRegionUnknown ? '. API Gateway’s addresses do not tell the region: set verify.regionHeader' : '';
       return { do: 'wait', why: `${formatCurrentRouting(answer, context)} (${addresses.join(', ')})${hint}` };
     }
-    const hasActed = (context.state?.acted.length ?? 0) > 0;
+    const hasActed = (context.state?.acts.length ?? 0) > 0;
     return {
       do: 'done',
       outcome: hasActed ? 'done' : 'adopted',
@@ -84,13 +84,13 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
           getTrafficMove(context.operation.plan)?.needsPin === true &&
           observation.isSet &&
           observation.changes.length === 0,
-        ...(observation.silent === undefined ? {} : { recordsLeft: true }),
+        ...(observation.apiProblem === undefined ? {} : { recordsLeft: true }),
       },
     };
   },
-  refused: (change, failure, { elapsed_s }) => {
+  handleRefusal: (change, failure, { elapsed_s }) => {
     const why = change.explainRefusal?.(failure, elapsed_s);
-    return why === undefined ? undefined : { do: 'pause', why, certain: true };
+    return why === undefined ? undefined : { do: 'pause', why, isCertain: true };
   },
   perform: (change) => change.apply(),
 };
@@ -126,4 +126,4 @@ const withAbortOrdering = (change: SwitchChange, { operation }: StepContext): St
     : toStepChange(change);
 
 const wasTried = (context: StepContext, change: SwitchChange): boolean =>
-  context.state?.acted.some(({ act }) => isSameAct(act, change.act)) === true;
+  context.state?.acts.some(({ act }) => isSameAct(act, change.act)) === true;

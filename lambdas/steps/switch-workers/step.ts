@@ -3,7 +3,7 @@ import type { WorkerConfig } from '../../../core/base/config/schema.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { switchWorkers as definition, type WorkersData } from '../../../core/steps/switch-workers/definition.ts';
-import { type WorkerObserved, workerClient } from '../../aws/workers.ts';
+import { createWorkerClient, type WorkerObserved } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffort, STANDARD_RETRY } from '../../base/clients.ts';
 import { type Failure, toObserved, tryCall } from '../../base/errors.ts';
@@ -66,7 +66,7 @@ export const switchWorkers: Step<
     if (worker === undefined) throw new Error(`muster.yaml no longer has the worker ${action.worker}`);
     const { from, to } = context.operation.plan;
     if (action.side === 'standby') {
-      await workerClient(to, 'standby', getClientOptions(context.app, STANDARD_RETRY)).set(
+      await createWorkerClient(to, 'standby', getClientOptions(context.app, STANDARD_RETRY)).set(
         worker,
         action.enabled,
         context.now_ms,
@@ -74,15 +74,23 @@ export const switchWorkers: Step<
       return;
     }
     // Best effort, because home must not delay the standby. The next check shows the result.
-    const home = workerClient(from, 'home', getClientOptions(context.app, bestEffort(HOME_TIMEOUT_MS)));
+    const home = createWorkerClient(from, 'home', getClientOptions(context.app, bestEffort(HOME_TIMEOUT_MS)));
     await tryCall(home.set(worker, action.enabled, context.now_ms));
   },
 };
 
 async function observeWorkers(context: StepContext): Promise<readonly WorkerPairObservation[]> {
-  const standby = workerClient(context.operation.plan.to, 'standby', getClientOptions(context.app, STANDARD_RETRY));
+  const standby = createWorkerClient(
+    context.operation.plan.to,
+    'standby',
+    getClientOptions(context.app, STANDARD_RETRY),
+  );
   const timeout_ms = homeTimeout_ms(context);
-  const home = workerClient(context.operation.plan.from, 'home', getClientOptions(context.app, bestEffort(timeout_ms)));
+  const home = createWorkerClient(
+    context.operation.plan.from,
+    'home',
+    getClientOptions(context.app, bestEffort(timeout_ms)),
+  );
   return Promise.all(
     context.app.workers.map(async (worker) => {
       const [inStandby, homeResult] = await Promise.all([
@@ -127,7 +135,7 @@ export function homeTimeout_ms(context: Pick<StepContext, 'state' | 'elapsed_s' 
 
 /** Returns whether home is worth a question still: it answers in a planned move, and may after a call of this step. */
 const isHomeWorthCalling = ({ state, operation: { plan } }: Pick<StepContext, 'state' | 'operation'>): boolean =>
-  !plan.forced || state?.acted.some((recorded) => recorded.change?.region === plan.from) === true;
+  !plan.forced || state?.acts.some((recorded) => recorded.change?.region === plan.from) === true;
 
 export function decideWorkers(
   observation: readonly WorkerPairObservation[],
@@ -140,7 +148,7 @@ export function decideWorkers(
       : [],
   );
   const wasTried = (change: StepChange<WorkerAction>): boolean =>
-    context.state?.acted.some((recorded) => isSameAct(recorded.act, change.act)) === true;
+    context.state?.acts.some((recorded) => isSameAct(recorded.act, change.act)) === true;
   const untried = homeChanges.filter((change) => !wasTried(change));
   const isInTime = context.elapsed_s < HOME_BUDGET_S;
   // Disable home's first, once. So a worker runs in only one region if home answers.
@@ -153,8 +161,8 @@ export function decideWorkers(
   if (inStandby.length > 0) return { do: 'change', changes: isInTime ? [...inStandby, ...homeChanges] : inStandby };
   const waitReasons = observation.flatMap(({ worker, standby }) => {
     if (!standby.known) return [`${worker.name} in ${to} cannot be seen (${standby.why})`];
-    const isSettled = standby.value.state === 'enabled' || standby.value.barred !== undefined;
-    return isSettled ? [] : [`${worker.name} in ${to} is ${standby.value.raw}`];
+    const isSettled = standby.value.state === 'enabled' || standby.value.blocker !== undefined;
+    return isSettled ? [] : [`${worker.name} in ${to} is ${standby.value.awsState}`];
   });
   if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
   return completeSwitch(observation, context);
@@ -162,7 +170,7 @@ export function decideWorkers(
 
 /** Returns whether the worker is in the state that has to change, and can be changed. */
 const mustChange = (state: WorkerObserved['state'], observation: WorkerObserved): boolean =>
-  observation.state === state && observation.barred === undefined;
+  observation.state === state && observation.blocker === undefined;
 
 /**
  * Ends the step when the standby's workers are enabled, except those that only people can fix. It reports the last
@@ -179,7 +187,7 @@ function completeSwitch(
   });
   const idle = observation.flatMap(({ worker, standby }) =>
     standby.known && standby.value.state !== 'enabled'
-      ? [{ worker: worker.name, why: standby.value.barred ?? standby.value.raw }]
+      ? [{ worker: worker.name, why: standby.value.blocker ?? standby.value.awsState }]
       : [],
   );
   const enabled = observation.filter(({ worker }) => !idle.some((entry) => entry.worker === worker.name));
@@ -198,7 +206,7 @@ function completeSwitch(
       data: { stranded, idle },
     };
   }
-  const hasActed = (context.state?.acted.length ?? 0) > 0;
+  const hasActed = (context.state?.acts.length ?? 0) > 0;
   return {
     do: 'done',
     outcome: hasActed ? 'done' : 'adopted',
@@ -215,8 +223,8 @@ function explainStranded(home: HomeWorkerResult, region: string): string | undef
       return home.failure.kind === 'silent' ? `${region} was not reached` : home.failure.text;
     case 'seen':
       // On its way out is out: Lambda has accepted it.
-      if (home.value.state === 'disabled' || home.value.raw === 'Disabling') return undefined;
-      return [home.value.raw, home.value.barred].filter((word) => word !== undefined).join(': ');
+      if (home.value.state === 'disabled' || home.value.awsState === 'Disabling') return undefined;
+      return [home.value.awsState, home.value.blocker].filter((word) => word !== undefined).join(': ');
   }
 }
 
@@ -236,7 +244,7 @@ function createWorkerChange(
       region,
       place: getWorkerId(worker, side),
     },
-    change: { resource, region, before: before.raw, after: enabled ? 'enabled' : 'disabled' },
+    change: { resource, region, before: before.awsState, after: enabled ? 'enabled' : 'disabled' },
   };
 }
 

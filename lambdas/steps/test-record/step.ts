@@ -54,7 +54,7 @@ export function isPublished(
   sets: readonly RecordSetSummary[],
   { state, operation, now_ms }: Pick<StepContext, 'state' | 'operation' | 'now_ms'>,
 ): boolean {
-  const createdAt = state?.acted.at(-1)?.at ?? operation.request.draftedAt;
+  const createdAt = state?.acts.at(-1)?.at ?? operation.request.draftedAt;
   return sets.length > 0 && now_ms >= Date.parse(createdAt) + PUBLISH_DELAY_S * 1000;
 }
 
@@ -85,7 +85,7 @@ export function decideTestRecord(
   if (answered.length === 0 || answered.length + silentResolvers.length < answers.length) {
     return { do: 'wait', why: `resolvers do not answer ${name} yet` };
   }
-  const changedAt = state?.acted.at(-1)?.at;
+  const changedAt = state?.acts.at(-1)?.at;
   const silentNote = silentResolvers.length === 0 ? '' : `; no answer from ${silentResolvers.join(', ')}`;
   const says = `${answered.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
   return completeWith(

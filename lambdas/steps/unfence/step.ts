@@ -25,7 +25,7 @@ const endFence: Step<Operation | undefined, Operation> = {
     const region = operation.plan.to;
     // People have approved the end of this region's fence, and of no other.
     if (holder?.plan.from !== region) {
-      const outcome = (state?.acted.length ?? 0) > 0 ? 'done' : 'adopted';
+      const outcome = (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted';
       return { do: 'done', outcome, detail: `Muster no longer fences ${region}` };
     }
     const act = { kind: 'end-fence', region, operation: holder.id } as const;

@@ -33,14 +33,14 @@ const REQUEST_TIMEOUT_MS = 3_000;
  * Users are served by then. So a throttled CloudWatch gets time for some more tries, and a silent one delays nothing.
  */
 const ALARMS_TIMEOUT_MS = 5_000;
-const NO_ALARMS = { ok: true, value: { ringing: [], missing: [] } } as const;
+const NO_ALARMS = { ok: true, value: { firing: [], missing: [] } } as const;
 
 export interface Verification {
   /** The first fault, or undefined if there was none. */
-  readonly wrong: string | undefined;
+  readonly fault: string | undefined;
   readonly checks: number;
   /** Resolvers that did not answer in every check. */
-  readonly silent: readonly string[];
+  readonly silentResolvers: readonly string[];
   /**
    * When a write was first served through the new answer, UTC. Undefined if no write address is configured, or no write
    * was served.
@@ -69,20 +69,20 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
     const checksPerInvocation = isSpreadOverInvocations(app) ? 1 : app.verify.inARow;
     for (let checkIndex = 0; checkIndex < checksPerInvocation; checkIndex += 1) {
       if (checkIndex > 0) await sleep(app.verify.every_s * 1000);
-      const { wrong, ...observation } = await checkHealthOnce(context);
-      for (const resolver of observation.silent) silent.add(resolver);
-      if (wrong !== undefined) {
+      const { fault, ...observation } = await checkHealthOnce(context);
+      for (const resolver of observation.silentResolvers) silent.add(resolver);
+      if (fault !== undefined) {
         const goal = await observeGoal(context);
-        return { wrong, checks, silent: [...silent], writtenAt: undefined, alarms: NO_ALARMS, goal };
+        return { fault, checks, silentResolvers: [...silent], writtenAt: undefined, alarms: NO_ALARMS, goal };
       }
       checks += 1;
     }
     if (isSpreadOverInvocations(app)) checks = countConsecutivePasses(context);
     if (checks < app.verify.inARow) {
       return {
-        wrong: undefined,
+        fault: undefined,
         checks,
-        silent: [...silent],
+        silentResolvers: [...silent],
         writtenAt: undefined,
         alarms: NO_ALARMS,
         goal: EMPTY_GOAL_OBSERVATION,
@@ -98,12 +98,12 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
       ),
       observeGoal(context),
     ]);
-    const problem = write.wrong ?? (alarms.ok ? formatRingingAlarms(alarms.value) : undefined);
-    return { wrong: problem, checks, silent: [...silent], writtenAt: write.at, alarms, goal };
+    const problem = write.fault ?? (alarms.ok ? formatRingingAlarms(alarms.value) : undefined);
+    return { fault: problem, checks, silentResolvers: [...silent], writtenAt: write.at, alarms, goal };
   },
   // A failed write or an alarm does not end the row.
-  eventsToRecord: ({ wrong, checks, goal }, context) => [
-    ...streakEvents(checks === 0 ? wrong : undefined, context),
+  eventsToRecord: ({ fault, checks, goal }, context) => [
+    ...streakEvents(checks === 0 ? fault : undefined, context),
     ...writerEvents(goal, context),
   ],
   decide: decideVerification,
@@ -116,7 +116,7 @@ export function decideVerification(observation: Verification, context: Context):
   if (movedBackDecision !== undefined) return movedBackDecision;
   const capacity = evaluateCapacity(observation.goal, context);
   if (capacity.changes.length > 0) return { do: 'change', changes: capacity.changes };
-  const problem = [observation.wrong, ...observation.goal.regressions, ...capacity.short].filter(
+  const problem = [observation.fault, ...observation.goal.regressions, ...capacity.short].filter(
     (fault) => fault !== undefined,
   );
   if (problem.length > 0) return { do: 'wait', why: problem.join('; ') };
@@ -124,11 +124,11 @@ export function decideVerification(observation: Verification, context: Context):
   if (observation.checks < inARow)
     return { do: 'wait', why: `${observation.checks} of ${formatCount(inARow, 'check')} in a row`, every_s };
   const writeText = observation.writtenAt === undefined ? 'no write address is configured' : 'a write was served';
-  const answering = app.verify.resolvers.filter((resolver) => !observation.silent.includes(resolver));
+  const answering = app.verify.resolvers.filter((resolver) => !observation.silentResolvers.includes(resolver));
   // If every resolver was silent once, each of them has also answered.
   const resolvers = answering.length === 0 ? app.verify.resolvers : answering;
   const checks = `${observation.checks} health checks in a row through ${resolvers.join(', ')}`;
-  const unverified = [...observation.goal.unseen, ...capacity.unseen, ...listUnreadAlarms(observation)];
+  const unverified = [...observation.goal.unobserved, ...capacity.unseen, ...listUnreadAlarms(observation)];
   const starting = capacity.starting.length === 0 ? '' : `; still starting: ${capacity.starting.join('; ')}`;
   const unchecked = unverified.length === 0 ? '' : `; NOT CHECKED again: ${unverified.join(', ')}`;
   return {
@@ -140,7 +140,7 @@ export function decideVerification(observation: Verification, context: Context):
       checks: observation.checks,
       starting: capacity.starting,
       unseen: unverified,
-      silent: observation.silent,
+      silent: observation.silentResolvers,
       bounds: capacity.bounds,
     },
   };
@@ -176,7 +176,7 @@ function evaluateCapacity(
     const required = service.active;
     const revertedBy =
       loweredBy[service.name] ?? (wereBoundsUnset ? undefined : 'not by its scaling: a person or another tool');
-    const { change, bounds, isHeld } = findCapacityGap(
+    const { change, boundsProblem, isHeld } = findCapacityGap(
       service,
       serviceObservation.value,
       required,
@@ -184,7 +184,7 @@ function evaluateCapacity(
       revertedBy,
     );
     if (change !== undefined && isHeld !== true) results.changes.push(change);
-    if (bounds !== undefined) results.bounds.push(bounds);
+    if (boundsProblem !== undefined) results.bounds.push(boundsProblem);
     const progress = formatScalingProgress(serviceObservation.value, required.desired);
     const awaitedCount = getAwaitedCount(service, operation);
     if (isHeld !== true && !isServiceUp(serviceObservation.value, getMinimumHealthy(awaitedCount, app.enough_percent)))
@@ -194,10 +194,10 @@ function evaluateCapacity(
   return results;
 }
 
-const formatSilentResolvers = ({ silent }: Pick<Verification, 'silent'>): string =>
-  silent.length === 0 ? '' : `; did not always answer: ${silent.join(', ')}`;
+const formatSilentResolvers = ({ silentResolvers }: Pick<Verification, 'silentResolvers'>): string =>
+  silentResolvers.length === 0 ? '' : `; did not always answer: ${silentResolvers.join(', ')}`;
 
-type HealthCheckResult = Pick<Verification, 'wrong' | 'silent'>;
+type HealthCheckResult = Pick<Verification, 'fault' | 'silentResolvers'>;
 
 /**
  * Checks once, by the rule of `switch-traffic`: at least one resolver must answer, and all that do must agree that all
@@ -206,7 +206,7 @@ type HealthCheckResult = Pick<Verification, 'wrong' | 'silent'>;
 export async function checkHealthOnce(context: StepContext): Promise<HealthCheckResult> {
   const { app } = context;
   const { verify: rules, traffic } = app;
-  const silent: string[] = [];
+  const silentResolvers: string[] = [];
   const tryResolve = (resolver: string, name: string): Promise<readonly string[] | undefined> =>
     resolveWith(resolver, name, REQUEST_TIMEOUT_MS).catch(() => undefined);
   const results = await Promise.all(
@@ -218,7 +218,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
         tryResolve(resolver, traffic.standby.target),
       ]);
       if (addresses === undefined) {
-        silent.push(resolver);
+        silentResolvers.push(resolver);
         return undefined;
       }
       const [address] = addresses;
@@ -236,22 +236,22 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
   );
   const noAnswerText = `none of the resolvers ${rules.resolvers.join(', ')} answered`;
   return {
-    wrong: silent.length === results.length ? noAnswerText : results.find((fault) => fault !== undefined),
-    silent,
+    fault: silentResolvers.length === results.length ? noAnswerText : results.find((fault) => fault !== undefined),
+    silentResolvers,
   };
 }
 
 export async function checkWrite(
   app: ApplicationConfig,
-): Promise<{ wrong: string | undefined; at: string | undefined }> {
+): Promise<{ fault: string | undefined; at: string | undefined }> {
   const { writeUrl, resolvers } = app.verify;
-  if (writeUrl === undefined) return { wrong: undefined, at: undefined };
+  if (writeUrl === undefined) return { fault: undefined, at: undefined };
   const address = await resolveFirstAddress(resolvers, new URL(writeUrl).hostname, REQUEST_TIMEOUT_MS);
-  if (address === undefined) return { wrong: `${resolvers.join(', ')} have no address for ${writeUrl}`, at: undefined };
+  if (address === undefined) return { fault: `${resolvers.join(', ')} have no address for ${writeUrl}`, at: undefined };
   const answer = await requestAt('POST', writeUrl, address);
-  if (typeof answer === 'string') return { wrong: answer, at: undefined };
+  if (typeof answer === 'string') return { fault: answer, at: undefined };
   const problem = findStatusProblem(writeUrl, answer);
-  return { wrong: problem, at: problem === undefined ? answer.at : undefined };
+  return { fault: problem, at: problem === undefined ? answer.at : undefined };
 }
 
 const formatMissingAlarms = ({ alarms }: Pick<Verification, 'alarms'>): string =>
@@ -262,8 +262,8 @@ const formatMissingAlarms = ({ alarms }: Pick<Verification, 'alarms'>): string =
 const listUnreadAlarms = ({ alarms }: Pick<Verification, 'alarms'>): readonly string[] =>
   alarms.ok ? [] : [`the CloudWatch alarms (${alarms.failure.text})`];
 
-const formatRingingAlarms = ({ ringing }: AlarmsObservation): string | undefined =>
-  ringing.length === 0 ? undefined : `in alarm: ${ringing.join(', ')}`;
+const formatRingingAlarms = ({ firing }: AlarmsObservation): string | undefined =>
+  firing.length === 0 ? undefined : `in alarm: ${firing.join(', ')}`;
 
 async function requestAt(method: 'GET' | 'POST', url: string, address: string): Promise<ProbeResponse | string> {
   const result = await tryCall(sendHttpsRequest(method, url, address, REQUEST_TIMEOUT_MS));

@@ -2,7 +2,13 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { type ArcTraffic, reverseControls } from '../../../core/traffic/arc/rules.ts';
 import { tryCall } from '../../base/errors.ts';
 import { isRetryable } from '../../base/retryable.ts';
-import { blockedSwitchState, pendingSwitchState, SWITCH_SET, type SwitchState, type TrafficClient } from '../client.ts';
+import {
+  blockedSwitchState,
+  pendingSwitchState,
+  SETTLED_SWITCH_STATE,
+  type SwitchState,
+  type TrafficClient,
+} from '../client.ts';
 import { previewSets } from '../preview.ts';
 import { isRoutedToStandby, setRoutingControls } from './controls.ts';
 
@@ -28,7 +34,7 @@ async function observeControls(traffic: ArcTraffic, app: ApplicationConfig): Pro
       `no endpoint of the routing control cluster answers well (${text}): check it in the console`,
     );
   }
-  if (isRouted.value) return SWITCH_SET;
+  if (isRouted.value) return SETTLED_SWITCH_STATE;
   const { home, standby } = traffic.controls;
   return pendingSwitchState({
     act: { kind: 'set-routing-controls', on: standby, off: home },

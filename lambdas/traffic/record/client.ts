@@ -23,7 +23,7 @@ import { tryCall } from '../../base/errors.ts';
 import {
   blockedSwitchState,
   pendingSwitchState,
-  SWITCH_SET,
+  SETTLED_SWITCH_STATE,
   type SwitchChange,
   type SwitchProgress,
   type SwitchState,
@@ -37,7 +37,7 @@ type WriteRecordSets = (moves: readonly RecordSetChange[]) => Promise<unknown>;
 export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfig): TrafficClient {
   const retry = getRoute53Retry(app.home);
   const toState = (moves: readonly RecordSetChange[], write: WriteRecordSets): SwitchState =>
-    moves.length === 0 ? SWITCH_SET : pendingSwitchState(toChange(moves, traffic, write));
+    moves.length === 0 ? SETTLED_SWITCH_STATE : pendingSwitchState(toChange(moves, traffic, write));
 
   function decideMoveAway(sets: readonly RecordSet[], write: WriteRecordSets): SwitchState {
     const fault = findRecordProblem(traffic, sets.map(summarizeRecordSet));
@@ -51,11 +51,11 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     planRecordRestore(sets, await move.readEarlierMoves(), traffic);
 
   async function observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
-    const { acceptedAgo_s, tried } = progress;
+    const { acceptedAgo_s, attemptedActs } = progress;
     // The first try needs the API, so no resolver may delay it.
-    if (tried.length > 0 && (await progress.hasArrived())) return SWITCH_SET;
+    if (attemptedActs.length > 0 && (await progress.hasArrived())) return SETTLED_SWITCH_STATE;
     // Once Route 53 has accepted the change, the resolvers decide. The API may be down afterwards, or have no news.
-    if (acceptedAgo_s !== undefined && acceptedAgo_s <= traffic.ttl_s + PROPAGATION_S) return SWITCH_SET;
+    if (acceptedAgo_s !== undefined && acceptedAgo_s <= traffic.ttl_s + PROPAGATION_S) return SETTLED_SWITCH_STATE;
     const sets = await tryCall(readRecordSets(app, retry));
     if (sets.ok) {
       const write: WriteRecordSets = async (moves) => progress.recordAccepted(await writeRecordSets(app, moves, retry));
@@ -65,10 +65,14 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
       return blockedSwitchState(`${fault}. Lead it to ${traffic.standby.target} in Route 53`);
     }
     const { kind, text } = sets.failure;
-    if (acceptedAgo_s !== undefined) return { ...SWITCH_SET, note: `; not looked at in Route 53 (${text})` };
+    if (acceptedAgo_s !== undefined) return { ...SETTLED_SWITCH_STATE, note: `; not looked at in Route 53 (${text})` };
     if (kind === 'refused')
       throw new Error(`Route 53 does not say where ${listRecordNames(traffic).join(', ')} leads: ${text}`);
-    return { ...SWITCH_SET, note: '; its record sets are moved once the Route 53 API answers', silent: text };
+    return {
+      ...SETTLED_SWITCH_STATE,
+      note: '; its record sets are moved once the Route 53 API answers',
+      apiProblem: text,
+    };
   }
 
   return {
@@ -88,7 +92,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
       const { moves, fault } = move.isWayHome
         ? await planFailbackRestore(sets, move)
         : { moves: planRecordMoves(sets, traffic), fault: preview.fault };
-      return { ...preview, fault, leading: moves.map(({ after }) => after) };
+      return { ...preview, fault, candidateSets: moves.map(({ after }) => after) };
     },
     readBack: () => undefined,
     reversal: null,

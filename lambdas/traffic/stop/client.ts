@@ -5,7 +5,7 @@ import { tryCall } from '../../base/errors.ts';
 import {
   blockedSwitchState,
   pendingSwitchState,
-  SWITCH_SET,
+  SETTLED_SWITCH_STATE,
   type SwitchChange,
   type SwitchProgress,
   type SwitchState,
@@ -55,13 +55,13 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     const triedAgo_s = progress.changedAgo_s('watching');
     const shouldRead = triedAgo_s !== undefined && (triedAgo_s > USERS_OVERDUE_S || (await progress.hasArrived()));
     const mode = shouldRead ? await tryCall(readCheckMode(app, healthCheck, PIN_READ_TIMEOUT_MS)) : undefined;
-    if (mode?.ok && mode.value === 'pinned') return { ...SWITCH_SET, note: '; the health check is pinned' };
+    if (mode?.ok && mode.value === 'pinned') return { ...SETTLED_SWITCH_STATE, note: '; the health check is pinned' };
     if (mode?.ok && mode.value === 'held-home') {
       return blockedSwitchState(
         `the health check is disabled and not inverted, as force-home.sh leaves it, so it holds users at home. To let them go, run aws route53 update-health-check --health-check-id ${healthCheck} --disabled --inverted`,
       );
     }
-    return { ...SWITCH_SET, changes: [pinChange], note: '; the health check is not pinned yet' };
+    return { ...SETTLED_SWITCH_STATE, changes: [pinChange], note: '; the health check is not pinned yet' };
   }
 
   /**
@@ -89,7 +89,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
 
   return {
     observe: (move, progress) => (move.isWayHome ? observeMoveHome(move, progress) : observeMoveAway(move, progress)),
-    observeEarly: async (move) => ((await hasFlag(move)) ? SWITCH_SET : planPutFlag(move)),
+    observeEarly: async (move) => ((await hasFlag(move)) ? SETTLED_SWITCH_STATE : planPutFlag(move)),
     routeHome: () => deleteFlag(app, app.standby, flag),
     preview: async (sets, move) => {
       const preview = previewSets(sets, traffic, move);

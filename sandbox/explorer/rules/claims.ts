@@ -1,4 +1,4 @@
-import { type Claims, readClaims } from '../../../core/engine/claims.ts';
+import { type MessageClaims, readClaims } from '../../../core/engine/claims.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
 import { shownBy } from '../../rehearsal/seen.ts';
 import type { World } from '../../world/world.ts';
@@ -15,7 +15,7 @@ export interface Posted {
   readonly operation: string | undefined;
   readonly hasEnded: boolean;
   /** Empty if the message is about another application. */
-  readonly claims: Claims;
+  readonly claims: MessageClaims;
 }
 
 export function readPost(world: World, message: Message, application: string): Posted {

@@ -1,4 +1,4 @@
-import type { Claims } from '../../../core/engine/claims.ts';
+import type { MessageClaims } from '../../../core/engine/claims.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { Report } from '../../../core/engine/report.ts';
 import type { StoreTruth } from '../../world/store-writes.ts';
@@ -9,7 +9,7 @@ import { findApproval_ms, type Hooks, type Rule, requestedAt_ms, SAMPLE_EVERY_MS
 const SAMPLE_S = SAMPLE_EVERY_MS / 1000;
 
 function isFalse(
-  { canWrite, regions }: NonNullable<Claims['users']>,
+  { canWrite, regions }: NonNullable<MessageClaims['users']>,
   { isDownOnAllNames, isWell, servedIn }: Truth,
 ): boolean {
   if (canWrite === 'none') return isWell;
@@ -18,7 +18,7 @@ function isFalse(
 }
 
 /** Compares figures with the truth. `source` says who claims them. */
-type JudgeFigures = (source: string, figures: Claims) => void;
+type JudgeFigures = (source: string, figures: MessageClaims) => void;
 
 /**
  * Judges the figures of each move, in its report and in the message of its end. `measure` runs when the move ends. Its

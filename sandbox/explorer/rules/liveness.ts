@@ -27,7 +27,7 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       if (countMinutes(isSilent && !isJustReleased) <= 12) return;
       const ends_ms = [...(operation?.steps.values() ?? [])].map(({ endedAt }) => Date.parse(endedAt ?? '') || 0);
       const promotion = operation?.steps.get('promote-database');
-      const call = promotion?.acted.findLast(({ act }) => act.kind === 'move-writer');
+      const call = promotion?.acts.findLast(({ act }) => act.kind === 'move-writer');
       const isWriterMoving =
         promotion?.status === 'running' && at_ms - Date.parse(call?.acceptedAt ?? '') <= 11 * MINUTE_MS;
       if (at_ms - Math.max(...ends_ms) > 3 * MINUTE_MS && !isWriterMoving)

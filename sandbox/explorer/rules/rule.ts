@@ -50,7 +50,7 @@ export function findApproval_ms({ plan, rounds, steps }: Operation): number | un
   if (preflight === undefined) return undefined;
   const decision = rounds.find(
     ({ decision, askedAt }) =>
-      decision?.what === 'approved' && (plan.kind !== 'failback' || askedAt >= preflight.startedAt),
+      decision?.outcome === 'approved' && (plan.kind !== 'failback' || askedAt >= preflight.startedAt),
   )?.decision;
   return decision && Date.parse(decision.at);
 }

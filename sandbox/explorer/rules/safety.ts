@@ -54,7 +54,9 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
   /** Muster never moves a database by itself while users can write at home. Its last look is some seconds old. */
   'armed-spares-home': ({ stage, app, history, fail }) => ({
     onChange: ({ service, caller }) => {
-      const approved = stage.findOpenOperation(app)?.rounds.findLast(({ decision }) => decision?.what === 'approved');
+      const approved = stage
+        .findOpenOperation(app)
+        ?.rounds.findLast(({ decision }) => decision?.outcome === 'approved');
       const isOwnMove = approved?.votes.some(({ choice }) => choice === 'armed') === true;
       if (!isOwnMove || service !== 'rds' || !caller.name.endsWith('-promote-database')) return undefined;
       const recent = history.filter(({ at_ms }) => at_ms >= stage.now_ms() - LAST_LOOK_MS);

@@ -166,7 +166,7 @@ export const abortBeforeNoReturn: Scenario = {
     world.environment.fix('ecs.task-stop', 30_000);
     await askForPromote(script, world.person(ANA), { reason: 'one request in five fails', method: 'failover' });
     await approve(script, world.person(BO));
-    const fencing = () => (runningOperation(world)?.steps.get('fence')?.acted.length ?? 0) > 0;
+    const fencing = () => (runningOperation(world)?.steps.get('fence')?.acts.length ?? 0) > 0;
     await watchFor(world, 'home to be fenced', fencing, 300);
     await script.pause(1, 3);
     // Pasted from the root message at once: a person would not reach the button in time.

@@ -104,4 +104,4 @@ export const failoverHangsEarly: Scenario = {
   },
 };
 
-const isLed = (world: World): boolean => (runningOperation(world)?.steps.get('early-traffic')?.acted.length ?? 0) > 0;
+const isLed = (world: World): boolean => (runningOperation(world)?.steps.get('early-traffic')?.acts.length ?? 0) > 0;

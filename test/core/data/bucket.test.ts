@@ -19,8 +19,8 @@ describe('a bucket', () => {
     ['with one a minute ago', { metrics: metrics({ pending: [at(0), at(1)] }) }, 'yes', 'no'],
     ['with one data point', { metrics: metrics({ pending: [at(0)] }) }, 'yes', 'unknown'],
     ['that is 16 minutes behind', { metrics: metrics({ latency: [at(960)], pending: [at(9), at(9)] }) }, 'no', 'no'],
-    ['with a failed copy', { failed: failed(1) }, 'no', 'no'],
-    ['whose failed copies are not known', { failed: unknown('InternalError') }, 'unknown', 'unknown'],
+    ['with a failed copy', { failedCopies: failed(1) }, 'no', 'no'],
+    ['whose failed copies are not known', { failedCopies: unknown('InternalError') }, 'unknown', 'unknown'],
     ['whose rules are not known', { rules: unknown('AccessDenied') }, 'unknown', 'unknown'],
     ['whose encryption is not known', { usesKms: unknown('AccessDenied') }, 'unknown', 'unknown'],
     ['whose metrics have stopped', { metrics: metrics({ pending: [at(0, 900), at(0, 960)] }) }, 'yes', 'unknown'],
@@ -117,7 +117,7 @@ describe('what the rules leave out', () => {
 });
 
 describe('a fault that was known before', () => {
-  const lost = { rules: unknown('silent'), usesKms: unknown('silent'), failed: unknown('silent') };
+  const lost = { rules: unknown('silent'), usesKms: unknown('silent'), failedCopies: unknown('silent') };
   const lossWith = (kind: 'failed' | 'kms', change: Partial<BucketObserved>) =>
     estimateBucketLoss(bucket(change), { ...way, isForced: true }, [{ kind, says: 'as the watch saw' }]);
 
@@ -129,6 +129,6 @@ describe('a fault that was known before', () => {
   });
   test('of failed copies ends with a job, and not when CloudWatch has forgotten them', () => {
     expect(lossWith('failed', {}).loss).toBe('not-measured');
-    expect(lossWith('failed', { failed: failed(0, true) }).loss).toBe('up-to');
+    expect(lossWith('failed', { failedCopies: failed(0, true) }).loss).toBe('up-to');
   });
 });

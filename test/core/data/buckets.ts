@@ -17,7 +17,7 @@ export const wholeRule = (destination: string, change: Partial<ReplicationRule> 
 export const metrics = (change: Partial<RuleMetrics> = {}): BucketObserved['metrics'] =>
   known([{ latency: [at(4), at(30, 600)], pending: [at(0), at(0, 120)], ...change }]);
 
-export const failed = (count: number, hasJob = false): BucketObserved['failed'] => known({ count, hasJob });
+export const failed = (count: number, hasJob = false): BucketObserved['failedCopies'] => known({ count, hasJob });
 
 /** A bucket that is copied whole and in time. */
 export const wellCopied = (source: string, destination: string): BucketObserved => ({
@@ -26,6 +26,6 @@ export const wellCopied = (source: string, destination: string): BucketObserved 
   destination,
   rules: known([wholeRule(destination)]),
   usesKms: known(false),
-  failed: failed(0),
+  failedCopies: failed(0),
   metrics: metrics(),
 });

@@ -13,7 +13,7 @@ test.each([
   ['ten seconds if nothing was written', known(latency()), 10],
   ['five minutes if CloudWatch does not answer', known(table({ metrics: unknown('no answer') })), 300],
   ['five minutes if the table was not read', unknown('no answer'), 300],
-  ['no time in a strongly consistent table', known(table({ seen: known(STRONG) })), 0],
+  ['no time in a strongly consistent table', known(table({ description: known(STRONG) })), 0],
 ])('the last writes are copied within %s', (_, seen, expected) => {
   expect(replicationDrainTime_s(seen)).toBe(expected);
 });

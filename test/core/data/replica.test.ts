@@ -6,7 +6,7 @@ import type { ReadRequest } from '../../../core/checks/check.ts';
 import type { MethodChoice } from '../../../core/data/database-plan.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
-import { SUCCESSOR_TAG, toMembership, toPart } from '../../../core/data/rds-replica/instance.ts';
+import { SUCCESSOR_TAG, toClusterObserved, toMembership } from '../../../core/data/rds-replica/instance.ts';
 import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
 import { getCheck } from '../../../core/features/readiness/checks.ts';
 import { renderRunbookPage } from '../../../core/features/runbook/page.ts';
@@ -38,7 +38,7 @@ function observed(instance: RdsInstance, lagPoints = points(1, 1), homeInstance?
   return {
     globalCluster: 'shop-usw2',
     ...toMembership(APP as ReplicaApp, instance),
-    standbyCluster: known(toPart(APP as ReplicaApp, instance)),
+    standbyCluster: known(toClusterObserved(APP as ReplicaApp, instance)),
     homeVersion: unknown('not asked'),
     lag: toLossLag(lagPoints),
     replica: {

@@ -17,18 +17,31 @@ describe('a table follows', () => {
       'no',
       /measures no replication/,
     ],
-    ['not while its replica is made', { seen: known({ ...ACTIVE, status: 'CREATING' }) }, 'no', /CREATING/],
+    ['not while its replica is made', { description: known({ ...ACTIVE, status: 'CREATING' }) }, 'no', /CREATING/],
     [
       'not if the other replica is locked out',
       {
-        seen: known({ ...ACTIVE, replicas: [{ region: 'us-east-1', status: 'INACCESSIBLE_ENCRYPTION_CREDENTIALS' }] }),
+        description: known({
+          ...ACTIVE,
+          replicas: [{ region: 'us-east-1', status: 'INACCESSIBLE_ENCRYPTION_CREDENTIALS' }],
+        }),
       },
       'no',
       /us-east-1 is INACCESSIBLE/,
     ],
-    ['not without a replica', { seen: unknown('none', 'ResourceNotFoundException') }, 'no', /all of its data stays/],
-    ['not as another table of that name', { seen: known({ ...ACTIVE, replicas: [] }) }, 'no', /no replica of the one/],
-    ['perhaps, if AWS is silent', { seen: unknown('no answer in 3 s') }, 'unknown', /no answer/],
+    [
+      'not without a replica',
+      { description: unknown('none', 'ResourceNotFoundException') },
+      'no',
+      /all of its data stays/,
+    ],
+    [
+      'not as another table of that name',
+      { description: known({ ...ACTIVE, replicas: [] }) },
+      'no',
+      /no replica of the one/,
+    ],
+    ['perhaps, if AWS is silent', { description: unknown('no answer in 3 s') }, 'unknown', /no answer/],
     ['perhaps, without metrics', { metrics: unknown('AccessDenied') }, 'unknown', /AccessDenied/],
   ])('%s', (_, change, expected, says) => {
     const found = evaluateTableReplication(table(change), way);
@@ -39,13 +52,13 @@ describe('a table follows', () => {
 });
 
 test('a lost home leaves only a strongly consistent table without a loss', () => {
-  const strong = table({ seen: known({ ...ACTIVE, isStrong: true }) });
+  const strong = table({ description: known({ ...ACTIVE, isStrong: true }) });
   expect(estimateTableLoss(strong, { ...way, isForced: true })).toMatchObject({ loss: 'none', rpo_s: 0 });
   expect(estimateTableLoss(table(), { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });
   expect(estimateTableLoss(table(), { ...way, isForced: false })).toMatchObject({ loss: 'none' });
 });
 
 test('strong consistency proves nothing of a table that is no replica of home’s', () => {
-  const stranger = table({ seen: known({ ...ACTIVE, isStrong: true, replicas: [] }) });
+  const stranger = table({ description: known({ ...ACTIVE, isStrong: true, replicas: [] }) });
   expect(estimateTableLoss(stranger, { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });
 });

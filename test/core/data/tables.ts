@@ -11,7 +11,7 @@ export const at = (value: number, age_s = 60): MetricPoint => ({ value, age_s })
 export const table = (change: Partial<TableObserved> = {}): TableObserved => ({
   kind: 'dynamodb-table',
   name: 'carts',
-  seen: known(ACTIVE),
+  description: known(ACTIVE),
   metrics: known({ latency: [at(900)], writes: [at(12)] }),
   ...change,
 });

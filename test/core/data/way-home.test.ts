@@ -22,11 +22,11 @@ const APART = standbyMember === undefined ? [] : [standbyMember];
 const following = (synchronization: 'connected' | 'pending-resync' | undefined) =>
   members('standby').map((one) => (one.region === HOME ? { ...one, synchronization } : one));
 const atHome = (change: Parameters<typeof movedAtHome>[0]): Partial<Topology> => ({
-  wayHome: known(movedAtHome(change)),
+  homeDatabase: known(movedAtHome(change)),
 });
 const both = (list: ReturnType<typeof members>): Partial<Topology> => ({
   database: known(moved({ members: list })),
-  wayHome: known(movedAtHome({ members: list })),
+  homeDatabase: known(movedAtHome({ members: list })),
 });
 const WRITES_AT_HOME = both(members('home'));
 const RUNNING = known(service({ region: HOME, running: 2 }));
@@ -60,7 +60,7 @@ describe('the state in which a failback begins', () => {
     ],
     ['home has no cluster', gone, 'gone'],
     ['home gave no answer about its cluster', atHome({ standbyCluster: unknown('TimeoutError') }), 'unreachable'],
-    ['home’s RDS gave no answer', { wayHome: unknown('no answer within 3 s') }, 'unreachable'],
+    ['home’s RDS gave no answer', { homeDatabase: unknown('no answer within 3 s') }, 'unreachable'],
     ['the active database cannot be seen', { database: unknown('AccessDenied') }, 'unreachable'],
   ])('%s', (_, change, state) => {
     expect(evaluateHomeDatabase(shop() as AuroraApp, seenForHome(change)).state).toBe(state);
@@ -114,8 +114,8 @@ describe('the plan of a failback', () => {
   const led = { traffic: known({ answer: 'home' as const, addresses: [] }) };
   test.each<[string, Partial<Topology>, string]>([
     ['home’s services give no answer', { homeServices: [unknown('TimeoutError')] }, 'home-unreachable'],
-    ['the account is closed', { noAccess: 'AccessDenied' }, 'home-unreachable'],
-    ['home’s RDS gives no answer', { wayHome: unknown('late') }, 'home-unreachable'],
+    ['the account is closed', { accessError: 'AccessDenied' }, 'home-unreachable'],
+    ['home’s RDS gives no answer', { homeDatabase: unknown('late') }, 'home-unreachable'],
     ['the database cannot be seen', { database: unknown('AccessDenied') }, 'database-unobservable'],
     ['both may be taking writes', { ...both(APART), homeServices: [RUNNING] }, 'two-writers'],
     ['everything is home', { ...WRITES_AT_HOME, ...led, homeServices: full }, 'already-home'],
@@ -129,7 +129,7 @@ describe('the plan of a failback', () => {
     expect(result.ok ? 'a plan' : result.failure.code).toBe(code);
   });
   test('adopts an application that people have moved home by hand', () => {
-    const seen = seenForHome({ ...WRITES_AT_HOME, ...led, homeServices: full, intended: 'us-west-2' });
+    const seen = seenForHome({ ...WRITES_AT_HOME, ...led, homeServices: full, intendedRegion: 'us-west-2' });
     expect(planFailback('shop', shop(), seen)).toMatchObject({ value: { plan: { database: { method: 'adopt' } } } });
   });
   test('allows a switchover to home that has already begun', () => {

@@ -24,15 +24,15 @@ describe('without the quorum', () => {
     data: { round: 1, decision: 'approved', by: ['ana', 'bo'], votes: { seq: 0, mac: '' } },
   };
   test.each(mutating)('%s does not run', (step) => {
-    expect(go(fold(opening(plan, facts)), step)).toMatchObject({ go: 'stop', isUnproven: true });
+    expect(go(fold(opening(plan, facts)), step)).toMatchObject({ do: 'stop', isUnproven: true });
   });
   test.each(mutating)('%s does not run though an event says approved', (step) => {
     const claimed = fold([...opening(plan, facts), timed(decided, 60)]);
-    expect(go(claimed, step).go).toBe('stop');
+    expect(go(claimed, step).do).toBe('stop');
   });
   test('the steps that change nothing, and the pre-warm, run', () => {
     for (const step of UNAPPROVED_STEPS.filter((id) => id !== 'preflight'))
-      expect(go(fold(opening(plan, facts)), step).go).toBe('run');
+      expect(go(fold(opening(plan, facts)), step).do).toBe('run');
   });
   test.each(['declined', 'expired'] as const)('preflight does not run where the request was %s', (decision) => {
     const answer: NewEvent = {
@@ -40,11 +40,11 @@ describe('without the quorum', () => {
       by: 'muster',
       data: { round: 1, decision, by: [], votes: { seq: 0, mac: '' } },
     };
-    expect(go(fold([...opening(plan, facts), timed(answer, 60)]), 'preflight').go).toBe('stop');
+    expect(go(fold([...opening(plan, facts), timed(answer, 60)]), 'preflight').do).toBe('stop');
   });
   test('preflight that died once it had asked people leads to them, and ends nothing', () => {
-    expect(go(fold(opening(plan, facts)), 'preflight').go).toBe('ask');
-    expect(go(fold(opening(plan, facts).slice(0, 2)), 'preflight').go).toBe('stop');
+    expect(go(fold(opening(plan, facts)), 'preflight').do).toBe('ask');
+    expect(go(fold(opening(plan, facts).slice(0, 2)), 'preflight').do).toBe('stop');
   });
   test('preflight does not run where people said no to what it asked again', () => {
     const again: NewEvent = {
@@ -57,7 +57,7 @@ describe('without the quorum', () => {
       by: 'muster',
       data: { round: 2, decision: 'declined', by: ['bo'], votes: { seq: 0, mac: '' } },
     };
-    expect(go(approvedOperation([timed(again, 90), timed(no, 120)]), 'preflight').go).toBe('stop');
+    expect(go(approvedOperation([timed(again, 90), timed(no, 120)]), 'preflight').do).toBe('stop');
   });
   test('a quorum of votes without the event that says approved is not enough', () => {
     expect(hasQuorum(CONFIG, fold(opening(plan, facts), [vote('bo', 'approve', 59, plan)]))).toBe(false);
@@ -66,10 +66,10 @@ describe('without the quorum', () => {
 
 describe('with the quorum', () => {
   test.each(mutating)('%s runs', (step) => {
-    expect(go(approvedOperation(), step)).toEqual({ go: 'run' });
+    expect(go(approvedOperation(), step)).toEqual({ do: 'run' });
   });
   test('it runs long after the deadline of the approval', () => {
-    expect(go(approvedOperation(), 'switch-traffic', later(90_000))).toEqual({ go: 'run' });
+    expect(go(approvedOperation(), 'switch-traffic', later(90_000))).toEqual({ do: 'run' });
   });
   test('it runs on under the old plan while people are asked about another', () => {
     const data = {
@@ -82,17 +82,17 @@ describe('with the quorum', () => {
       nonce: 'n',
     };
     const asking = approvedOperation([timed({ type: 'approval-asked', by: 'muster', data }, 70)]);
-    expect(go(asking, 'scale-out')).toEqual({ go: 'run' });
+    expect(go(asking, 'scale-out')).toEqual({ do: 'run' });
   });
 });
 
 describe('a step', () => {
   test('that is done is not run again', () => {
-    expect(go(approvedOperation([timed(done('scale-out'), 80)]), 'scale-out')).toEqual({ go: 'done' });
+    expect(go(approvedOperation([timed(done('scale-out'), 80)]), 'scale-out')).toEqual({ do: 'done' });
   });
   test('does not run after another has failed', () => {
     const failed = approvedOperation([timed(done('scale-out', 'failed'), 80)]);
-    expect(go(failed, 'switch-traffic').go).toBe('stop');
+    expect(go(failed, 'switch-traffic').do).toBe('stop');
   });
   test('runs although another has failed, once nothing brings the old state back', () => {
     const moved = timed(
@@ -104,23 +104,23 @@ describe('a step', () => {
       79,
     );
     const failed = approvedOperation([moved, timed(done('scale-out', 'failed'), 80)]);
-    expect(go(failed, 'switch-traffic')).toEqual({ go: 'run' });
+    expect(go(failed, 'switch-traffic')).toEqual({ do: 'run' });
   });
   test('that people skipped, or that went unconfirmed, stops no other', () => {
     const outcomes = [timed(done('fence', 'unconfirmed'), 80), timed(done('scale-out', 'skipped'), 81)];
-    expect(go(approvedOperation(outcomes), 'switch-traffic')).toEqual({ go: 'run' });
+    expect(go(approvedOperation(outcomes), 'switch-traffic')).toEqual({ do: 'run' });
   });
   test('does not run in an operation that is over', () => {
     const data = { outcome: 'succeeded', why: '' } as const;
     const over = approvedOperation([timed({ type: 'operation-ended', by: 'step:report', data }, 400)]);
-    for (const step of mutating) expect(go(over, step).go).toBe('stop');
-    expect(go(over, 'close')).toEqual({ go: 'done' });
+    for (const step of mutating) expect(go(over, step).do).toBe('stop');
+    expect(go(over, 'close')).toEqual({ do: 'done' });
   });
   test('does not run after an abort, and close does', () => {
     const from = planned();
     const aborted = fold(opening(from.plan, from.facts), [vote('bo', 'abort', 20, from.plan)]);
-    expect(go(aborted, 'prewarm').go).toBe('stop');
-    expect(go(aborted, 'close')).toEqual({ go: 'run' });
+    expect(go(aborted, 'prewarm').do).toBe('stop');
+    expect(go(aborted, 'close')).toEqual({ do: 'run' });
   });
 });
 
@@ -138,8 +138,8 @@ describe('a paused step', () => {
     fold([...opening(plan, facts), timed(decided, 60), pause], [vote('bo', 'approve', 59, plan), ...votes]);
 
   test('waits for people until its deadline, and then gives up', () => {
-    expect(go(paused(), 'verify', later(500))).toEqual({ go: 'wait' });
-    expect(go(paused(), 'verify', later(501))).toEqual({ go: 'give-up' });
+    expect(go(paused(), 'verify', later(500))).toEqual({ do: 'wait' });
+    expect(go(paused(), 'verify', later(501))).toEqual({ do: 'give-up' });
   });
   test('waits for people without an end behind the point of no return', () => {
     const moved = timed(
@@ -150,24 +150,24 @@ describe('a paused step', () => {
       },
       79,
     );
-    expect(go(approvedOperation([moved, pause]), 'verify', later(80_000))).toEqual({ go: 'wait' });
+    expect(go(approvedOperation([moved, pause]), 'verify', later(80_000))).toEqual({ do: 'wait' });
   });
   test.each(['retry', 'skip'] as const)('goes on as a person decides: %s', (choice) => {
     const verdict = go(paused(vote('chen', choice, 90, plan, { step: 'verify', reason: 'seen by eye' })), 'verify');
-    expect(verdict).toMatchObject({ go: 'resume', choice, vote: { identity: 'chen', reason: 'seen by eye' } });
+    expect(verdict).toMatchObject({ do: 'resume', choice, vote: { identity: 'chen', reason: 'seen by eye' } });
   });
   test('ignores a decision about another step, or from before the pause', () => {
-    expect(go(paused(vote('chen', 'retry', 90, plan, { step: 'scale-out' })), 'verify')).toEqual({ go: 'wait' });
-    expect(go(paused(vote('chen', 'retry', 70, plan, { step: 'verify' })), 'verify')).toEqual({ go: 'wait' });
+    expect(go(paused(vote('chen', 'retry', 90, plan, { step: 'scale-out' })), 'verify')).toEqual({ do: 'wait' });
+    expect(go(paused(vote('chen', 'retry', 70, plan, { step: 'verify' })), 'verify')).toEqual({ do: 'wait' });
   });
   test('ignores a decision about an earlier pause of the step, however late it came into its stream', () => {
     const late = vote('chen', 'retry', 90, plan, { step: 'verify' });
     const decided = { ...late.event, data: { ...late.event.data, pausedAt: later(70) } } as NewEvent;
-    expect(go(paused(timed(decided, 90)), 'verify')).toEqual({ go: 'wait' });
+    expect(go(paused(timed(decided, 90)), 'verify')).toEqual({ do: 'wait' });
   });
   test('runs again once it was resumed', () => {
     const data = { step: 'verify', choice: 'retry', by: 'chen' } as const;
     const resumed = approvedOperation([pause, timed({ type: 'step-resumed', by: 'chen', data }, 91)]);
-    expect(go(resumed, 'verify')).toEqual({ go: 'run' });
+    expect(go(resumed, 'verify')).toEqual({ do: 'run' });
   });
 });

@@ -69,7 +69,7 @@ describe('the fold', () => {
       timed({ type: 'step-refused', by: 'step:promote-database', data: refused }, 81),
     ]);
     expect(operation.noReturn).toBeUndefined();
-    expect(operation.steps.get('promote-database')?.acted).toEqual([]);
+    expect(operation.steps.get('promote-database')?.acts).toEqual([]);
   });
   test('does not count a vote for another plan than the one that was asked about', () => {
     const other = { ...plan, maxLoss_s: 1 };

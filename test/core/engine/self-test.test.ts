@@ -10,11 +10,11 @@ describe('the requests that the self-test’s key allows', () => {
   const approval = (operation: string) => ({ submitted: 'confirm', choice: 'approve', operation });
   test('itself, and its own approval', () => {
     expect(parseSelfTestRequest(SELF_TEST_USER, { typed: 'self-test', triggerId: 't' })).toEqual({
-      ask: 'start',
+      kind: 'start',
       triggerId: 't',
     });
     expect(parseSelfTestRequest(SELF_TEST_USER, { submitted: 'confirm', choice: 'approve', operation: id })).toEqual({
-      ask: 'approve',
+      kind: 'approve',
       operation: id,
     });
   });

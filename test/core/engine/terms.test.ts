@@ -71,8 +71,8 @@ describe('a decision stays valid', () => {
     ],
   ])('though %s by a deployment', (_, today) => {
     expect(hasQuorum(today, decidedOperation())).toBe(true);
-    expect(evaluateGate(today, decidedOperation(), 'promote-database', later(100))).toEqual({ go: 'run' });
-    expect(evaluateGate(today, decidedOperation(moved), 'switch-traffic', later(200))).toEqual({ go: 'run' });
+    expect(evaluateGate(today, decidedOperation(), 'promote-database', later(100))).toEqual({ do: 'run' });
+    expect(evaluateGate(today, decidedOperation(moved), 'switch-traffic', later(200))).toEqual({ do: 'run' });
   });
   test('and a missing approval is not created by a deployment', () => {
     const alone = fold([...opening(plan, facts, 'ana', TERMS), timed(decided, 60)]);
@@ -179,7 +179,7 @@ describe('a button pressed after a deployment', () => {
       ],
       [vote('bo', 'approve', 50, plan), vote('bo', 'retry', 90, plan, { step: 'verify' })],
     );
-    expect(evaluateGate(without('bo'), resumed, 'verify', later(100)).go).toBe('resume');
+    expect(evaluateGate(without('bo'), resumed, 'verify', later(100)).do).toBe('resume');
   });
   test('for Retry, by an approver who is removed before it takes effect, has no effect', () => {
     const pressed = fold(
@@ -197,8 +197,8 @@ describe('a button pressed after a deployment', () => {
       ],
       [vote('bo', 'approve', 50, plan), vote('chen', 'retry', 90, plan, { step: 'verify' })],
     );
-    expect(evaluateGate(THEN, pressed, 'verify', later(100)).go).toBe('resume');
-    expect(evaluateGate(without('chen'), pressed, 'verify', later(100)).go).toBe('wait');
+    expect(evaluateGate(THEN, pressed, 'verify', later(100)).do).toBe('resume');
+    expect(evaluateGate(without('chen'), pressed, 'verify', later(100)).do).toBe('wait');
   });
 });
 

@@ -3,7 +3,7 @@ import type { RecordSetSummary } from '../../../core/aws/record-sets.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { findConfigWarnings } from '../../../core/config/warnings.ts';
 import { createBallot, evaluateQuorum } from '../../../core/engine/approvals.ts';
-import { findVetoWindow, MUSTER } from '../../../core/engine/armed.ts';
+import { findVetoWindow, MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
 import { hasQuorum } from '../../../core/engine/gate.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -98,7 +98,7 @@ describe('the decision', () => {
     ['not-ready', 'a check had no answer before the outage', finding('unknown', -500)],
     ['move', 'a check has had no answer since the outage began', finding('unknown', -50)],
     ['not-ready', 'readiness failed', finding('fail')],
-    ['used', 'Muster has asked today', { operations: [ended(MUSTER, 'expired', -10)] }],
+    ['used', 'Muster has asked today', { operations: [ended(MUSTER_IDENTITY, 'expired', -10)] }],
     ['needs-people', 'people declined in this outage', { operations: [ended('ana', 'declined', -10)] }],
     ['needs-people', 'it is not armed', { app: shop() }],
   ])('is %s if %s', (expected, _, change) => {
@@ -106,7 +106,10 @@ describe('the decision', () => {
   });
 
   test('may ask again after 24 hours', () => {
-    const facts = factsAt(86_405, { operations: [ended(MUSTER, 'expired', 10)], readinessCheckedAt: later(86_000) });
+    const facts = factsAt(86_405, {
+      operations: [ended(MUSTER_IDENTITY, 'expired', 10)],
+      readinessCheckedAt: later(86_000),
+    });
     expect(decideArmed(facts, PLANNED).does).toBe('move');
   });
 
@@ -159,7 +162,7 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
     const window = findVetoWindow(operation);
     return window === undefined ? 'closed' : summarize(decideVetoWindow(operation, window, facts, poll));
   };
-  const open = fold([...requestBy(MUSTER), ANNOUNCED]);
+  const open = fold([...requestBy(MUSTER_IDENTITY), ANNOUNCED]);
 
   test.each<[string, string, ArmedFacts]>([
     ['wait', 'before its end', factsAt(69)],
@@ -182,14 +185,20 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
   test('stops for an answer that the watch has not seen, and holds if an approver wants more time', () => {
     expect(judge(open, factsAt(30), { hasHomeAnswered: true })).toBe('stop');
     expect(judge(open, factsAt(70), { isVetoed: true })).toBe('needs-people');
-    const extended = fold([...requestBy(MUSTER), ANNOUNCED], [vote('bo', 'extend', 20, PLANNED.plan)]);
+    const extended = fold([...requestBy(MUSTER_IDENTITY), ANNOUNCED], [vote('bo', 'extend', 20, PLANNED.plan)]);
     expect(judge(extended, factsAt(70))).toBe('needs-people');
   });
 
   test('does not start without an announcement, and starts with a late one', () => {
-    expect([60, 70].map((at_s) => judge(fold(requestBy(MUSTER)), factsAt(at_s)))).toEqual(['wait', 'not-announced']);
+    expect([60, 70].map((at_s) => judge(fold(requestBy(MUSTER_IDENTITY)), factsAt(at_s)))).toEqual([
+      'wait',
+      'not-announced',
+    ]);
     const late = timed({ type: 'armed-announced', by: 'muster', data: { via: 'slack', at: later(40) } }, 42);
-    expect([99, 100].map((at_s) => judge(fold([...requestBy(MUSTER), late]), factsAt(at_s)))).toEqual(['wait', 'move']);
+    expect([99, 100].map((at_s) => judge(fold([...requestBy(MUSTER_IDENTITY), late]), factsAt(at_s)))).toEqual([
+      'wait',
+      'move',
+    ]);
   });
 
   test('its message names the second, and offers no extension', () => {
@@ -200,14 +209,16 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
 
   test('a hold closes it, is shown, and pages people again', () => {
     const paged = timed({ type: 'approval-paged', by: 'x', data: { round: 1, stage: 1, stages: 3, why: '' } }, 6);
-    const events = [...requestBy(MUSTER), paged, ANNOUNCED];
-    const held = fold(events, [vote(MUSTER, 'armed', 30, PLANNED.plan, { accepted: false, reason: 'it is locked' })]);
+    const events = [...requestBy(MUSTER_IDENTITY), paged, ANNOUNCED];
+    const held = fold(events, [
+      vote(MUSTER_IDENTITY, 'armed', 30, PLANNED.plan, { accepted: false, reason: 'it is locked' }),
+    ]);
     expect(judge(held, factsAt(70))).toBe('closed');
     expect(renderRootMessage(held, CONFIG, later(31)).text).toContain(
       'Muster does not move it by itself: it is locked.',
     );
     const due = (operation: Operation) => findDuePage(operation, TERMS.rule, Date.parse(later(31)))?.stage;
-    expect([due(fold(requestBy(MUSTER))), due(fold(events)), due(held)]).toEqual([1, undefined, 2]);
+    expect([due(fold(requestBy(MUSTER_IDENTITY))), due(fold(events)), due(held)]).toEqual([1, undefined, 2]);
   });
 });
 
@@ -215,12 +226,12 @@ describe('the gate', () => {
   const decided = (round: number): NewEvent => ({
     type: 'approval-decided',
     by: 'muster',
-    data: { round, decision: 'approved', by: [MUSTER], votes: { seq: 0, mac: '' } },
+    data: { round, decision: 'approved', by: [MUSTER_IDENTITY], votes: { seq: 0, mac: '' } },
   });
   const passes = (events: ReturnType<typeof requestBy>, votes: ReturnType<typeof requestBy>, round = 1): boolean =>
     hasQuorum(CONFIG, fold([...events, timed(decided(round), 200)], votes));
-  const announced = [...requestBy(MUSTER), ANNOUNCED];
-  const armedVote = vote(MUSTER, 'armed', 70, PLANNED.plan);
+  const announced = [...requestBy(MUSTER_IDENTITY), ANNOUNCED];
+  const armedVote = vote(MUSTER_IDENTITY, 'armed', 70, PLANNED.plan);
   const detach = planned('lost', { terms: TERMS, choice: 'detach' });
 
   test('accepts the vote after the window of an announced request', () => {
@@ -228,16 +239,20 @@ describe('the gate', () => {
   });
 
   test.each([
-    ['before the end of the window', announced, vote(MUSTER, 'armed', 69, PLANNED.plan)],
-    ['without an announcement', requestBy(MUSTER), armedVote],
+    ['before the end of the window', announced, vote(MUSTER_IDENTITY, 'armed', 69, PLANNED.plan)],
+    ['without an announcement', requestBy(MUSTER_IDENTITY), armedVote],
     ['on a person’s request', [...requestBy('dee'), ANNOUNCED], armedVote],
     [
       'of an application that is not armed',
-      [...requestBy(MUSTER, PLANNED, { ...TERMS, app: shop() }), ANNOUNCED],
+      [...requestBy(MUSTER_IDENTITY, PLANNED, { ...TERMS, app: shop() }), ANNOUNCED],
       armedVote,
     ],
-    ['for another plan', announced, vote(MUSTER, 'armed', 70, detach.plan)],
-    ['for a detach', [...requestBy(MUSTER, detach), ANNOUNCED], vote(MUSTER, 'armed', 70, detach.plan)],
+    ['for another plan', announced, vote(MUSTER_IDENTITY, 'armed', 70, detach.plan)],
+    [
+      'for a detach',
+      [...requestBy(MUSTER_IDENTITY, detach), ANNOUNCED],
+      vote(MUSTER_IDENTITY, 'armed', 70, detach.plan),
+    ],
     ['in a person’s name', announced, vote('dee', 'armed', 70, PLANNED.plan)],
   ])('refuses the vote %s', (_, events, cast) => {
     expect(passes(events, [cast])).toBe(false);
@@ -247,7 +262,9 @@ describe('the gate', () => {
     const { planHash } = fold(announced);
     const data = { round: 2, planHash, deadline: later(900), why: 'again', nonce: 'n' };
     const again = timed({ type: 'approval-asked', by: 'step:preflight', data }, 80);
-    expect(passes([...announced, again], [vote(MUSTER, 'armed', 190, PLANNED.plan, { round: 2 })], 2)).toBe(false);
+    expect(passes([...announced, again], [vote(MUSTER_IDENTITY, 'armed', 190, PLANNED.plan, { round: 2 })], 2)).toBe(
+      false,
+    );
   });
 
   test('Muster’s request is no approval, and two people end the wait', () => {

@@ -64,7 +64,7 @@ describe('figures that cannot be reckoned with are named', () => {
 
 test('whatever figures pass, the parts sum to the total and every answer is a finite number', () => {
   const any = fc.record(
-    Object.fromEntries(FIGURE_NAMES.map((name) => [name, fc.double({ min: 0, max: FIGURES[name].most, noNaN: true })])),
+    Object.fromEntries(FIGURE_NAMES.map((name) => [name, fc.double({ min: 0, max: FIGURES[name].max, noNaN: true })])),
   );
   fc.assert(
     fc.property(any, (figures: Figures) => {

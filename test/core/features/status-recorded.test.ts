@@ -13,7 +13,7 @@ const NOTHING: ApplicationRecords = {
   drills: [],
   operations: [],
   readiness: EMPTY_READINESS,
-  lookedAt: undefined,
+  readinessCheckedAt: undefined,
   watch: undefined,
 };
 
@@ -29,7 +29,7 @@ const read = (given: StatusScene, cfg = config): string =>
   formatStatusDetails(statusOf(given, cfg)).replace(/<!date\^[^|>]*\|([^>]*)>/g, '$1');
 
 test('unchecked parts are shown as unchecked, and not as healthy', () => {
-  const words = read({ recorded: NOTHING });
+  const words = read({ records: NOTHING });
   expect(words).toContain('• *Standby:* not checked yet.');
   expect(words).toMatch(/• \*Drills:\* none is known to have passed; the next is due .* `\/dr drill shop rehearsal`/);
   expect(words).not.toContain('The watch');
@@ -45,7 +45,7 @@ test('the planned day of the next drill, and late findings, stand beside its due
     { type: 'finding-assigned', data: { finding: 'a', owner: 'bo', due: '2026-11-19' } },
     { type: 'finding-closed', data: { finding: 'c', how: 'done' } },
   );
-  const given = { recorded: { ...NOTHING, drills } };
+  const given = { records: { ...NOTHING, drills } };
   expect(statusOf(given).drills).toEqual({
     today: '2026-11-20',
     passed: null,
@@ -75,11 +75,13 @@ test('the standby’s worst finding is shown, with the number of the others', ()
     findings: [one, { ...one, verdict: 'warn', id: 'record', what: 'a TTL is long' }],
     told: [],
   } as const;
-  expect(read({ recorded: { ...NOTHING, readiness, lookedAt: AT } })).toContain(
+  expect(read({ records: { ...NOTHING, readiness, readinessCheckedAt: AT } })).toContain(
     '• *Standby:* :x: NOT READY: the key &lt;k&gt; is off, and 1 more (checked 2026-11-20 23:14:10 UTC). `/dr readiness shop` says what fixes it.',
   );
   const ready = { ...readiness, findings: [] };
-  expect(read({ recorded: { ...NOTHING, readiness: ready, lookedAt: AT } })).toContain('• *Standby:* ready (checked');
+  expect(read({ records: { ...NOTHING, readiness: ready, readinessCheckedAt: AT } })).toContain(
+    '• *Standby:* ready (checked',
+  );
 });
 
 test('the last result of the watch is shown with what failed', () => {
@@ -91,7 +93,7 @@ test('the last result of the watch is shown with what failed', () => {
     works: [],
     looked: '',
   } as const;
-  expect(read({ recorded: { ...NOTHING, watch } })).toContain(
+  expect(read({ records: { ...NOTHING, watch } })).toContain(
     '*The watch last told:* USERS ARE NOT SERVED since 2026-11-20 23:14:10 UTC: users: HTTP 503.',
   );
 });
@@ -111,16 +113,16 @@ test('name servers that agree are one entry; silent servers and unknown schedule
     of('ns-2.example', 'name-server'),
   ];
   const closer: DetailedObservation = { answers, healthCheck: null, homeSchedules: unknown('no answer in 1.2 s') };
-  const words = read({ closer });
+  const words = read({ details: closer });
   expect(words).toContain(
     '*DNS:* 1.1.1.1: no answer in 1.2 s; 8.8.8.8: 192.0.2.1, TTL 60 s; 2 name servers: 192.0.2.1, TTL 60 s.',
   );
   expect(words).toMatch(/\*Services in us-east-1\* .*; scheduled actions unknown \(no answer in 1\.2 s\)\./);
-  expect(read({ closer: { ...closer, homeSchedules: known([]) } })).not.toContain('scheduled');
+  expect(read({ details: { ...closer, homeSchedules: known([]) } })).not.toContain('scheduled');
 });
 
 test('without the ledger, no application is called ready: an operation may be running', () => {
-  const given = { scene: { verdict: 'healthy' }, unread: 'no answer in 1.9 s' } as const;
+  const given = { scene: { verdict: 'healthy' }, ledgerError: 'no answer in 1.9 s' } as const;
   expect(statusOf(given).state).toBe('not-ready');
   expect(read(given)).toMatch(
     /^\*shop: MUSTER’S LEDGER COULD NOT BE READ \(no answer in 1\.9 s\), so an operation may be/,

@@ -14,7 +14,7 @@ test('each unknown fact comes from the later check, and each known one stays', (
   const facts = (one: unknown, running: number) => ({
     traffic: one,
     stores: [known({ series: one }), one],
-    standbyServices: [known({ running }), known({ running, ...(one === LATE && { untold: {} }) })],
+    standbyServices: [known({ running }), known({ running, ...(one === LATE && { unreadParts: {} }) })],
   });
   const [first, later] = [seen(0, facts(LATE, 1)), seen(6, facts(known('new'), 2))];
   expect([first, later].map(hasUnknown)).toEqual([true, false]);

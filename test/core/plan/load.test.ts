@@ -11,7 +11,7 @@ import { acted, contextOf, ended } from '../../lambdas/steps/fixture.ts';
 import { approvedOperation, config, HOME, later, planned, STANDBY, service, shop, topology } from '../fixture.ts';
 
 const sampled = (count: number, more = {}) => ({
-  samples: known([{ service: 'web', counts: [7, count, 8], ...more }]),
+  loadSamples: known([{ service: 'web', counts: [7, count, 8], ...more }]),
 });
 const running = (desired: number) => ({ homeServices: [known(service({ region: HOME, desired }))] });
 const plan = (change: Partial<Topology>) => planned('lost', { topology: change });
@@ -35,7 +35,10 @@ describe('the count of a plan', () => {
   });
 
   test('is never lowered, and a plan without samples says so', () => {
-    const [none, silent] = [plan({ samples: known([]), ...running(2) }), plan({ samples: unknown('no answer') })];
+    const [none, silent] = [
+      plan({ loadSamples: known([]), ...running(2) }),
+      plan({ loadSamples: unknown('no answer') }),
+    ];
     expect([none.plan, silent.plan]).toEqual([planned().plan, planned().plan]);
     expect(none.facts.notices.join()).toContain('no sample');
     expect(silent.facts.notices.join()).toContain('could not read its samples');

@@ -91,7 +91,7 @@ describe('after the approval', () => {
 describe('a report', () => {
   const move: ForcedMove = {
     from: 'us-east-1',
-    copied: known(START),
+    copiedUntil: known(START),
     silentSince: undefined,
     fencedAt: undefined,
     writesAcross: undefined,
@@ -117,7 +117,7 @@ describe('a report', () => {
     expect(computeReportedLoss({ ...move, silentSince: later(90), writesAcross: across })).toMatchObject({ rpo_s: 90 });
   });
   test('without a data point has measured nothing, and says why', () => {
-    expect(computeReportedLoss({ ...move, copied: unknown('no data point'), silentSince: later(9) })).toEqual({
+    expect(computeReportedLoss({ ...move, copiedUntil: unknown('no data point'), silentSince: later(9) })).toEqual({
       rpo_s: null,
       how: 'not measured: no data point',
     });

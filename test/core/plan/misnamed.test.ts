@@ -19,7 +19,7 @@ const EXCHANGED = naming('shop-usw2', 'shop-use1');
 const absent = { standbyCluster: unknown('none', 'DBClusterNotFoundFault') } satisfies Partial<DatabaseObserved>;
 const atBoth = (change: Partial<DatabaseObserved>): Partial<Topology> => ({
   database: known(moved(change)),
-  wayHome: known(movedAtHome(change)),
+  homeDatabase: known(movedAtHome(change)),
 });
 
 describe('cluster names that are not those of the region', () => {
@@ -32,7 +32,7 @@ describe('cluster names that are not those of the region', () => {
   });
 
   test('home’s alone is refused there too: a cluster of that name would be made', () => {
-    const seen = seenForHome({ wayHome: known(movedAtHome(absent)) });
+    const seen = seenForHome({ homeDatabase: known(movedAtHome(absent)) });
     const result = planFailback('shop', naming('shop-use2', 'shop-usw2'), seen);
     expect(result).toMatchObject({ ok: false, failure: { code: 'cluster-misnamed' } });
   });

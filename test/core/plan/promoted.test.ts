@@ -41,7 +41,7 @@ test('users whom Muster has moved stay, while home is still lost and Route 53 do
     recordSets: unknown('no answer from Route 53'),
   };
   for (const app of [checked, { ...blog, ...none }]) {
-    const movedTo = (to: string) => isPromoted(app, { ...seen, moved: { to, hasRecordsLeft: false } });
+    const movedTo = (to: string) => isPromoted(app, { ...seen, lastMove: { to, hasRecordsLeft: false } });
     expect([isPromoted(app, seen), movedTo(app.standby), movedTo(app.home)]).toEqual([false, true, false]);
   }
 });
@@ -59,11 +59,17 @@ test('the flag decides whether users are held, and the ledger only where S3 did 
     ...topology('lost', { traffic: known({ answer: 'standby', addresses: [] } as const) }),
     database: undefined,
   };
-  const moved = { to: app.standby, hasRecordsLeft: false };
+  const lastMove = { to: app.standby, hasRecordsLeft: false };
   const promoted = (facts: Partial<typeof seen>) => isPromoted(app, { ...seen, ...facts });
-  expect([promoted({ moved, flag: known(true) }), promoted({ moved, flag: known(false) })]).toEqual([true, false]);
+  expect([promoted({ lastMove, flag: known(true) }), promoted({ lastMove, flag: known(false) })]).toEqual([
+    true,
+    false,
+  ]);
   expect([promoted({ flag: known(true) }), promoted({ flag: known(false) })]).toEqual([true, false]);
-  expect([promoted({ moved, flag: unknown('silent') }), promoted({ flag: unknown('silent') })]).toEqual([true, false]);
+  expect([promoted({ lastMove, flag: unknown('silent') }), promoted({ flag: unknown('silent') })]).toEqual([
+    true,
+    false,
+  ]);
 });
 
 test('record sets that the reconciler still moves leave nothing to promote', () => {
@@ -74,7 +80,8 @@ test('record sets that the reconciler still moves leave nothing to promote', () 
   const set = { name: 'blog.example.com', type: 'A', target, setIdentifier: undefined, routing: undefined };
   const traffic = known({ answer: 'standby', addresses: [] } as const);
   const seen = { ...topology('lost', { traffic }), database: undefined, recordSets: known([set]) };
-  const left = (hasRecordsLeft: boolean) => isPromoted(app, { ...seen, moved: { to: blog.standby, hasRecordsLeft } });
+  const left = (hasRecordsLeft: boolean) =>
+    isPromoted(app, { ...seen, lastMove: { to: blog.standby, hasRecordsLeft } });
   expect([left(true), left(false)]).toEqual([true, false]);
 });
 

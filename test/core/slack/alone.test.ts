@@ -117,7 +117,7 @@ describe('the vote of one person alone', () => {
       timed({ type: 'approval-decided', by: 'muster', data: decided }, FROM_S),
       timed({ type: 'step-paused', by: 'step:verify', data: paused }, 1_300),
     ]);
-    expect(evaluateGate(alone, approved, 'promote-database', later(1_300))).toEqual({ go: 'run' });
+    expect(evaluateGate(alone, approved, 'promote-database', later(1_300))).toEqual({ do: 'run' });
     expect(JSON.stringify(renderRootMessage(approved, alone, later(1_301)))).toContain(
       '*Ana Souza approved this ALONE:*',
     );

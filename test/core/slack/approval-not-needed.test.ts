@@ -36,14 +36,14 @@ const voteOf = (choice: 'approve' | 'extend') => ({
 test('a question about a step is over with the step', () => {
   const streams = endedByItself();
   const operation = streams.operation();
-  expect(getCurrentRound(operation)?.decision?.what).toBe('not-needed');
+  expect(getCurrentRound(operation)?.decision?.outcome).toBe('not-needed');
   expect(buttonsOf(renderRootMessage(operation, config, streams.now)).map((one) => one.action_id)).not.toContain(
     'approve',
   );
   const history = { events: streams.events(), votes: streams.votes(), head: '' };
   const { lines } = buildThreadUpdate(operation, history, { opSeq: 0, voteSeq: 0 }, config);
   expect(lines.filter((one) => one.includes('No approval is needed any more'))).toHaveLength(1);
-  expect(evaluateGate(config, operation, 'switch-traffic', streams.now)).toEqual({ go: 'run' });
+  expect(evaluateGate(config, operation, 'switch-traffic', streams.now)).toEqual({ do: 'run' });
 });
 
 test.each(['approve', 'extend'] as const)('%s does not count any more, and says so', (choice) => {

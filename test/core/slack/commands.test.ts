@@ -24,9 +24,9 @@ describe('a typed command', () => {
   );
 
   test.each([
-    ['', { name: 'help', about: undefined }],
-    ['help', { name: 'help', about: undefined }],
-    ['HELP Promote', { name: 'help', about: 'promote' }],
+    ['', { name: 'help', topic: undefined }],
+    ['help', { name: 'help', topic: undefined }],
+    ['HELP Promote', { name: 'help', topic: 'promote' }],
     ['status', { name: 'status', application: undefined }],
     ['  status   shop ', { name: 'status', application: 'shop' }],
     ['promote', { name: 'promote', application: 'shop', reason: '' }],
@@ -61,10 +61,10 @@ describe('a typed command', () => {
       'drill shop rehearsal like last week',
       { name: 'drill', application: 'shop', drill: 'rehearsal', reason: 'like last week' },
     ],
-    ['unlock', { name: 'unlock', application: 'shop', whose: '' }],
-    ['unlock Shop', { name: 'unlock', application: 'shop', whose: '' }],
-    ['unlock shop @ana', { name: 'unlock', application: 'shop', whose: '@ana' }],
-    ['unlock ana', { name: 'unlock', application: 'shop', whose: 'ana' }],
+    ['unlock', { name: 'unlock', application: 'shop', personName: '' }],
+    ['unlock Shop', { name: 'unlock', application: 'shop', personName: '' }],
+    ['unlock shop @ana', { name: 'unlock', application: 'shop', personName: '@ana' }],
+    ['unlock ana', { name: 'unlock', application: 'shop', personName: 'ana' }],
   ])('%j is understood', (typed, command) => {
     expect(parsed(typed)).toEqual(command);
   });
@@ -89,7 +89,7 @@ describe('a typed command', () => {
     expect(parsed('history', TWO)).toEqual({ name: 'history', application: undefined, page: 1 });
     expect(parsed('history 2', TWO)).toBe('application-missing');
     expect(parsed('unlock ana', TWO)).toBe('unknown-application');
-    expect(parsed('unlock billing ana', TWO)).toEqual({ name: 'unlock', application: 'billing', whose: 'ana' });
+    expect(parsed('unlock billing ana', TWO)).toEqual({ name: 'unlock', application: 'billing', personName: 'ana' });
   });
 });
 

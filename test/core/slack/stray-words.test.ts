@@ -24,7 +24,7 @@ describe('over the table of commands', () => {
     const word = fc.constantFrom('help', 'Help', '--help', '—help', '-h', '?', 'help?');
     fc.assert(
       fc.property(fc.constantFrom(...NAMES), applications, word, fc.boolean(), (name, all, help, isNamed) => {
-        expect(parsed(`${name} ${isNamed ? all[0] : ''} ${help}`, all)).toEqual({ name: 'help', about: name });
+        expect(parsed(`${name} ${isNamed ? all[0] : ''} ${help}`, all)).toEqual({ name: 'help', topic: name });
       }),
       { numRuns: 500 },
     );
@@ -97,7 +97,7 @@ test('a person’s name in a refusal is no markup', () => {
 
 test('an application may be called help', () => {
   expect(parsed('promote help', ['help', 'shop'])).toEqual({ name: 'promote', application: 'help', reason: '' });
-  expect(parsed('promote help --help', ['help'])).toEqual({ name: 'help', about: 'promote' });
+  expect(parsed('promote help --help', ['help'])).toEqual({ name: 'help', topic: 'promote' });
 });
 
 test('the help on another tool’s name explains Muster’s command', () =>

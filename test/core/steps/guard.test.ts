@@ -65,8 +65,8 @@ describe('users are routed only to the writer, and never away from where they ca
 describe.each([
   ['services', 'orders'],
   ['workers', 'nightly'],
-] as const)('one of the %s', (of, name) => {
-  const start = (region: string) => ({ kind: 'start-worker', region, of, name }) as const;
+] as const)('one of the %s', (target, name) => {
+  const start = (region: string) => ({ kind: 'start-worker', region, target, name }) as const;
   test('starts only if it is seen off in the other region', () => {
     expect(verdict(start(HOME), { ...AT_HOME, home: WORKING })).toBe('allowed');
     expect(verdict(start(HOME), { ...AT_HOME, standby: WORKING })).toBe('runs-elsewhere');
@@ -85,7 +85,7 @@ describe.each([
 });
 
 test.each([[[0, 2]], [[2, 0]]] as const)('a worker service with desired and running %j is not off', (orders) => {
-  const start = { kind: 'start-worker', region: HOME, of: 'services', name: 'orders' } as const;
+  const start = { kind: 'start-worker', region: HOME, target: 'services', name: 'orders' } as const;
   expect(verdict(start, { ...AT_HOME, standby: { orders } })).toBe('runs-elsewhere');
 });
 

@@ -63,9 +63,9 @@ test('a fleet of 100 applications is checked completely, in time, and within hal
     return answerOf({ action, region, input: { ...input } } as ReadRequest<unknown>);
   };
   const began_ms = Date.now();
-  const { read, calls } = createCachedReader({
+  const { read, countCalls } = createCachedReader({
     send: send,
-    retry: () => '',
+    suggestRetry: () => '',
     rateLimiter: new RateLimiter(),
     until_ms: began_ms + WITHIN_S * 1_000,
     suggestPermissionFix: () => '',
@@ -88,6 +88,6 @@ test('a fleet of 100 applications is checked completely, in time, and within hal
     [...look].flatMap(([id, all]) => all.map((one) => ({ id, ...one }))),
   );
   expect(judged.filter(({ verdict }) => verdict === 'unknown').slice(0, 5)).toEqual([]);
-  expect(calls()).toBeGreaterThan(APPLICATIONS * 25);
+  expect(countCalls()).toBeGreaterThan(APPLICATIONS * 25);
   expect(took_s).toBeLessThan(WITHIN_S / 2);
 });

@@ -136,8 +136,8 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     planPromote('shop', app, topology(verdict, { database: await observe(), isBegun: true }), choice);
 
   async function planHome(): Promise<Plan> {
-    const [database, wayHome] = await Promise.all([observe(), observe(forDirection(app, { from: STANDBY }))]);
-    return planOf(planFailback('shop', app, seenForHome({ database, ...(wayHome && { wayHome }) })));
+    const [database, homeDatabase] = await Promise.all([observe(), observe(forDirection(app, { from: STANDBY }))]);
+    return planOf(planFailback('shop', app, seenForHome({ database, ...(homeDatabase && { homeDatabase }) })));
   }
 
   async function start(seed = fixture.seed): Promise<void> {
@@ -202,7 +202,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
       if (home.database.rebuild !== undefined) await rebuild();
       await world.pass(120 * MINUTE);
       const [seen, { sync }] = [await observe(forDirection(app, home)), getDatabaseRules(forDirection(app, home))];
-      if (seen?.known === true) expect(sync?.findBehind(seen.value, home.database.targetArn ?? '')).toBeUndefined();
+      if (seen?.known === true) expect(sync?.findLagReason(seen.value, home.database.targetArn ?? '')).toBeUndefined();
       await move(home);
       expect(await fixture.canWrite(HOME)).toBe(true);
       expect(getMoveRules(await planHome()).call).toBeNull();

@@ -95,7 +95,7 @@ describe('people are paged', () => {
     const [round] = operation?.rounds ?? [];
     if (operation === undefined || round === undefined) throw new Error('there is one');
     const calls = fakeAws({ Publish: {} });
-    const again = { ...operation, rounds: [round, { ...round, round: 2, paged: 0 }] };
+    const again = { ...operation, rounds: [round, { ...round, round: 2, pagedStage: 0 }] };
     await pageIfDue(again, {
       ...world,
       now_ms: () => minutes(3),
@@ -197,7 +197,7 @@ describe('a step ends only after its page was sent', () => {
     await step({ operation: ID, token: 't' } as Parameters<typeof readApproval>[0], {
       ...world,
       now_ms: () => now_ms,
-      nonce: () => 'n',
+      createNonce: () => 'n',
       pageFormatter: PAGE_FORMATTERS,
     });
     return sent;

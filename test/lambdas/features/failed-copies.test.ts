@@ -40,7 +40,7 @@ test('the watch remembers failed copies until a job of that bucket has copied ob
   const records: object[] = [];
   const ledger = {
     ...createStreamNames(app.standby),
-    newest: async () => records.slice(-1),
+    readNewest: async () => records.slice(-1),
     append: async (_: string, decide: () => object) => records.push({ event: decide() }),
   };
   const watch = async (answers: Readonly<Record<string, Answer>>) => {

@@ -136,8 +136,8 @@ test('of 10,000 operations only those of the page are read', async () => {
   const counted: Ledger = {
     ...ledger,
     read: () => Promise.reject(new Error('a whole stream of an application is read')),
-    newest: async (...asked) => {
-      const found = await ledger.newest(...asked);
+    readNewest: async (...asked) => {
+      const found = await ledger.readNewest(...asked);
       read.push(...found.map(({ event }) => event.id));
       return found;
     },

@@ -57,8 +57,8 @@ const by = (id: string, triggerId: string) =>
 const locks = (id: string, reason: string, triggerId = `${id}/${reason}`) =>
   handleLock(context(), { name: 'lock', application: 'shop', reason }, by(id, triggerId));
 let commands = 0;
-const unlocks = (id: string, whose = '', triggerId = `unlock/${commands++}`) =>
-  handleUnlock(context(), { name: 'unlock', application: 'shop', whose }, by(id, triggerId));
+const unlocks = (id: string, personName = '', triggerId = `unlock/${commands++}`) =>
+  handleUnlock(context(), { name: 'unlock', application: 'shop', personName }, by(id, triggerId));
 
 /** Ana submits the dialog of the promote. */
 async function submits(values: object = {}) {

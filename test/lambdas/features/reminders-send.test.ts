@@ -12,8 +12,14 @@ import { memoryLedger } from '../memory-ledger.ts';
 const TODAY = '2026-12-18';
 
 function due(application: string): { readonly seen: RehearsalHistory; readonly told: ReminderContent } {
-  const before = { passed: undefined, measured: undefined, openFindings: 0 };
-  const seen: RehearsalHistory = { application, reminders: foldReminders([]), standing: [], held: false, ...before };
+  const before = { lastPassedDrill: undefined, lastRecovery: undefined, openFindings: 0 };
+  const seen: RehearsalHistory = {
+    application,
+    reminders: foldReminders([]),
+    openIssues: [],
+    isOnHold: false,
+    ...before,
+  };
   const entry = findDueReminder(config(), seen, TODAY);
   if (entry === undefined) throw new Error(`nothing is due for ${application}`);
   return { seen, told: { ...entry, ...before, person: 'ana', passedOver: [] } };

@@ -62,7 +62,7 @@ async function state() {
     environment: ENVIRONMENT,
     ledger,
     now_ms: Date.now,
-    nonce: () => 'n',
+    createNonce: () => 'n',
   };
   const operation = await requireOperation(world, ID);
   const round = getCurrentRound(operation);

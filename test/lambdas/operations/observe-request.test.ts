@@ -96,7 +96,7 @@ describe('a signed request', () => {
     expect([payload, said]).toEqual([undefined, expect.stringMatching(why)]);
   });
   test('of the self-test’s is opened as such, and is none by Slack’s key', async () => {
-    expect((await open(signed(selfTest, OWN_KEY))).selfTest).toMatchObject({ ask: 'start' });
+    expect((await open(signed(selfTest, OWN_KEY))).selfTest).toMatchObject({ kind: 'start' });
     expect((await open(signed(selfTest))).selfTest).toBeUndefined();
   });
   test('five minutes ago is opened', async () => {
@@ -222,7 +222,7 @@ describe('the lock of an application', () => {
         for (const { event } of opening(lost.plan, lost.facts).slice(0, 1)) ledger.put(ledger.op(id), event);
       const draft = await loadOperation(ledger, id);
       if (draft === undefined) throw new Error('it is drafted');
-      const input = { requester: 'ana', shown: 0, region: 'us-west-2', reason: 'r', ...change };
+      const input = { requester: 'ana', shownRevision: 0, region: 'us-west-2', reason: 'r', ...change };
       return requestOperation({ config: CONFIG, environment, ledger }, draft, input, Date.parse(later(60)));
     };
     return { ledger, context, held, started, request };
@@ -273,7 +273,7 @@ describe('the lock of an application', () => {
         return {};
       },
     });
-    expect([await request(ID), await request(ID)]).toEqual([{ how: 'started' }, { how: 'started' }]);
+    expect([await request(ID), await request(ID)]).toEqual([{ kind: 'started' }, { kind: 'started' }]);
     expect(order.slice(0, 2)).toEqual([[ID], 'operation-requested']);
     expect((ledger.streams.get(ledger.op(ID)) ?? []).map(({ event }) => event.type)).toEqual([
       'operation-drafted',
@@ -284,21 +284,21 @@ describe('the lock of an application', () => {
     const { request, held } = world();
     held(ID);
     const calls = fakeAws({ StartExecution: {} });
-    expect(await request(OTHER)).toMatchObject({ how: 'refused', refusal: { code: 'already-running' }, holder: ID });
+    expect(await request(OTHER)).toMatchObject({ kind: 'refused', refusal: { code: 'already-running' }, holder: ID });
     expect(calls).toEqual([]);
   });
   test('of an execution that has ended is not said to be started', async () => {
     fakeAws({ StartExecution: no('ExecutionAlreadyExists'), DescribeExecution: { status: 'FAILED' } });
-    expect(await world().request(ID)).toMatchObject({ how: 'refused', refusal: { code: 'draft-gone' } });
+    expect(await world().request(ID)).toMatchObject({ kind: 'refused', refusal: { code: 'draft-gone' } });
   });
   test.each<[Partial<RequestInput>, object]>([
     [{ requester: 'bo' }, { refusal: { code: 'not-your-dialog' } }],
     [{ region: 'us-east-1' }, { field: 'region' }],
     [{ reason: ' ' }, { field: 'reason' }],
     [{ choice: 'detach' }, { refusal: { code: 'draft-gone' } }],
-    [{ shown: 1 }, { how: 'unread' }],
-    [{ override: undefined }, { how: 'unread', locks: [{ reason: 'freeze' }] }],
-    [{ override: { seq: 0, reason: 'home is gone' } }, { how: 'unread' }],
+    [{ shownRevision: 1 }, { kind: 'unread' }],
+    [{ override: undefined }, { kind: 'unread', locks: [{ reason: 'freeze' }] }],
+    [{ override: { seq: 0, reason: 'home is gone' } }, { kind: 'unread' }],
     [{ override: { seq: 1, reason: '' } }, { field: 'override' }],
   ])('is not taken by a request without a dialog that has %j', async (change, expected) => {
     const { request, started, ledger } = world();
@@ -307,7 +307,7 @@ describe('the lock of an application', () => {
     expect(await request(OTHER, { override, ...change })).toMatchObject(expected);
     expect(started()).toEqual([]);
     fakeAws({ StartExecution: {} });
-    expect(await request(OTHER, { override })).toEqual({ how: 'started' });
+    expect(await request(OTHER, { override })).toEqual({ kind: 'started' });
   });
   test('is started again only where it was requested', async () => {
     const { context, held } = world();

@@ -27,7 +27,7 @@ test('a hundred databases are read with three lists', async () => {
     DescribeDBInstances: { DBInstances: [{ DBClusterIdentifier: 'app7', DBInstanceIdentifier: 'app7-1' }] },
   });
   const client = getFleetReader('us-west-2', REACH, new Map());
-  const globals = Promise.all([...ids(100), 'unlisted'].map((id) => client.globalCluster(id)));
+  const globals = Promise.all([...ids(100), 'unlisted'].map((id) => client.readGlobalCluster(id)));
   const clusters = await Promise.all(ids(100).map((id) => tryCall(client.cluster(id))));
   expect((await globals).map((one) => one?.status)).toEqual([...ids(100).map((id) => `status of ${id}`), undefined]);
   expect(clusters[7]).toMatchObject({ ok: true, value: { arn: arnOf('app7'), instances: [{ id: 'app7-1' }] } });
@@ -51,7 +51,7 @@ test('the lag of each is found under both sets of dimensions', async () => {
     },
   });
   const client = getFleetReader('us-west-2', REACH, new Map());
-  const lags = await Promise.all(ids(3).map((id) => client.lag(id, NOW_MS)));
+  const lags = await Promise.all(ids(3).map((id) => client.readLag(id, NOW_MS)));
   expect(lags.map((one) => (one.known ? one.value.lag_ms : one.why))).toEqual([120, 340, expect.any(String)]);
   expect(calls).toHaveLength(1);
 });
@@ -90,7 +90,7 @@ test('services are read ten at a time for each cluster, and a missing one hides 
 test('a failed list gives no answer about any of its databases', async () => {
   fakeAws({ DescribeGlobalClusters: silence() });
   const client = getFleetReader('us-west-2', REACH, new Map());
-  const seen = await Promise.all(ids(2).map((id) => tryCall(client.globalCluster(id))));
+  const seen = await Promise.all(ids(2).map((id) => tryCall(client.readGlobalCluster(id))));
   expect(seen.map((one) => one.ok)).toEqual([false, false]);
   vi.restoreAllMocks();
 });

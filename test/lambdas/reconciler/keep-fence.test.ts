@@ -22,7 +22,7 @@ const rule = {
   standby: { name: 'nightly', bus: 'default' },
 };
 const cron = (value: FenceWorkerObservation | undefined): FenceObservation['workers'] => [
-  { worker: rule, seen: value === undefined ? { ok: false, failure: silent } : { ok: true, value } },
+  { worker: rule, result: value === undefined ? { ok: false, failure: silent } : { ok: true, value } },
 ];
 
 const decide = (services: readonly Seen[], workers: FenceObservation['workers'] = []) => {
@@ -64,15 +64,19 @@ describe('home after the point of no return', () => {
 
   test('has its schedules disabled too, and is not fenced before', () => {
     const rest = [stopped('web'), stopped('orders')];
-    const enabled = decide(rest, cron({ state: 'enabled', raw: 'ENABLED' }));
+    const enabled = decide(rest, cron({ state: 'enabled', awsState: 'ENABLED' }));
     expect(enabled).toMatchObject({ fence: 'draining', changes: [{ action: { part: 'workers', worker: 'nightly' } }] });
     expect(decide(rest, cron(undefined)).fence).toBe('unknown');
-    expect(decide(rest, cron({ state: 'changing', raw: 'Disabling' })).fence).toBe('draining');
-    expect(decide(rest, cron({ state: 'disabled', raw: 'DISABLED' })).fence).toBe('fenced');
+    expect(decide(rest, cron({ state: 'changing', awsState: 'Disabling' })).fence).toBe('draining');
+    expect(decide(rest, cron({ state: 'disabled', awsState: 'DISABLED' })).fence).toBe('fenced');
   });
 
   test('keeps a schedule that Muster may not switch, with the reason', () => {
-    const state = { state: 'enabled' as const, raw: 'ENABLED', barred: 'it has the role a, and muster.yaml says b' };
+    const state = {
+      state: 'enabled' as const,
+      awsState: 'ENABLED',
+      blocker: 'it has the role a, and muster.yaml says b',
+    };
     const kept = decide([stopped('web'), stopped('orders')], cron(state));
     expect(kept).toMatchObject({ changes: [], fence: 'draining' });
     expect(kept.detail).toContain(`nightly (`);
@@ -92,7 +96,7 @@ describe('the promote that owns home’s fence', () => {
     );
     const fenced = promoted('unreachable', [later]);
     expect(isUnfenced(fenced)).toBe(false);
-    expect(getLatestFenceVerdict(fenced)).toMatchObject({ fence: 'fenced', later: true });
+    expect(getLatestFenceVerdict(fenced)).toMatchObject({ fence: 'fenced', isFromReconciler: true });
   });
 
   test('checks a fenced home again, because scaling or people may undo it', () => {

@@ -343,7 +343,7 @@ describe('preflight, after the approval', () => {
     net.ask = () => ({ status: 200 });
     expect((await go(unseen, {}, 45)).decision).toMatchObject({ do: 'done', data: { home: 'answered' } });
     const why = expect.stringMatching(/81 s.*60 s/);
-    expect((await go(unseen, {}, 70)).decision).toEqual({ do: 'wait', blind: true, why });
+    expect((await go(unseen, {}, 70)).decision).toEqual({ do: 'wait', isUnobserved: true, why });
   });
 });
 

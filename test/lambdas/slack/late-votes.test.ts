@@ -31,7 +31,7 @@ async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: n
     environment: ENVIRONMENT,
     ledger,
     now_ms: Date.now,
-    nonce: () => 'n',
+    createNonce: () => 'n',
   };
   const settle = async () => recordRoundDecision(world, await requireOperation(world, ID));
   const incoming = {
@@ -53,7 +53,7 @@ async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: n
     return undefined;
   });
   vi.setSystemTime(later(until + 1));
-  return [refusal?.code, (await settle()).rounds[0]?.decision?.what];
+  return [refusal?.code, (await settle()).rounds[0]?.decision?.outcome];
 }
 
 test('an approval that Slack confirmed too late does not count, and the approver reads why', async () => {

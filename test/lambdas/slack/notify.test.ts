@@ -192,7 +192,7 @@ describe('drawing', () => {
   test('if Slack posts two, one counts, and the other links to it', async () => {
     const world = new NotifyWorld(asked());
     const post = world.slack.postMessage;
-    world.slack.postMessage = (channel, message, { once: _, ...how } = {}) => post(channel, message, how);
+    world.slack.postMessage = (channel, message, { dedupeKey: _, ...how } = {}) => post(channel, message, how);
     await world.drawTwice();
     const posted = world.view().filter((data) => 'ts' in data);
     expect(posted).toHaveLength(1);

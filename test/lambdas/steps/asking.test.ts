@@ -58,7 +58,7 @@ function at(seconds: number, events: readonly Timed[], votes: readonly Timed[] =
     ledger,
     observer,
     now_ms: () => Date.parse(later(seconds)),
-    nonce: () => 'n0nce',
+    createNonce: () => 'n0nce',
     pageFormatter: PAGE_FORMATTERS,
   };
   const told = (): NewEvent[] =>

@@ -23,7 +23,7 @@ const context = {
 const OLD_RULE: OlderObjects = { rulesAreOlder: known(true), job: known(undefined) };
 const decide = (seen: BucketObserved | undefined, waited_s = 60, older: OlderObjects | undefined = OLD_RULE) =>
   decideStores(
-    { stores: [seen === undefined ? unknown('AccessDenied') : known(seen)], older: [older], since: later(0) },
+    { stores: [seen === undefined ? unknown('AccessDenied') : known(seen)], olderObjects: [older], since: later(0) },
     context,
     waited_s,
   );
@@ -34,16 +34,16 @@ test('users return when no object waits for its copy', () => {
 });
 
 test('people are asked about a bucket that stays busy, or that Muster cannot see, and may skip it', () => {
-  expect(decide(bucket(2), 3_601)).toMatchObject({ do: 'pause', more: { canSkip: true } });
+  expect(decide(bucket(2), 3_601)).toMatchObject({ do: 'pause', options: { canSkip: true } });
   expect(decide(undefined)).toMatchObject({ do: 'wait' });
-  expect(decide(undefined, 601)).toMatchObject({ do: 'pause', more: { canSkip: true } });
+  expect(decide(undefined, 601)).toMatchObject({ do: 'pause', options: { canSkip: true } });
 });
 
 test('without a rule people get the commands, with the rules that the bucket has', () => {
   const archive = { ID: 'to-archive', Priority: 1, Filter: { Prefix: '' } };
   const decision = decide(bucket(0, { rules: known([archive]), role: 'arn:aws:iam::111122223333:role/copies' }));
   if (decision.do !== 'pause') throw new Error(decision.do);
-  const [put = '', job = ''] = decision.more?.commands ?? [];
+  const [put = '', job = ''] = decision.options?.commands ?? [];
   expect(put).toContain(
     `{"Role":"arn:aws:iam::111122223333:role/copies","Rules":[${JSON.stringify(archive)},{"ID":"to-photos-use1"`,
   );
@@ -56,7 +56,7 @@ test('the new rule takes no priority of another one, and replaces its own one th
   const archive = { ID: 'to-archive', Priority: 2, Filter: { Prefix: '' } };
   const decision = decide(bucket(0, { rules: known([archive, { ID: 'to-photos-use1', Priority: 7 }]) }));
   if (decision.do !== 'pause') throw new Error(decision.do);
-  const [, written = ''] = /--replication-configuration '(.*)'$/.exec(decision.more?.commands?.[0] ?? '') ?? [];
+  const [, written = ''] = /--replication-configuration '(.*)'$/.exec(decision.options?.commands?.[0] ?? '') ?? [];
   expect(JSON.parse(written).Rules).toMatchObject([archive, { ID: 'to-photos-use1', Priority: 3 }]);
 });
 
@@ -68,7 +68,7 @@ test('rules of S3’s old format are written in the new one, and keep their mean
   ];
   const decision = decide(bucket(0, { rules: known(Rules) }));
   if (decision.do !== 'pause') throw new Error(decision.do);
-  const [, written = ''] = /--replication-configuration '(.*)'$/.exec(decision.more?.commands?.[0] ?? '') ?? [];
+  const [, written = ''] = /--replication-configuration '(.*)'$/.exec(decision.options?.commands?.[0] ?? '') ?? [];
   // In the old format, users’ deletions are always copied.
   const DeleteMarkerReplication = { Status: 'Enabled' };
   expect(JSON.parse(written).Rules).toEqual([
@@ -84,7 +84,7 @@ test('a rule that leaves out KMS objects is overruled by one that copies them, a
   const decision = decide(seen, 60, { ...OLD_RULE, replicaKey: 'arn:aws:kms:us-east-1:111122223333:key/k' });
   if (decision.do !== 'pause') throw new Error(decision.do);
   expect(decision.why).toMatch(/encrypts with KMS.*Wait 5 minutes/);
-  const [, written = ''] = /--replication-configuration '([^']*)'$/.exec(decision.more?.commands?.[0] ?? '') ?? [];
+  const [, written = ''] = /--replication-configuration '([^']*)'$/.exec(decision.options?.commands?.[0] ?? '') ?? [];
   expect(JSON.parse(written).Rules).toMatchObject([
     old,
     {
@@ -99,30 +99,34 @@ test('a rule that leaves out KMS objects is overruled by one that copies them, a
 
 const job = (change: Partial<CopyJob>): OlderObjects => ({
   rulesAreOlder: known(false),
-  job: known({ id: 'j-1', status: 'Complete', created_ms: 0, tried: 5, failed: 0, ...change }),
+  job: known({ id: 'j-1', status: 'Complete', created_ms: 0, attemptedCount: 5, failedCount: 0, ...change }),
 });
 
 test('a rule that is newer than the move away needs a job that has copied every older object', () => {
   expect(decide(bucket(0), 60, job({}))).toMatchObject({ do: 'done' });
   const open: readonly (readonly [OlderObjects, RegExp, number])[] = [
     [{ rulesAreOlder: known(false), job: known(undefined) }, /no job has copied them/, 1],
-    [job({ status: 'Active', tried: 2 }), /S3 has copied photos-usw2\. The job j-1 is Active: 2 objects tried/, 1],
-    [job({ failed: 3 }), /could not copy 3 of 5 objects/, 1],
-    [job({ status: 'Failed', tried: 0 }), /is Failed .* proves nothing/, 2],
-    [job({ tried: 0 }), /proves nothing/, 2],
+    [
+      job({ status: 'Active', attemptedCount: 2 }),
+      /S3 has copied photos-usw2\. The job j-1 is Active: 2 objects tried/,
+      1,
+    ],
+    [job({ failedCount: 3 }), /could not copy 3 of 5 objects/, 1],
+    [job({ status: 'Failed', attemptedCount: 0 }), /is Failed .* proves nothing/, 2],
+    [job({ attemptedCount: 0 }), /proves nothing/, 2],
   ];
   for (const [older, why, commands] of open) {
     const decision = decide(bucket(0), 60, older);
     if (decision.do !== 'pause') throw new Error(decision.do);
     expect(decision.why).toMatch(why);
-    expect(decision.more).toMatchObject({ canSkip: true });
-    expect(decision.more?.commands).toHaveLength(commands);
+    expect(decision.options).toMatchObject({ canSkip: true });
+    expect(decision.options?.commands).toHaveLength(commands);
   }
 });
 
 test('failed copies need a newer job, and no Retry alone', () => {
   const failing = bucket(0, {
-    failed: failed(4),
+    failedCopies: failed(4),
   });
   for (const older of [OLD_RULE, job({})]) {
     expect(decide(failing, 60, older)).toMatchObject({ do: 'pause', why: expect.stringContaining('4 objects') });

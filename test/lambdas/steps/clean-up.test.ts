@@ -41,7 +41,7 @@ async function cleanedUp(holder: string, where = AT_HOME) {
   for (const { event } of [...opening(drill, facts), scaled]) ledger.put(ledger.op(DRILL), event);
   const calls = fakeAws({ RegisterScalableTarget: {}, UpdateService: {} });
   const now_ms = (): number => Date.parse(later(100));
-  const world = { config: config(), environment: ENVIRONMENT, ledger, observer, now_ms, nonce: () => 'n' };
+  const world = { config: config(), environment: ENVIRONMENT, ledger, observer, now_ms, createNonce: () => 'n' };
   await cleanUp({ operation: DRILL, step: 'clean-up' } as Parameters<typeof cleanUp>[0], world, getDrillOutcome);
   const events = (ledger.streams.get(ledger.op(DRILL)) ?? []).map(({ event }) => event);
   return {

@@ -4,8 +4,8 @@ import { Scheduler } from '@aws-sdk/client-scheduler';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { WorkerConfig } from '../../../core/base/config/schema.ts';
 import type { ServiceOfKind } from '../../../core/compute/rules.ts';
-import { listenerClient } from '../../../lambdas/aws/listener.ts';
-import { workerClient } from '../../../lambdas/aws/workers.ts';
+import { createListenerClient } from '../../../lambdas/aws/listener.ts';
+import { createWorkerClient } from '../../../lambdas/aws/workers.ts';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { toCallFailure } from '../../../lambdas/base/errors.ts';
@@ -47,10 +47,10 @@ test('a rule is enabled and disabled, and its other fields stay as they were', a
     name: 'nightly',
     ...both({ name: 'nightly', bus: 'default' }),
   };
-  const client = workerClient(STANDBY, 'standby', OWN);
-  expect(await client.observe(worker)).toEqual({ state: 'disabled', raw: 'DISABLED' });
+  const client = createWorkerClient(STANDBY, 'standby', OWN);
+  expect(await client.observe(worker)).toEqual({ state: 'disabled', awsState: 'DISABLED' });
   for (let twice = 0; twice < 2; twice += 1) await client.set(worker, true, clock.now_ms());
-  expect(await client.observe(worker)).toEqual({ state: 'enabled', raw: 'ENABLED' });
+  expect(await client.observe(worker)).toEqual({ state: 'enabled', awsState: 'ENABLED' });
   expect(await events.describeRule({ Name: 'nightly' })).toMatchObject({ Description: 'why', State: 'ENABLED' });
   await client.set(worker, false, clock.now_ms());
   expect((await client.observe(worker)).state).toBe('disabled');
@@ -81,7 +81,7 @@ test('a schedule is enabled with its whole definition', async () => {
   const before = await read();
   const hourly = { name: 'hourly', group: 'default', roleName: 'jobs/hourly' };
   const worker: WorkerConfig = { kind: 'schedule', name: 'hourly', ...both(hourly) };
-  const client = workerClient(STANDBY, 'standby', OWN);
+  const client = createWorkerClient(STANDBY, 'standby', OWN);
   await client.set(worker, true, clock.now_ms());
   const after = await read();
   expect([before.State, after.State]).toEqual(['DISABLED', 'ENABLED']);
@@ -92,8 +92,8 @@ test('a schedule is enabled with its whole definition', async () => {
   const named = /jobs\/hourly.*jobs\/daily.*standby\.roleName/;
   expect(await client.observe(other)).toEqual({
     state: 'enabled',
-    raw: 'ENABLED',
-    barred: expect.stringMatching(named),
+    awsState: 'ENABLED',
+    blocker: expect.stringMatching(named),
   });
   await expect(client.set(other, false, clock.now_ms())).rejects.toThrow(named);
   expect((await read()).State).toBe('ENABLED');
@@ -101,7 +101,7 @@ test('a schedule is enabled with its whole definition', async () => {
 
 test('a worker that does not exist is a refusal, not a missing answer', async () => {
   const worker: WorkerConfig = { kind: 'eventbridge-rule', name: 'ghost', ...both({ name: 'ghost', bus: 'default' }) };
-  const error = await workerClient(STANDBY, 'standby', OWN)
+  const error = await createWorkerClient(STANDBY, 'standby', OWN)
     .observe(worker)
     .catch((thrown: unknown) => thrown);
   expect(toCallFailure(error)).toMatchObject({ kind: 'refused', code: 'ResourceNotFoundException' });
@@ -117,18 +117,18 @@ test('a listener is set to forward to another target group, and is observed to',
     listeners: [{ port: 80, protocol: 'HTTP', defaultActions: [{ Type: 'forward', TargetGroupArn: maintenance }] }],
   });
   const arn = await listenerOf('front');
-  const client = listenerClient(STANDBY, OWN);
+  const client = createListenerClient(STANDBY, OWN);
   const first = await client.observe(arn);
   expect(first).toMatchObject({
     leads: `forward to ${maintenance}`,
     targetGroupArn: maintenance,
-    groups: [maintenance],
+    targetGroups: [maintenance],
   });
   for (let twice = 0; twice < 2; twice += 1) await client.forward(arn, active);
   expect(await client.observe(arn)).toMatchObject({
     leads: `forward to ${active}`,
     targetGroupArn: active,
-    groups: [active],
+    targetGroups: [active],
   });
   await client.restore(arn, first.action as never);
   expect(await client.observe(arn)).toEqual(first);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { BuildObserved } from '../../../core/aws/builds.ts';
-import { buildClient } from '../../../lambdas/aws/code-builds.ts';
+import { createBuildClient } from '../../../lambdas/aws/code-builds.ts';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { createEndpoint } from '../../../simulator/aws/endpoint.ts';
@@ -14,7 +14,7 @@ const { clock, random, environment, pass } = createWorld();
 const logs = createCloudWatchLogs({ clock, environment });
 const simulated = createCodeBuild({ clock, random, environment, accountId: ACCOUNT, logs });
 const ASKED = { project: 'shop-plan', operation: 'failback-shop-1', purpose: 'plan' };
-const builds = buildClient(STANDBY, getClientOptions({}, STANDARD_RETRY));
+const builds = createBuildClient(STANDBY, getClientOptions({}, STANDARD_RETRY));
 let port: Port;
 
 beforeAll(async () => {
@@ -35,7 +35,7 @@ afterAll(async () => {
 });
 
 async function seen(): Promise<readonly BuildObserved[]> {
-  const found = await builds.of(ASKED);
+  const found = await builds.list(ASKED);
   if (!found.known) throw new Error(found.why);
   return found.value;
 }
@@ -73,6 +73,6 @@ test('a build that failed tells its exit status, and its log ends with what it f
 });
 
 test('a missing project is an error, not an empty list', async () => {
-  const found = await builds.of({ ...ASKED, project: 'other' });
+  const found = await builds.list({ ...ASKED, project: 'other' });
   expect(found).toMatchObject({ known: false, why: expect.any(String) });
 });

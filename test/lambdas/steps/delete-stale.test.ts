@@ -124,7 +124,7 @@ async function asked({ votes, seen = look(), isClaimed = false, at_s = 400, vote
     environment: ENVIRONMENT,
     ledger,
     now_ms: () => Date.parse(later(seconds)),
-    nonce: () => 'n0nce',
+    createNonce: () => 'n0nce',
   } satisfies StepDependencies;
   const before = (await ledger.read(op)).length;
   await runStep(step, { operation: ID, step: 'delete-stale' }, world);
@@ -206,7 +206,7 @@ describe('nothing is deleted', () => {
 test('a cluster that has left already, because a function died after its call, raises no question', () => {
   const left = { kind: 'refused', code: 'InvalidParameterValue', text: 'is not found in global cluster shop' } as const;
   const context = { state: undefined, now_ms: 0 } as unknown as StepContext;
-  const tried = (act: Act) => deleteStale.refused?.({ act, apply: async () => {} }, left, context);
+  const tried = (act: Act) => deleteStale.handleRefusal?.({ act, apply: async () => {} }, left, context);
   expect(tried({ kind: 'leave-global-cluster', globalCluster: 'shop', cluster: 'shop-use1' })).toMatchObject({
     do: 'retry',
   });

@@ -59,7 +59,7 @@ describe('users are moved to the standby while Aurora works', () => {
 
   test('the ledger is read for each look only while another step has the next word', () => {
     const forStep = (of: Partial<EarlyTrafficObservation>, events: readonly ReturnType<typeof timed>[]): boolean =>
-      'forStep' in decide(seen(of), events);
+      'waitsForStep' in decide(seen(of), events);
     // Aurora is at work, and no event in the ledger ends that.
     expect(forStep({}, [silent, scaled, led])).toBe(false);
     expect(forStep({ global: { ...failingOver, members: members('standby') } }, [silent, scaled, led])).toBe(true);

@@ -88,7 +88,7 @@ describe('a home whose load balancer may be closed', () => {
   );
   const door = (change: Partial<ListenerObservation> = {}): FenceObservation['listeners'][number] => ({
     ok: true,
-    value: { arn: LISTENER, isClosed: false, barred: undefined, ...change },
+    value: { arn: LISTENER, isClosed: false, blocker: undefined, ...change },
   });
   const closed = door({ isClosed: true });
   const atHome = (seconds: number) => at(seconds, impaired, closable);
@@ -124,7 +124,7 @@ describe('a home whose load balancer may be closed', () => {
     expect(decideFence([stopped('web', 6), stopped('orders')], at(101, impaired, app), [closed]).do).toBe('wait');
   });
   test('has its tasks stopped even if its 503 rule is not possible, and the reason is named with its fix', () => {
-    const barred = door({ barred: 'priority 1 is taken by another rule: give that rule a higher number' });
+    const barred = door({ blocker: 'priority 1 is taken by another rule: give that rule a higher number' });
     const decision = decideFence([stopped('web', 6), stopped('orders')], atHome(114), [barred]);
     expect(decision).toMatchObject({
       outcome: 'unconfirmed',

@@ -12,7 +12,7 @@ test.each([
 ] as const)('the answer %#', (body, status, says) => {
   expect(parseOwnAnswer('pods', { body, error: undefined })).toEqual({
     status,
-    says: typeof says === 'string' ? says : expect.stringMatching(says),
+    description: typeof says === 'string' ? says : expect.stringMatching(says),
   });
 });
 
@@ -20,6 +20,6 @@ test('an exception fails, whatever it contains', () => {
   const body = '{"status":"done","errorMessage":"Task timed out"}';
   expect(parseOwnAnswer('pods', { body, error: body })).toEqual({
     status: 'failed',
-    says: 'pods threw: Task timed out',
+    description: 'pods threw: Task timed out',
   });
 });

@@ -32,8 +32,10 @@ describe('the second approval of a failback', () => {
   test('says so if home has left the global cluster', () => {
     const [, standby] = members('standby');
     const alone = { members: standby === undefined ? [] : [standby] };
-    const gone = again(seenForHome({ ...AFTER, database: known(moved(alone)), wayHome: known(movedAtHome(alone)) }));
-    expect(gone.seen).toEqual(naming('shop-usw2', 'shop-use1'));
+    const gone = again(
+      seenForHome({ ...AFTER, database: known(moved(alone)), homeDatabase: known(movedAtHome(alone)) }),
+    );
+    expect(gone.observationText).toEqual(naming('shop-usw2', 'shop-use1'));
   });
 });
 
@@ -105,10 +107,10 @@ describe('the round after an unanswered one', () => {
       ...AFTER,
       database: known(database({ members: members('standby') })),
       traffic: known({ answer: 'standby', addresses: [] }),
-      noAccess: 'AccessDenied',
+      accessError: 'AccessDenied',
     });
     const again = secondRound(planned('lost'), there);
     expect(again.planHash).toBe(again.first.planHash);
-    expect(again.seen).toContain('AccessDenied');
+    expect(again.observationText).toContain('AccessDenied');
   });
 });

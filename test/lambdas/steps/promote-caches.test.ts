@@ -9,7 +9,7 @@ import { changesOf, contextOf, remembered } from './fixture.ts';
 const cache = { globalDatastore: 'ldgnf-sessions', home: 'sessions-use1', standby: 'sessions-usw2' };
 const at = (events = {}) => contextOf('promote-caches', 101, events);
 const seen = (primary: string | undefined, status = 'available') => [
-  { cache, seen: { known: true, value: { status, primary } } satisfies Observed<CacheObserved> },
+  { cache, observed: { known: true, value: { status, primary } } satisfies Observed<CacheObserved> },
 ];
 
 describe('the cache of the region that takes over', () => {
@@ -38,7 +38,7 @@ describe('the cache of the region that takes over', () => {
   });
 
   test('that cannot be seen is waited for, with the reason', () => {
-    const unseen = [{ cache, seen: { known: false, why: 'no answer in 10 s' } as const }];
+    const unseen = [{ cache, observed: { known: false, why: 'no answer in 10 s' } as const }];
     expect(decideCaches(unseen, at())).toEqual({ do: 'wait', why: 'ldgnf-sessions: no answer in 10 s' });
   });
 
@@ -55,7 +55,8 @@ describe('the cache of the region that takes over', () => {
   });
 
   test('is tried again if ElastiCache is busy with it; any other refusal is reported', () => {
-    const no = (code: string) => promoteCaches.refused?.(cache, { kind: 'refused', code, text: code }, at() as never);
+    const no = (code: string) =>
+      promoteCaches.handleRefusal?.(cache, { kind: 'refused', code, text: code }, at() as never);
     expect(no('InvalidGlobalReplicationGroupStateFault')).toMatchObject({ do: 'retry' });
     expect(no('GlobalReplicationGroupNotFoundFault')).toBeUndefined();
   });

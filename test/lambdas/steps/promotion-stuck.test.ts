@@ -27,7 +27,7 @@ const movesSince = [observed('cancelling', 900), observed('moving', 914)];
 /** Whether people are asked, so many seconds after the start, that the call hangs. */
 function isAskedAbout(seconds: number, events: readonly (typeof called)[]) {
   const context = contextOf(STEP, seconds, { events, from: planned('lost') });
-  const newest = context.state?.acted.findLast(({ act }) => isSameAct(act, FAILOVER));
+  const newest = context.state?.acts.findLast(({ act }) => isSameAct(act, FAILOVER));
   return escalateIfStuck(context, newest, 'something moves') !== undefined;
 }
 
@@ -52,7 +52,7 @@ test.each([
 ] as const)('of a home that is %s: people are asked whether a %s becomes a %s', (verdict, method, next) => {
   const act = timed({ type: 'step-acting', by: BY, data: { step: STEP, act: move(method), noReturn: true } }, 100);
   const context = contextOf(STEP, 701, { events: [act], from: planned(verdict) });
-  const asked = escalateIfStuck(context, context.state?.acted[0], 'it moves');
+  const asked = escalateIfStuck(context, context.state?.acts[0], 'it moves');
   expect(asked).toMatchObject({
     do: 'ask',
     why: naming(method, '10 minutes'),

@@ -86,12 +86,12 @@ describe('a smoke test', () => {
 });
 
 test('one failed health check of ten is a failure, and without an answer nothing is measured', () => {
-  const good = { took_ms: 20, wrong: undefined };
+  const good = { took_ms: 20, fault: undefined };
   expect(evaluateHealthResponses({ addressProblem: undefined, answers: Array(10).fill(good) }).result).toBe('pass');
   expect(
     evaluateHealthResponses({
       addressProblem: undefined,
-      answers: [...Array(9).fill(good), { took_ms: 3, wrong: 'HTTP 503' }],
+      answers: [...Array(9).fill(good), { took_ms: 3, fault: 'HTTP 503' }],
     }),
   ).toMatchObject({ result: 'fail', says: '9 of 10; HTTP 503' });
   expect(evaluateHealthResponses({ addressProblem: 'no address', answers: [] }).result).toBe('not-measured');

@@ -29,7 +29,7 @@ const bucket = (behind_s: number) =>
       },
     ]),
     usesKms: known(false),
-    failed: known({ count: 0, hasJob: false }),
+    failedCopies: known({ count: 0, hasJob: false }),
     metrics: known([{ rule: 'all', latency: [at(behind_s)], pending: [at(0), at(0, 120)] }]),
   } as unknown as StoreObserved);
 const plannedWith = (verdict: HomeVerdict, behind_s: number) =>

@@ -36,10 +36,10 @@ const STATE = {
   outcome: undefined,
   detail: '',
   data: undefined,
-  acted: [],
+  acts: [],
   cancelled: undefined,
   pause: undefined,
-  looked: undefined,
+  progress: undefined,
   resumedAt: undefined,
   retries: 1,
 } as const;

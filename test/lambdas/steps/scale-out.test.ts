@@ -97,7 +97,7 @@ describe('scale-out', () => {
     expect(decide(scaleOut, [webUp, ordersUp], { events: warmed })).toMatchObject({ outcome: 'done' });
   });
   test('does not wait for scaling bounds: they are set if possible, and reported otherwise', () => {
-    const untold = { min: undefined, max: undefined, untold: { bounds: 'no answer' } };
+    const untold = { min: undefined, max: undefined, unreadParts: { bounds: 'no answer' } };
     expect(actsIn(decide(scaleOut, [web(untold), ordersUp]))).toEqual([
       setCapacity('ecs web', 'us-west-2', [undefined, 6, undefined]),
     ]);
@@ -115,7 +115,7 @@ describe('scale-out', () => {
     });
   });
   test('gives a load balancer without health data some time, then counts the running tasks', () => {
-    const up = web({ ...WEB, running: 6, healthy: undefined, untold: { health: 'no answer' } });
+    const up = web({ ...WEB, running: 6, healthy: undefined, unreadParts: { health: 'no answer' } });
     expect(decide(scaleOut, [up, ordersUp], {}, 189)).toMatchObject({ do: 'wait', why: naming('web', 'no answer') });
     expect(decide(scaleOut, [up, ordersUp], {}, 190)).toMatchObject({ do: 'done' });
   });

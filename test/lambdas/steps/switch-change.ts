@@ -11,7 +11,7 @@ export const switchChange = (act: Act, more: Partial<SwitchChange> = {}): Switch
 
 /** The progress of a step that has done nothing yet. */
 export const FIRST_TRY: SwitchProgress = {
-  tried: [],
+  attemptedActs: [],
   wasSet: false,
   wereRoutedEarly: false,
   acceptedAgo_s: undefined,

@@ -103,7 +103,7 @@ describe('the step', () => {
       why: expect.any(String),
     });
   });
-  const group = { arn: active, others: [] };
+  const group = { arn: active, alternates: [] };
   const seen = (leads: string, targetGroupArn?: string) => ({ listener: { leads, targetGroupArn }, active: group });
   const first = decideListener(seen('fixed-response 503'), listener, at());
   test('sets it, with what was there before', () => {
@@ -145,7 +145,7 @@ describe('the step', () => {
     expect(decideListener({ listener: unused, active: group }, listener, at()).do).toBe('change');
   });
   test('leads users to the group that a deployment has moved the tasks to, whatever muster.yaml names', () => {
-    const moved = { ...seen(`forward to ${active}`, active), active: { arn: green, others: [active] } };
+    const moved = { ...seen(`forward to ${active}`, active), active: { arn: green, alternates: [active] } };
     const [change] = changesOf(decideListener(moved, listener, at()));
     expect(change?.act).toEqual({ kind: 'forward-listener', listener: listener.arn, targetGroup: green });
   });

@@ -61,7 +61,7 @@ describe('traffic', () => {
 });
 
 describe('a silent Route 53', () => {
-  const silent = seen({ silent: 'no answer in 5 s' });
+  const silent = seen({ apiProblem: 'no answer in 5 s' });
   test('does not hold up users whom a health check has moved; the reconciler moves the records', () => {
     expect(decide(silent)).toMatchObject({ do: 'done', data: { recordsLeft: true } });
   });

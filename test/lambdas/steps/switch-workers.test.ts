@@ -105,7 +105,7 @@ describe('a schedule that has another role than muster.yaml says', () => {
     home: { name: 'hourly', group: 'default', roleName: 'b' },
     standby: { name: 'hourly', group: 'default', roleName: 'b' },
   };
-  const barred = (raw: string) => ({ ...toWorkerObservation(raw), barred: WHY });
+  const barred = (raw: string) => ({ ...toWorkerObservation(raw), blocker: WHY });
   const inStandby: WorkerPairObservation = {
     worker: hourly,
     standby: known(barred('DISABLED')),

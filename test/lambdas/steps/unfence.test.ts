@@ -32,7 +32,7 @@ async function asked(votes: readonly Timed[], isDecided = true) {
         now_ms: () => Date.parse(later(120)),
         sleep: async () => undefined,
         random: () => 0.5,
-        nonce: () => 'n0nce',
+        createNonce: () => 'n0nce',
       },
     );
   const own = () => (ledger.streams.get(ledger.op(ID)) ?? []).slice(events.length).map(({ event }) => event);

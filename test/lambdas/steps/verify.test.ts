@@ -18,15 +18,15 @@ const goal = (change: Partial<GoalObservation> = {}): GoalObservation => ({
   capacity: [web(), orders()],
   loweredBy: {},
   regressions: [],
-  unseen: [],
+  unobserved: [],
   ...change,
 });
 const WELL: Verification = {
-  wrong: undefined,
+  fault: undefined,
   checks: 3,
-  silent: [],
+  silentResolvers: [],
   writtenAt: '2026-11-20T03:08:31.000Z',
-  alarms: { ok: true, value: { ringing: [], missing: [] } },
+  alarms: { ok: true, value: { firing: [], missing: [] } },
   goal: goal(),
 };
 const decide = (change: Partial<Verification> = {}, more: object = {}) =>
@@ -38,11 +38,11 @@ describe('a verification', () => {
   });
 
   test('waits as long as anything is wrong, also a ringing alarm', () => {
-    expect(decide({ wrong: 'in alarm: shop-5xx' })).toEqual({ do: 'wait', why: 'in alarm: shop-5xx' });
+    expect(decide({ fault: 'in alarm: shop-5xx' })).toEqual({ do: 'wait', why: 'in alarm: shop-5xx' });
   });
 
   test('names an alarm that does not exist, and does not wait for it', () => {
-    expect(decide({ alarms: { ok: true, value: { ringing: [], missing: ['shop-5xx'] } } })).toMatchObject({
+    expect(decide({ alarms: { ok: true, value: { firing: [], missing: ['shop-5xx'] } } })).toMatchObject({
       do: 'done',
       detail: naming('shop-5xx'),
     });
@@ -82,7 +82,7 @@ describe('the goal, checked once more', () => {
     });
   });
   test('an unanswered check delays no user, and is not claimed as passed', () => {
-    expect(decide({ goal: goal({ unseen: ['the writer (TimeoutError)'] }) })).toMatchObject({
+    expect(decide({ goal: goal({ unobserved: ['the writer (TimeoutError)'] }) })).toMatchObject({
       do: 'done',
       detail: naming('the writer (TimeoutError)'),
       data: { unseen: ['the writer (TimeoutError)'] },
@@ -95,7 +95,7 @@ describe('the goal, checked once more', () => {
     expect(decide(silent, { elapsed_s: 60 })).toMatchObject({ do: 'done', data: { unseen } });
   });
   test('unknown scaling bounds delay no user, and are reported', () => {
-    const untold = web({ min: undefined, max: undefined, untold: { bounds: 'no answer in 1.5 s' } });
+    const untold = web({ min: undefined, max: undefined, unreadParts: { bounds: 'no answer in 1.5 s' } });
     expect(decide({ goal: goal({ capacity: [untold, orders()] }) })).toMatchObject({
       do: 'done',
       detail: naming('scaling bounds', 'web', 'no answer'),

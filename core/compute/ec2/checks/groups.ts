@@ -44,7 +44,7 @@ export interface RegionalGroup {
   readonly region: string;
   /** `web@us-west-2` */
   readonly id: string;
-  readonly called: string;
+  readonly label: string;
 }
 
 export const toRegionalGroup = (app: ApplicationConfig, service: ServiceOfKind<'ec2'>, side: Side): RegionalGroup => ({
@@ -52,13 +52,13 @@ export const toRegionalGroup = (app: ApplicationConfig, service: ServiceOfKind<'
   side,
   region: app[side],
   id: `${service.name}@${app[side]}`,
-  called: `Auto Scaling group ${service[side].group} in ${app[side]}`,
+  label: `Auto Scaling group ${service[side].group} in ${app[side]}`,
 });
 
 export const listAutoScalingGroups = (app: ApplicationConfig, side: Side): readonly RegionalGroup[] =>
   listServicesOfKind(app, 'ec2').map((service) => toRegionalGroup(app, service, side));
 
-export async function readAutoScalingGroup(read: ReadAws, { service, side, region, id, called }: RegionalGroup) {
+export async function readAutoScalingGroup(read: ReadAws, { service, side, region, id, label }: RegionalGroup) {
   const found = await read({
     action: 'autoscaling:DescribeAutoScalingGroups',
     region,
@@ -66,7 +66,7 @@ export async function readAutoScalingGroup(read: ReadAws, { service, side, regio
     // For a missing group, AWS answers with an empty list and no error.
     answer: firstItemSchema('AutoScalingGroups', v.optional(Group)),
   });
-  if (found === undefined) throw new ReadError('absent', id, `there is no ${called}`, formatServiceFix(service, side));
+  if (found === undefined) throw new ReadError('absent', id, `there is no ${label}`, formatServiceFix(service, side));
   return found;
 }
 
@@ -84,14 +84,14 @@ export async function readLaunchSettings(read: ReadAws, regional: RegionalGroup)
   const { LaunchTemplate, MixedInstancesPolicy: mixed } = await readAutoScalingGroup(read, regional);
   const template = LaunchTemplate ?? mixed?.LaunchTemplate.LaunchTemplateSpecification;
   if (template === undefined) return undefined;
-  const { service, side, region, called } = regional;
+  const { service, side, region, label } = regional;
   const { LaunchTemplateData: data } = await read({
     action: 'ec2:DescribeLaunchTemplateVersions',
     region,
     input: { LaunchTemplateId: template.LaunchTemplateId, Versions: [template.Version] },
     answer: firstItemSchema('LaunchTemplateVersions', TemplateVersion),
     missing: {
-      what: `version ${template.Version} of the launch template ${template.LaunchTemplateId} of ${called} does not exist`,
+      what: `version ${template.Version} of the launch template ${template.LaunchTemplateId} of ${label} does not exist`,
       fix: `aws autoscaling update-auto-scaling-group --region ${region} --auto-scaling-group-name ${service[side].group} --launch-template ...`,
     },
   });

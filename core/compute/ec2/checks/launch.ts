@@ -35,10 +35,10 @@ export const launchTemplates: ReadinessCheck = {
   why: 'A group starts no instance without its launch template, or of a type that the region lacks. An idle group never shows that.',
   run: ({ app, read }) =>
     checkEach(listAutoScalingGroups(app, 'standby'), async (regional) => {
-      const { id, called, region } = regional;
+      const { id, label, region } = regional;
       const launch = await readLaunchSettings(read, regional);
       if (launch === undefined) {
-        const what = `${called} has a launch configuration, so Muster checks neither its image nor its quota`;
+        const what = `${label} has a launch configuration, so Muster checks neither its image nor its quota`;
         return warn(`configuration ${id}`, what, 'give the group a launch template');
       }
       if (launch.types.length === 0 || (await readAvailableTypes(read, region, launch)).length > 0) return PASS;
@@ -46,7 +46,7 @@ export const launchTemplates: ReadinessCheck = {
       const fix = `choose one of: aws ec2 describe-instance-type-offerings --region ${region}`;
       return fail(
         `types ${id} ${types}`,
-        `${region} has no instances of the type ${types}, which ${called} launches`,
+        `${region} has no instances of the type ${types}, which ${label} launches`,
         fix,
       );
     }),
@@ -73,7 +73,7 @@ export const images: ReadinessCheck = {
     checkEach(listAutoScalingGroups(app, 'standby'), async (regional) => {
       const image = await readImage(read, regional);
       if (image === undefined) return [];
-      const imageLabel = `the image ${image.id} of ${regional.called}`;
+      const imageLabel = `the image ${image.id} of ${regional.label}`;
       const fix = `aws ec2 copy-image --region ${app.standby} --source-region ${app.home} --source-image-id ... --name ..., then name the copy in the launch template`;
       if (image.state !== 'available')
         return fail(`${image.state} ${image.id}`, `${imageLabel} is ${image.state}`, fix);

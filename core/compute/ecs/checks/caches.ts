@@ -22,7 +22,7 @@ export const caches: ReadinessCheck = {
   title: 'Caches and their Global Datastores',
   why: 'A cache that is not replicated begins empty: sessions are lost, and every question goes to a database that was just promoted.',
   run: (context) =>
-    checkEachEnvReference(context, CACHE_ENDPOINT_PATTERN, async ({ found: [, name = ''] }) => {
+    checkEachEnvReference(context, CACHE_ENDPOINT_PATTERN, async ({ match: [, name = ''] }) => {
       const { app, read } = context;
       const { home, standby } = app;
       const group = await unlessAbsent(

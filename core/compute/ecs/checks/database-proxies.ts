@@ -23,7 +23,7 @@ export const databaseProxies: ReadinessCheck = {
   title: 'RDS Proxy in front of the standby’s database',
   why: 'A proxy belongs to one region. Without it each task opens connections of its own, and the promoted database may refuse them.',
   run: (context) =>
-    checkEachEnvReference(context, PROXY_ENDPOINT_PATTERN, async ({ found: [, home = '...'], standbyValue = '' }) => {
+    checkEachEnvReference(context, PROXY_ENDPOINT_PATTERN, async ({ match: [, home = '...'], standbyValue = '' }) => {
       const { app, read } = context;
       const region = app.standby;
       const [, name, endpointSuffix] =

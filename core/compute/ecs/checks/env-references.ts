@@ -5,8 +5,7 @@ import { readContainers } from './tasks.ts';
 /** Something that a variable of home's tasks names. */
 export interface EnvReference {
   readonly variable: string;
-  /** The whole of what fits the pattern, then its groups. */
-  readonly found: RegExpMatchArray;
+  readonly match: RegExpMatchArray;
   /** The value of the same variable in the standby's tasks. Undefined if they do not have it. */
   readonly standbyValue: string | undefined;
 }
@@ -23,7 +22,7 @@ export const checkEachEnvReference = (
   checkEach(listEcsServicePairs(app), async ({ home, standby }) => {
     const references = (await readContainers(read, home)).flatMap(({ name: container, environment }) =>
       environment.flatMap(({ name: variable, value }) =>
-        [...value.matchAll(pattern)].map((match) => ({ container, variable, found: match })),
+        [...value.matchAll(pattern)].map((match) => ({ container, variable, match })),
       ),
     );
     if (references.length === 0) return [];

@@ -12,15 +12,15 @@ export const homeReferences: ReadinessCheck = {
       const fix = `register a task definition without ${app.home} for the ${regional.label}`;
       return references.length === 0
         ? PASS
-        : references.map(({ id, what, blocksStart }) =>
-            (blocksStart ? fail : warn)(`${id} ${regional.id}`, `${regional.label}: ${what}`, fix),
+        : references.map(({ id, description, blocksStart }) =>
+            (blocksStart ? fail : warn)(`${id} ${regional.id}`, `${regional.label}: ${description}`, fix),
           );
     }),
 };
 
 interface HomeReference {
   readonly id: string;
-  readonly what: string;
+  readonly description: string;
   /** No task starts without it. */
   readonly blocksStart: boolean;
 }
@@ -37,13 +37,13 @@ function findRegionReferences(
     new RegExp(`(^|[^a-z0-9-])${region}(?!_[0-9A-Za-z]{9}$)([^0-9-]|$)`).test(text);
   return [
     ...(mentionsRegion(image)
-      ? [{ id: `image ${name}`, what: `the image of ${name} is in ${region}`, blocksStart: true }]
+      ? [{ id: `image ${name}`, description: `the image of ${name} is in ${region}`, blocksStart: true }]
       : []),
     ...secrets
       .filter(({ valueFrom }) => mentionsRegion(valueFrom))
       .map((secret) => ({
         id: `secret ${name} ${secret.name}`,
-        what: `the secret ${secret.name} of ${name} is in ${region}`,
+        description: `the secret ${secret.name} of ${name} is in ${region}`,
         blocksStart: true,
       })),
     // The value may be a secret, so only the variable's name is reported.
@@ -51,7 +51,7 @@ function findRegionReferences(
       .filter(({ value }) => mentionsRegion(value))
       .map((item) => ({
         id: `variable ${name} ${item.name}`,
-        what: `the variable ${item.name} of ${name} names ${region}`,
+        description: `the variable ${item.name} of ${name} names ${region}`,
         blocksStart: false,
       })),
   ] satisfies readonly HomeReference[];

@@ -31,11 +31,11 @@ export const queues: ReadinessCheck = {
 /** Checks the queue that the standby's tasks name in the same variable, or else one with the same name as at home. */
 async function checkStandbyQueue(
   { app, read }: CheckContext,
-  { variable, found, standbyValue = '' }: EnvReference,
+  { variable, match, standbyValue = '' }: EnvReference,
 ): Promise<CheckOutcome> {
   const region = app.standby;
   const standbyMatch = [...standbyValue.matchAll(QUEUE_URL_PATTERN)].find(([, queueRegion]) => queueRegion === region);
-  const [, , QueueOwnerAWSAccountId, QueueName] = standbyMatch ?? found;
+  const [, , QueueOwnerAWSAccountId, QueueName] = standbyMatch ?? match;
   const input = { QueueName, QueueOwnerAWSAccountId };
   const schema = v.object({ QueueUrl: v.string() });
   const queue = await unlessAbsent(read({ action: 'sqs:GetQueueUrl', region, input, answer: schema }));
@@ -47,7 +47,7 @@ async function checkStandbyQueue(
 
 async function checkHomeBacklog(
   read: ReadAws,
-  { found: [QueueUrl, region = '', , name] }: EnvReference,
+  { match: [QueueUrl, region = '', , name] }: EnvReference,
 ): Promise<CheckOutcome> {
   const { Attributes } = await read({
     action: 'sqs:GetQueueAttributes',

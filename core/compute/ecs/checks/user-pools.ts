@@ -15,7 +15,7 @@ export const userPools: ReadinessCheck = {
   why: 'While home is lost, users cannot sign in. Passwords cannot be exported: in another pool, all users must set new ones.',
   run: (context) => {
     const { app, read } = context;
-    return checkEachEnvReference(context, poolIdPattern(app.home), async ({ found: [UserPoolId] }) => {
+    return checkEachEnvReference(context, poolIdPattern(app.home), async ({ match: [UserPoolId] }) => {
       const request = { region: app.home, input: { UserPoolId } } as const;
       const { UserPool } = await read({ ...request, action: 'cognito-idp:DescribeUserPool', answer: Pool });
       const schema = listSchema('UserPoolReplicas', Replica);

@@ -4,11 +4,11 @@ import { type ListenerRule, MATCH_ALL_CONDITIONS, planBlockRules } from '../../.
 
 const host = (name: string) => [{ Field: 'host-header', HostHeaderConfig: { Values: [name] } }];
 const rule = (priority: number | undefined, group: string | readonly string[], conditions: readonly object[] = []) =>
-  ({ priority, groups: [group].flat(), conditions, isOurs: false }) satisfies ListenerRule;
+  ({ priority, targetGroups: [group].flat(), conditions, isOurs: false }) satisfies ListenerRule;
 const ours = (priority: number, conditions: readonly object[]): ListenerRule => ({
   priority,
   conditions,
-  groups: [],
+  targetGroups: [],
   isOurs: true,
 });
 const blocks = (...rules: readonly ListenerRule[]) => planBlockRules('L', rules, ['shop', 'shop-green']);
@@ -18,13 +18,16 @@ describe('a listener of one application', () => {
     ['its own', rule(undefined, 'shop')],
     ['its own, between deployments', rule(undefined, ['shop', 'shop-green'])],
   ])('is closed for all paths: %s', (_, one) => {
-    expect(blocks(one)).toEqual({ missing: [{ priority: 1, conditions: MATCH_ALL_CONDITIONS }], barred: undefined });
+    expect(blocks(one)).toEqual({
+      missingRules: [{ priority: 1, conditions: MATCH_ALL_CONDITIONS }],
+      blocker: undefined,
+    });
   });
 });
 
 test('a single target group is the application’s if muster.yaml names none', () => {
-  expect(planBlockRules('L', [rule(undefined, 'unnamed')], []).missing).toHaveLength(1);
-  expect(blocks(rule(undefined, 'unnamed'))).toEqual({ missing: [], barred: expect.any(String) });
+  expect(planBlockRules('L', [rule(undefined, 'unnamed')], []).missingRules).toHaveLength(1);
+  expect(blocks(rule(undefined, 'unnamed'))).toEqual({ missingRules: [], blocker: expect.any(String) });
 });
 
 describe('a listener that leads to others too', () => {
@@ -39,18 +42,18 @@ describe('a listener that leads to others too', () => {
       { priority: 19, conditions: host('shop') },
       { priority: 29, conditions: host('new.shop') },
     ];
-    expect(blocks(...rules)).toEqual({ missing: wanted, barred: undefined });
+    expect(blocks(...rules)).toEqual({ missingRules: wanted, blocker: undefined });
     const [first = ours(1, [])] = wanted.map(({ priority, conditions }) => ours(priority, conditions));
-    expect(blocks(...rules, first).missing).toEqual(wanted.slice(1));
+    expect(blocks(...rules, first).missingRules).toEqual(wanted.slice(1));
   });
 
   test('turns away what no rule takes, behind all others', () => {
     const rules = [rule(5, 'blog', host('blog')), rule(undefined, 'shop')];
     expect(blocks(...rules)).toEqual({
-      missing: [{ priority: 6, conditions: MATCH_ALL_CONDITIONS }],
-      barred: undefined,
+      missingRules: [{ priority: 6, conditions: MATCH_ALL_CONDITIONS }],
+      blocker: undefined,
     });
-    expect(blocks(...rules, ours(6, MATCH_ALL_CONDITIONS))).toEqual({ missing: [], barred: undefined });
+    expect(blocks(...rules, ours(6, MATCH_ALL_CONDITIONS))).toEqual({ missingRules: [], blocker: undefined });
   });
 
   test.each([
@@ -63,7 +66,7 @@ describe('a listener that leads to others too', () => {
     ['one rule leads to both', [rule(5, ['shop', 'blog'])], /rule 5 of listener L leads to other applications too/],
     ['none of its groups is known', [rule(5, 'blog'), rule(undefined, 'wiki')], /name them in services/],
   ])('is left as it is where %s', (_, rules, why) => {
-    expect(blocks(...rules)).toEqual({ missing: [], barred: expect.stringMatching(why) });
+    expect(blocks(...rules)).toEqual({ missingRules: [], blocker: expect.stringMatching(why) });
   });
 });
 
@@ -79,8 +82,8 @@ describe('neighbours that muster.yaml names', () => {
     ['share one of its target groups', [rule(5, 'shop'), rule(undefined, 'both')], /also serves blog: give each/],
   ])('are named, and not turned away, where they %s', (_, rules, why) => {
     expect(planBlockRules('L', rules, ['shop', 'both'], neighbours)).toEqual({
-      missing: [],
-      barred: expect.stringMatching(why),
+      missingRules: [],
+      blocker: expect.stringMatching(why),
     });
   });
 });
@@ -88,11 +91,11 @@ describe('neighbours that muster.yaml names', () => {
 test('rules of the application that follow one another are closed in front of the first', () => {
   const rules = [rule(4, 'blog'), rule(10, 'shop', host('a')), rule(11, 'shop', host('b')), rule(undefined, 'blog')];
   expect(blocks(...rules)).toEqual({
-    missing: [
+    missingRules: [
       { priority: 9, conditions: host('a') },
       { priority: 8, conditions: host('b') },
     ],
-    barred: undefined,
+    blocker: undefined,
   });
 });
 
@@ -102,7 +105,7 @@ test('fences that plan from the same rules never choose the same priority', () =
   fc.assert(
     fc.property(entries, owner, (drawn, last) => {
       const rules = [...drawn.map(([at, group]) => rule(at, group, host(`${at}`))), rule(undefined, last)];
-      const chosen = ['shop', 'blog', 'wiki'].flatMap((group) => planBlockRules('L', rules, [group]).missing);
+      const chosen = ['shop', 'blog', 'wiki'].flatMap((group) => planBlockRules('L', rules, [group]).missingRules);
       expect(new Set(chosen.map(({ priority }) => priority)).size).toBe(chosen.length);
     }),
   );

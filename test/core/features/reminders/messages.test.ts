@@ -22,17 +22,17 @@ const INTERVAL = { every_days: 90, remind_days: [14, 3] };
 const PASSED = { id: 'drill-shop-1', on: '2026-09-25' };
 
 function told(change: Partial<ReminderContent> = {}): ReminderContent {
-  const passed = 'passed' in change ? change.passed : PASSED;
+  const lastPassedDrill = 'lastPassedDrill' in change ? change.lastPassedDrill : PASSED;
   return {
     application: 'shop',
-    rehearsal: getNextRehearsal(INTERVAL, passed, NOTHING, TODAY),
+    rehearsal: getNextRehearsal(INTERVAL, lastPassedDrill, NOTHING, TODAY),
     isRehearsalDue: true,
-    standing: [],
+    openIssues: [],
     reminders: NOTHING,
     person: 'ana',
     passedOver: [],
-    passed,
-    measured: undefined,
+    lastPassedDrill,
+    lastRecovery: undefined,
     openFindings: 0,
     ...change,
   };
@@ -45,7 +45,7 @@ describe('a reminder', () => {
   test('says what is due when, whose turn it is, what was before, and offers what to do', () => {
     const message = renderReminderMessage(
       config(),
-      [told({ measured: 'The last recovery took 5 min 12 s, on Friday 2 October.', openFindings: 2 })],
+      [told({ lastRecovery: 'The last recovery took 5 min 12 s, on Friday 2 October.', openFindings: 2 })],
       0,
       TODAY,
     );
@@ -66,8 +66,8 @@ describe('a reminder', () => {
   });
 
   test('offers no rehearsal where only something else needs a look', () => {
-    const standing = [{ id: 'away:x', days: ['2026-12-18'] as const, says: 'It runs in us-west-2.' }];
-    const words = wordsOf(config(), told({ isRehearsalDue: false, standing }));
+    const openIssues = [{ id: 'away:x', days: ['2026-12-18'] as const, text: 'It runs in us-west-2.' }];
+    const words = wordsOf(config(), told({ isRehearsalDue: false, openIssues }));
     expect(words).toContain('It runs in us-west-2.');
     expect(words).not.toContain('Start rehearsal');
   });
@@ -82,7 +82,7 @@ test('one message for many stays within the limits of Slack, whatever names and 
       application: `${'a'.repeat(28)}${index}`,
       person: 'p1',
       passedOver: Object.keys(people).map((person) => ({ person, why: 'left the rota' as const })),
-      standing: Array.from({ length: 30 }, (_, n) => ({ id: `${n}`, days: [TODAY] as const, says: LONG })),
+      openIssues: Array.from({ length: 30 }, (_, n) => ({ id: `${n}`, days: [TODAY] as const, text: LONG })),
     }),
   );
   const message = renderReminderMessage({ ...config(), people }, many, 80, TODAY);
@@ -92,10 +92,10 @@ test('one message for many stays within the limits of Slack, whatever names and 
 });
 
 test('each dialog is one that Slack takes, and says what stands now', () => {
-  const wish = { kind: 'snoozed', after: null, seq: 3, on: '2026-12-25', by: 'bo', reason: LONG } as const;
+  const postponement = { kind: 'snoozed', after: null, seq: 3, on: '2026-12-25', by: 'bo', reason: LONG } as const;
   const rehearsal = getNextRehearsal(INTERVAL, PASSED, NOTHING, TODAY);
   const ids = { reminder: 'shop', after: PASSED.id };
-  const now = { ids, rehearsal, wish, person: 'ana', next: 'chen', today: TODAY };
+  const now = { ids, rehearsal, postponement, person: 'ana', nextPerson: 'chen', today: TODAY };
   for (const view of [
     renderScheduleModal(config(), now),
     renderSnoozeModal(config(), now),

@@ -181,7 +181,12 @@ function playedOut(timeZone: string, seed: number, acts: readonly Act[]) {
     if (what !== 'rehearse') return;
     const last = rounds.findLast((round) => round.application === name);
     if (last !== undefined) last.to = play.today;
-    rounds.push({ application: name, after: application.passed?.id ?? null, from: play.today, to: '9999-12-31' });
+    rounds.push({
+      application: name,
+      after: application.lastPassedDrill?.id ?? null,
+      from: play.today,
+      to: '9999-12-31',
+    });
   };
   for (const application of play.applications) {
     act(application, 'rehearse');

@@ -26,9 +26,9 @@ export interface Got {
 
 export interface Application {
   readonly name: string;
-  passed: PassedDrill | undefined;
+  lastPassedDrill: PassedDrill | undefined;
   readonly events: LedgerEvent[];
-  readonly standing: OpenIssue[];
+  readonly openIssues: OpenIssue[];
 }
 
 /** What becomes of a message: after `lost` and `unsaid` no answer came, and only the second arrived. */
@@ -44,7 +44,7 @@ export class Play {
   constructor(config: Config, names: readonly string[], start_ms: number) {
     this.config = config;
     this.now_ms = start_ms;
-    this.applications = names.map((name) => ({ name, passed: undefined, events: [], standing: [] }));
+    this.applications = names.map((name) => ({ name, lastPassedDrill: undefined, events: [], openIssues: [] }));
   }
 
   get today(): Day {
@@ -83,11 +83,11 @@ export class Play {
 
   /** An action of a person on an application. */
   act(application: Application, what: 'rehearse' | 'snooze' | 'plan' | 'pass', random: Random): void {
-    const after = application.passed?.id ?? null;
+    const after = application.lastPassedDrill?.id ?? null;
     const said = { after, slackUser: 'U0ANA', click: `${application.events.length}` };
     switch (what) {
       case 'rehearse':
-        application.passed = { id: `drill-${application.name}-${this.now_ms}`, on: this.today };
+        application.lastPassedDrill = { id: `drill-${application.name}-${this.now_ms}`, on: this.today };
         return;
       case 'snooze': {
         const until = addDays(this.today, random.next() < 0.5 ? 1 : 7);
@@ -105,7 +105,7 @@ export class Play {
       }
       case 'pass': {
         const turn = findTurn(foldReminders(application.events), after);
-        const turns = this.#watched().flatMap((one) => listTurns(one.reminders, one.passed?.id ?? null));
+        const turns = this.#watched().flatMap((one) => listTurns(one.reminders, one.lastPassedDrill?.id ?? null));
         const to = pickSuccessor(getRota(this.config), turn, turns);
         if (to === undefined) return;
         const data = { ...said, from: turn?.person ?? null, to };
@@ -115,12 +115,12 @@ export class Play {
   }
 
   #watched(): readonly ApplicationReminders[] {
-    return this.applications.map(({ name, passed, events, standing }) => ({
+    return this.applications.map(({ name, lastPassedDrill, events, openIssues }) => ({
       application: name,
-      passed,
+      lastPassedDrill,
       reminders: foldReminders(events),
-      standing,
-      held: false,
+      openIssues,
+      isOnHold: false,
     }));
   }
 

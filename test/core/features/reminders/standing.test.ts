@@ -21,7 +21,7 @@ function heardOn(standing: OpenIssue, every_days = 0): readonly Day[] {
     raw['drills'] = { every_days, timeZone: ZONE };
   });
   const play = new Play(of, ['shop'], MORNING_MS);
-  play.applications[0]?.standing.push(standing);
+  play.applications[0]?.openIssues.push(standing);
   for (let day = 0; day < 30; day += 1, play.now_ms += 86_400_000) play.run();
   return play.got.map(({ on }) => on);
 }
@@ -44,7 +44,7 @@ test('people are reminded of a lock after a day, three days, a week, and then we
     ZONE,
   );
   if (lock === undefined) throw new Error('it is locked');
-  expect(lock.says).toMatch(/Locked by Bo Larsen since .*: freeze\. .*`\/dr unlock shop`/);
+  expect(lock.text).toMatch(/Locked by Bo Larsen since .*: freeze\. .*`\/dr unlock shop`/);
   expect(heardOn(lock)).toEqual(['2026-12-19', '2026-12-21', '2026-12-25', '2027-01-01', '2027-01-08', '2027-01-15']);
 });
 
@@ -55,15 +55,15 @@ describe('an application that is not home', () => {
   test('has a reminder from the next day on, weekly, with the command that brings it home', () => {
     const standing = away(promoted);
     if (standing === undefined) throw new Error('it runs in the standby');
-    expect(standing.says).toContain('It runs in us-west-2 since Friday 18 December. When us-east-1 is healthy, run');
-    expect(standing.says).toContain('`/dr failback shop`');
+    expect(standing.text).toContain('It runs in us-west-2 since Friday 18 December. When us-east-1 is healthy, run');
+    expect(standing.text).toContain('`/dr failback shop`');
     expect(heardOn(standing).slice(0, 2)).toEqual(['2026-12-19', '2026-12-26']);
   });
 
   test('has no standby until home follows again', () => {
     const report = { noStandbySince: '2026-12-18T08:50:00Z' };
     const said = (home: object) =>
-      away(operation({ ...promoted, ended: { outcome: 'succeeded', at: '2026-12-18T09:00:00Z', report }, home }))?.says;
+      away(operation({ ...promoted, ended: { outcome: 'succeeded', at: '2026-12-18T09:00:00Z', report }, home }))?.text;
     expect(said({})).toContain('since Friday 18 December, without a standby.');
     expect(said({ fenceLifted: { cause: 'rejoined' } })).not.toContain('without a standby');
   });
@@ -97,7 +97,7 @@ describe('a finding', () => {
   test('with an owner is reported to them on its day, with a link to its buttons', () => {
     const [standing] = due(opened, drawn, taken);
     expect(standing === undefined ? [] : heardOn(standing)).toEqual(['2026-12-28', '2027-01-04', '2027-01-11']);
-    expect(standing?.says).toBe(
+    expect(standing?.text).toBe(
       '<@U0BO>, a finding is due Monday 28 December: the alarm came late (<https://slack.com/archives/C0DR/p12|open its thread>)',
     );
   });
@@ -106,7 +106,7 @@ describe('a finding', () => {
     const another = { ...opened, data: { ...opened.data, finding: 'f2' } };
     const [standing, ...more] = due(opened, another);
     expect([standing?.days, more]).toEqual([['2026-12-19'], []]);
-    expect(standing?.says).toMatch(/^2 findings have no owner yet, such as: the alarm came late/);
+    expect(standing?.text).toMatch(/^2 findings have no owner yet, such as: the alarm came late/);
   });
 
   test('that is closed has no reminder', () => {

@@ -66,7 +66,7 @@ function moving(at: Shared, aws: Answer): Step<null, string> {
     atLimit: 'pause',
     observe: async () => null,
     decide: (_, { state }): Decision<string> => {
-      const called = state?.acted.some((one) => one.acceptedAt !== undefined) === true;
+      const called = state?.acts.some((one) => one.acceptedAt !== undefined) === true;
       return isMoved || called
         ? { do: 'done', outcome: 'done', detail: 'there' }
         : { do: 'change', changes: [{ action: 'x', act: FAILOVER, noReturn: true }] };
@@ -105,10 +105,10 @@ function machine(
       const of = (step: StepId): StepInput => ({ operation: ID, step });
       const called: [StepId, (input: StepInput) => Promise<StepResult>][] = steps(at).map((step) => [
         step.definition.id,
-        (input) => runStep(step, input, { ...world, nonce: () => 'n0nce' } as StepDependencies),
+        (input) => runStep(step, input, { ...world, createNonce: () => 'n0nce' } as StepDependencies),
       ]);
       if (isWhole)
-        called.push(['report', (input) => report(input, { ...world, nonce: () => 'n0nce' } as StepDependencies)]);
+        called.push(['report', (input) => report(input, { ...world, createNonce: () => 'n0nce' } as StepDependencies)]);
       for (const [id, call] of called) {
         let result = await call(of(id));
         // A second look: an abort that came meanwhile is found there.
@@ -117,7 +117,7 @@ function machine(
         at.forget(`${id} ${result.status}`);
         if (result.status === 'again') return 'waits';
         if (result.status !== 'stop') continue;
-        await close(of('close'), { ...world, nonce: () => 'n0nce' } as StepDependencies);
+        await close(of('close'), { ...world, createNonce: () => 'n0nce' } as StepDependencies);
         return 'closed';
       }
       return isWhole ? 'ended' : 'goes on';
@@ -181,7 +181,7 @@ function judge({ streams, effects, answers, path }: Played, people: readonly str
   expect(operation.abort !== undefined, where).toBe(accepted);
   if (accepted) {
     // It stands for ever: nothing irreversible is open, nothing was moved, and nothing goes on.
-    expect([operation.closedBy, isMoved, isLed], where).toEqual([[], false, false]);
+    expect([operation.openNoReturns, isMoved, isLed], where).toEqual([[], false, false]);
     return operation.ended?.outcome ?? String(answers['machine']);
   }
   if (isMoved) expect(answers['machine'], where).toMatch(/^(ended|goes on)$/);

@@ -26,7 +26,7 @@ async function crashed(
     ...createStreamNames('us-west-2'),
     read,
     readAll: (all) => Promise.all(all.map(read)),
-    newest: async () => [],
+    readNewest: async () => [],
     isGenuine: async () => true,
     append: async (stream, decide) => {
       const event = await decide(await ledger.read(stream));
@@ -35,7 +35,7 @@ async function crashed(
     },
   };
   const now_ms = (): number => Date.parse(later(seconds));
-  const world = { config: config(), ledger, now_ms, nonce: () => 'n0nce' } as unknown as StepDependencies;
+  const world = { config: config(), ledger, now_ms, createNonce: () => 'n0nce' } as unknown as StepDependencies;
   const error = { Error: 'Runtime.ExitError', Cause: 'signal: killed' };
   return { answer: await handleCrash({ operation: ID, step, error }, world), written };
 }

@@ -132,7 +132,7 @@ async function begin(actors: readonly Actor[], seed: Streams) {
       read,
       readAll: (all) => Promise.all(all.map(read)),
       isGenuine: async () => true,
-      newest: async (stream, most) => (await read(stream)).slice(-most),
+      readNewest: async (stream, most) => (await read(stream)).slice(-most),
       append: async (stream, decide) => {
         for (;;) {
           const records = await read(stream);

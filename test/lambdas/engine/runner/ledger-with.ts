@@ -33,7 +33,7 @@ export function ledgerWith(
     read,
     readAll: (all) => Promise.all(all.map(read)),
     isGenuine: async () => true,
-    newest: async (stream, count) => (await read(stream)).slice(-count),
+    readNewest: async (stream, count) => (await read(stream)).slice(-count),
     append: async (stream, decide) => {
       const event = await decide(await read(stream));
       if (event !== undefined) streams.set(stream, [...(streams.get(stream) ?? []), timed(event, seconds)]);
@@ -50,7 +50,7 @@ export function ledgerWith(
     machines: '',
   };
   const now_ms = (): number => Date.parse(later(seconds));
-  const world = { config: config(), environment, ledger, now_ms, nonce: () => 'n0nce' } as StepDependencies;
+  const world = { config: config(), environment, ledger, now_ms, createNonce: () => 'n0nce' } as StepDependencies;
   const told = (): EventType[] =>
     (streams.get(`op#us-west-2#${ID}`) ?? []).slice(4 + more.length).map(({ event }) => event.type);
   const outcome = (): unknown => streams.get(`op#us-west-2#${ID}`)?.at(-1)?.event.data;

@@ -43,7 +43,7 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
       return Promise.all(all.map(read));
     },
     isGenuine: async () => true,
-    newest: async (stream, count) => (await read(stream)).slice(-count),
+    readNewest: async (stream, count) => (await read(stream)).slice(-count),
     append: async (stream, decide) => {
       const event = await decide(await read(stream));
       if (event !== undefined) put(stream, event);
@@ -63,7 +63,7 @@ function invocation(at: Readonly<Record<number, (append: (stream: string, event:
       }
     },
     random: () => 0.5,
-    nonce: () => 'n0nce',
+    createNonce: () => 'n0nce',
   } as unknown as PollDependencies;
   const step = (doneAt_s: number, more: Partial<Step<null, string>> = {}): Step<null, string> => ({
     definition,
@@ -151,7 +151,7 @@ test('the next check knows the step’s own changes, even if AWS still shows the
   await run(
     step(0, {
       decide: (_, { state }) =>
-        state?.acted.length ? { do: 'wait', why: 'it may not show yet' } : { do: 'change', changes: [SET] },
+        state?.acts.length ? { do: 'wait', why: 'it may not show yet' } : { do: 'change', changes: [SET] },
       perform: async (action) => {
         made.push(action);
       },

@@ -112,7 +112,7 @@ describe('when the region answers again', () => {
     ['before', [LOST, asked(120), observed(false, 130)]],
     ['just after', [LOST, observed(false, 119), asked(120)]],
   ])('a question from %s that is withdrawn', async (_, events) => {
-    expect((await attempt(events)).rounds[1]?.decision?.what).toBe('not-needed');
+    expect((await attempt(events)).rounds[1]?.decision?.outcome).toBe('not-needed');
   });
   test.each([
     ['before', [LOST, paused(120), observed(false, 130)]],

@@ -53,7 +53,9 @@ describe('while users cannot write', () => {
     expect(await attempt(DOWN, 660, { atLimit: 'go-on' })).toBe('step-done');
   });
   test('a step that waits for another one leaves the question to that', async () => {
-    expect(await attempt(DOWN, 660, { decide: () => ({ do: 'wait', why: 'x', forStep: true }) })).toBe('step-looked');
+    expect(await attempt(DOWN, 660, { decide: () => ({ do: 'wait', why: 'x', waitsForStep: true }) })).toBe(
+      'step-looked',
+    );
   });
 });
 

@@ -47,7 +47,7 @@ export function world(at: Point = () => undefined, more: readonly NewEvent[] = [
     environment: ENVIRONMENT,
     ledger,
     now_ms: () => Date.parse(later(seconds)),
-    nonce: () => 'n0nce',
+    createNonce: () => 'n0nce',
   } satisfies StepDependencies;
   const types = (stream: 'op' | 'abort'): EventType[] =>
     (ledger.streams.get(ledger[stream](ID)) ?? []).map(({ event }) => event.type);

@@ -80,7 +80,7 @@ describe('between the record of a call and the call', () => {
     // The call was not made, so the abort holds and the record is withdrawn.
     expect(aborts()).toEqual(['abort-accepted']);
     expect(told()).toEqual(['step-acting', 'step-refused']);
-    expect((await requireOperation(of, ID)).steps.get(STEP)?.acted).toEqual([]);
+    expect((await requireOperation(of, ID)).steps.get(STEP)?.acts).toEqual([]);
     expect((await requireOperation(of, ID)).noReturn).toBeUndefined();
   });
 
@@ -149,7 +149,9 @@ describe('between the record of a call and the call', () => {
 describe('a refused call', () => {
   const refused = () => mover({ ends: no('InvalidParameterValue') });
   const open = ({ ledger }: Pick<ReturnType<typeof world>, 'ledger'>) =>
-    foldAbort((ledger.streams.get(ledger.abort(ID)) ?? []).map(({ event }) => event)).open.map(({ act }) => act);
+    foldAbort((ledger.streams.get(ledger.abort(ID)) ?? []).map(({ event }) => event)).openNoReturns.map(
+      ({ act }) => act,
+    );
 
   test('that AWS is only too busy for is tried again, and no one is asked', async () => {
     const of = world();
@@ -356,7 +358,7 @@ describe('a decision, an end and a pause are written once', () => {
     const of = await pausedNow();
     const operation = await requireOperation(of.of, ID);
     const pressed = { ...vote('bo', choice, 130, from.plan).event.data, at: later(130), reason: 'sure' };
-    const verdict = { go: 'resume', choice, vote: pressed } as unknown as Parameters<typeof applyPauseVerdict>[0];
+    const verdict = { do: 'resume', choice, vote: pressed } as unknown as Parameters<typeof applyPauseVerdict>[0];
     await applyPauseVerdict(verdict, of.of, operation, STEP);
     await applyPauseVerdict(verdict, of.of, operation, STEP);
     // One event each: between two another invocation would run what is skipped.
@@ -373,7 +375,7 @@ describe('a decision, an end and a pause are written once', () => {
     of.ledger.put(of.ledger.op(ID), by({ why: 'another', deadline: later(15_000), nonce: 'another' }, 'step-paused'));
     const pressed = { ...vote('bo', 'skip', 130, from.plan).event.data, at: later(130) };
     await applyPauseVerdict(
-      { go: 'resume', choice: 'skip', vote: pressed } as unknown as Parameters<typeof applyPauseVerdict>[0],
+      { do: 'resume', choice: 'skip', vote: pressed } as unknown as Parameters<typeof applyPauseVerdict>[0],
       of.of,
       operation,
       STEP,

@@ -200,7 +200,7 @@ test('a new observation is in the ledger before the step acts on it', async () =
 
 const again: Step<null, string> = {
   ...step(changes, failing('InvalidStateFault', 400, 1)),
-  refused: () => ({ do: 'retry', note: { kind: 'recreation-waits' } }),
+  handleRefusal: () => ({ do: 'retry', note: { kind: 'recreation-waits' } }),
 };
 
 test('a refusal that is tried again is recorded once, as a call without effect', async () => {
@@ -228,7 +228,7 @@ test('a refusal of the same call after another approval is recorded too, or the 
 
 test('a call that can be aborted between two tries takes its place in the order before each', async () => {
   const note = { kind: 'recreation-waits' } as const;
-  const free: Step<null, string> = { ...again, refused: () => ({ do: 'retry', note, abortable: true }) };
+  const free: Step<null, string> = { ...again, handleRefusal: () => ({ do: 'retry', note, abortable: true }) };
   const { world, told, aborts } = ledgerWith([began], 101);
   for (let nth = 0; nth < 2; nth += 1) await run(free, world);
   expect(performed).toHaveLength(2);
@@ -247,7 +247,7 @@ test('a refusal for good of what was tried again takes the act back, and asks ab
   const { plan, facts } = from;
   const gone: Step<null, string> = {
     ...step(changes, failing('InvalidStateFault', 400, 1)),
-    refused: () => ({ do: 'ask', why: 'no', plan, facts, certain: true }),
+    handleRefusal: () => ({ do: 'ask', why: 'no', plan, facts, isCertain: true }),
   };
   const { world, told } = ledgerWith(tried, 300);
   await run(gone, world);

@@ -48,7 +48,7 @@ async function decided({ votes = [vote('bo', 'approve', 59, from.plan).event], i
     environment: ENVIRONMENT,
     ledger,
     now_ms: () => Date.parse(now()),
-    nonce: () => 'n0nce',
+    createNonce: () => 'n0nce',
   } satisfies StepDependencies;
   seconds = 60;
   const run = async (at_s: number, of = mover()) => {

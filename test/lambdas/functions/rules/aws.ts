@@ -86,7 +86,7 @@ export class Aws {
           return { do: 'change', changes: [{ action: 'move', act, noReturn: true }] };
         }
         const isAnswered = round.plan.maxLoss_s === wanted.maxLoss_s && !((state?.resumedAt ?? '') > round.decision.at);
-        if (round.decision.what !== 'approved' && isAnswered) {
+        if (round.decision.outcome !== 'approved' && isAnswered) {
           return { do: 'pause', why: 'people did not want this plan' };
         }
         return { do: 'ask', why: 'the loss is another', plan: wanted, facts: renewed(operation) };

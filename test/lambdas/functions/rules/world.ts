@@ -259,7 +259,7 @@ export class RulesWorld {
       ledger,
       now_ms: () => this.now_ms,
       pageFormatter: PAGE_FORMATTERS,
-      nonce: () => {
+      createNonce: () => {
         this.#nonces += 1;
         return `n-${this.#nonces}`;
       },

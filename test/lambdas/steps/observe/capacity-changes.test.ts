@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ServiceConfig } from '../../../../core/base/config/schema.ts';
 import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
-import { capacityClient } from '../../../../lambdas/compute/capacity.ts';
+import { createCapacityClient } from '../../../../lambdas/compute/capacity.ts';
 import { shop } from '../../../core/fixture.ts';
 import { fakeAws } from '../../aws.ts';
 
@@ -18,14 +18,14 @@ const fleet: ServiceConfig = {
   active: numbers,
   idle: numbers,
 } as ServiceConfig;
-const client = () => capacityClient('us-west-2', 'standby', getClientOptions({}, STANDARD_RETRY));
+const client = () => createCapacityClient('us-west-2', 'standby', getClientOptions({}, STANDARD_RETRY));
 
 describe('the cause of lost capacity', () => {
   const at = (seconds: number) => new Date(1_000_000 + seconds * 1000);
   const asked = async (activities: readonly object[], service = web) => {
     const calls = fakeAws({ DescribeScalingActivities: { ScalingActivities: activities, Activities: activities } });
     if (service === undefined) throw new Error('the example has two services');
-    return { said: await client().lastActivity(service, 1_000_000), calls };
+    return { said: await client().findLastActivity(service, 1_000_000), calls };
   };
   test.each<[string, readonly object[], string | undefined]>([
     ['no activity that AWS knows of', [], undefined],
@@ -82,11 +82,11 @@ test('a schedule says what it would do: a desired capacity of its own is as good
           },
   });
   if (web === undefined) throw new Error('the example has two services');
-  expect(await client().schedules(web)).toEqual([
+  expect(await client().listSchedules(web)).toEqual([
     { service: 'web', name: 'evening', when: 'cron(0 22 * * ? *)', min: 0, max: 1 },
     { service: 'web', name: '', when: '', min: undefined, max: undefined },
   ]);
-  expect(await client().schedules(fleet)).toEqual([
+  expect(await client().listSchedules(fleet)).toEqual([
     { service: 'fleet', name: 'evening', when: '0 22 * * *', min: 0, max: 1 },
     { service: 'fleet', name: '', when: '1970-01-01T00:00:00.000Z', min: undefined, max: 2 },
   ]);

@@ -3,7 +3,7 @@ import type { ServiceConfig } from '../../../../core/base/config/schema.ts';
 import { GROUP_PROCESSES } from '../../../../core/compute/ec2/scaling.ts';
 import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
-import { capacityClient } from '../../../../lambdas/compute/capacity.ts';
+import { createCapacityClient } from '../../../../lambdas/compute/capacity.ts';
 import { shop } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../../aws.ts';
 
@@ -19,7 +19,7 @@ const fleet: ServiceConfig = {
   active: numbers,
   idle: numbers,
 } as ServiceConfig;
-const client = () => capacityClient('us-west-2', 'standby', getClientOptions({}, STANDARD_RETRY));
+const client = () => createCapacityClient('us-west-2', 'standby', getClientOptions({}, STANDARD_RETRY));
 const active = { status: 'ACTIVE', desiredCount: 6, runningCount: 5 };
 const scalable = { MinCapacity: 4, MaxCapacity: 24, SuspendedState: {} };
 const health = (...states: (string | undefined)[]) => ({
@@ -127,7 +127,7 @@ describe('an ECS service', () => {
       DescribeTargetHealth: {},
     });
     if (web === undefined) throw new Error('the example has two services');
-    await capacityClient('us-east-1', 'home', getClientOptions({}, STANDARD_RETRY)).observe(web);
+    await createCapacityClient('us-east-1', 'home', getClientOptions({}, STANDARD_RETRY)).observe(web);
     expect(inputsOf(calls, 'DescribeServices')).toEqual([{ cluster: 'shop', services: ['web'] }]);
     expect(inputsOf(calls, 'DescribeTargetHealth')[0]?.['TargetGroupArn']).toMatch(/us-east-1/);
     expect(inputsOf(calls, 'DescribeScalableTargets')).toEqual([
@@ -223,14 +223,14 @@ describe('a service of the region that takes over', () => {
       desired: 6,
       healthy: 2,
       min: undefined,
-      untold: { bounds: expect.any(String) },
+      unreadParts: { bounds: expect.any(String) },
     });
   });
   test('is seen without its load balancer, on ECS and on EC2', async () => {
-    const untold = { health: expect.any(String) };
+    const unreadParts = { health: expect.any(String) };
     const answers = { DescribeTargetHealth: silence() };
-    expect(await count(web, answers)).toMatchObject({ desired: 6, min: 4, healthy: undefined, untold });
-    expect(await count(fleet, answers)).toMatchObject({ desired: 2, min: 1, healthy: undefined, untold });
+    expect(await count(web, answers)).toMatchObject({ desired: 6, min: 4, healthy: undefined, unreadParts });
+    expect(await count(fleet, answers)).toMatchObject({ desired: 2, min: 1, healthy: undefined, unreadParts });
   });
   test('is not seen without ECS, nor in part where everything is asked for', async () => {
     await expect(count(web, { DescribeServices: silence() })).rejects.toThrow();

@@ -3,7 +3,7 @@ import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
 import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
 import { isRetryable } from '../../../../lambdas/base/retryable.ts';
-import { databaseClient, getArnRegion, observeDatabase } from '../../../../lambdas/data/aurora-global/database.ts';
+import { createRegionClient, getArnRegion, observeDatabase } from '../../../../lambdas/data/aurora-global/database.ts';
 import { hasWrittenSince } from '../../../../lambdas/plan/home-writes.ts';
 import { HOME_CLUSTER, STANDBY_CLUSTER, shop } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../../aws.ts';
@@ -11,7 +11,7 @@ import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../../aws.ts
 afterEach(() => vi.restoreAllMocks());
 
 const NOW_MS = Date.parse('2026-11-20T23:14:00.000Z');
-const client = () => databaseClient('us-west-2', getClientOptions({}, STANDARD_RETRY));
+const client = () => createRegionClient('us-west-2', getClientOptions({}, STANDARD_RETRY));
 const global = (change: object = {}) => ({
   DescribeGlobalClusters: {
     GlobalClusters: [
@@ -31,7 +31,7 @@ const global = (change: object = {}) => ({
 describe('the global cluster', () => {
   const seen = (answers: Readonly<Record<string, Answer>> = global()) => {
     fakeAws(answers);
-    return client().globalCluster('shop');
+    return client().readGlobalCluster('shop');
   };
   test('has its members with their regions, and one writer', async () => {
     expect(await seen()).toEqual({
@@ -137,7 +137,7 @@ describe('the replication lag', () => {
     const calls = fakeAws({
       GetMetricData: { MetricDataResults: series === undefined ? [] : [{ Id: 'metric0', ...series }] },
     });
-    return { calls, lag: client().lag('shop-usw2', NOW_MS) };
+    return { calls, lag: client().readLag('shop-usw2', NOW_MS) };
   };
   const at = (seconds: number) => new Date(NOW_MS + seconds * 1000);
   test('is found under either set of dimensions that AWS may give it', async () => {
@@ -146,7 +146,7 @@ describe('the replication lag', () => {
       { Id: 'found0', Values: [300], Timestamps: [at(-60)] },
     ];
     fakeAws({ GetMetricData: { MetricDataResults } });
-    expect(await client().lag('shop-usw2', NOW_MS)).toEqual({ known: true, value: { lag_ms: 300, age_s: 60 } });
+    expect(await client().readLag('shop-usw2', NOW_MS)).toEqual({ known: true, value: { lag_ms: 300, age_s: 60 } });
   });
   test('is the newest point, with its age', async () => {
     const { calls, lag } = read({ Values: [120, 9_000], Timestamps: [at(-90), at(-150)] });
@@ -179,7 +179,7 @@ describe('the replication lag', () => {
   ])('is %s', async (_, replication, rpo, lag_ms) => {
     const point = (Id: string, value: number) => ({ Id, Values: [value], Timestamps: [at(-60)] });
     fakeAws({ GetMetricData: { MetricDataResults: [point('metric0', replication), point('found1', rpo)] } });
-    expect(await client().lag('shop-usw2', NOW_MS)).toEqual({ known: true, value: { lag_ms, age_s: 60 } });
+    expect(await client().readLag('shop-usw2', NOW_MS)).toEqual({ known: true, value: { lag_ms, age_s: 60 } });
   });
   test('that is 0 is known', async () => {
     expect(await read({ Values: [0], Timestamps: [at(-1)] }).lag).toMatchObject({ known: true, value: { lag_ms: 0 } });
@@ -258,7 +258,7 @@ describe('all that is seen of a database', () => {
   };
   const observe = (answers: Readonly<Record<string, Answer>>, now_ms: number | undefined = NOW_MS) => {
     const calls = fakeAws({ ...well, ...answers });
-    const home = databaseClient('us-east-1', getClientOptions({}, STANDARD_RETRY));
+    const home = createRegionClient('us-east-1', getClientOptions({}, STANDARD_RETRY));
     return observeDatabase(client(), home, names, now_ms).then((seen) => ({ seen, calls }));
   };
   test('without its global cluster’s answer is unknown, whatever else answers', async () => {

@@ -166,7 +166,7 @@ describe('a page', () => {
   });
   test.each([
     [{}, 'ALARM'],
-    [{ over: true }, 'OK'],
+    [{ isResolved: true }, 'OK'],
   ])('%j is to a paging service what an alarm of CloudWatch would be in the state %s', async (change, state) => {
     const { subject, texts } = await sent(change);
     expect(subject).toMatch(new RegExp(`^${state}: `));

@@ -71,7 +71,7 @@ describe('the goal, checked once more', () => {
   test('is all there', async () => {
     expect(await look()).toMatchObject({
       regressions: [],
-      unseen: [],
+      unobserved: [],
       loweredBy: {},
       capacity: [{ known: true }, { known: true }],
     });
@@ -103,9 +103,9 @@ describe('the goal, checked once more', () => {
     ['a worker', { DescribeRule: { State: 'DISABLED' } }, /nightly.*DISABLED/],
     ['the flag', { HeadObject: no('NotFound') }, /s3:\/\/muster-flag-usw2\/shop\/standby-is-active/],
   ])('%s that fell back is named, alone', async (_, answers, said) => {
-    const { regressions, unseen } = await look(answers);
+    const { regressions, unobserved } = await look(answers);
     expect(regressions).toEqual([expect.stringMatching(said)]);
-    expect(unseen).toEqual([]);
+    expect(unobserved).toEqual([]);
   });
   test('a host name that points home again is reported by name', async () => {
     const well = net.resolve;
@@ -119,20 +119,26 @@ describe('the goal, checked once more', () => {
     ['a worker', 'nightly', { DescribeRule: silence() }],
     ['the flag', 'flag', { HeadObject: silence() }],
   ])('%s that cannot be seen is not said to be there, nor to be gone', async (_, said, answers) => {
-    const { regressions, unseen } = await look(answers);
-    expect([regressions, unseen]).toEqual([[], [expect.stringContaining(said)]]);
+    const { regressions, unobserved } = await look(answers);
+    expect([regressions, unobserved]).toEqual([[], [expect.stringContaining(said)]]);
   });
   test('the names that no resolver tells are not said to be there', async () => {
     led(new Error('SERVFAIL'));
-    const { regressions, unseen } = await look();
-    expect([regressions, unseen]).toEqual([[], [expect.any(String)]]);
+    const { regressions, unobserved } = await look();
+    expect([regressions, unobserved]).toEqual([[], [expect.any(String)]]);
   });
   test('parts that the operation did not reach, or people skipped, are not checked', async () => {
     const skipped = [...done, 'switch-workers', 'switch-traffic'].map((step) =>
       ended(step as 'scale-out', 90, 'skipped'),
     );
     for (const events of [[], skipped]) {
-      expect(await look({}, events)).toEqual({ capacity: [], loweredBy: {}, regressions: [], unseen: [], calls: [] });
+      expect(await look({}, events)).toEqual({
+        capacity: [],
+        loweredBy: {},
+        regressions: [],
+        unobserved: [],
+        calls: [],
+      });
     }
   });
   test('a worker that the step left idle is not expected to work', async () => {

@@ -61,12 +61,12 @@ describe('a stream', () => {
   });
   test('’s newest records come oldest first, and are read as they are now', async () => {
     const calls = fakeAws({ Query: page([items[2], items[1]] as object[], 2) });
-    expect(seqs(await ledger.newest(APP, 2))).toEqual([2, 3]);
+    expect(seqs(await ledger.readNewest(APP, 2))).toEqual([2, 3]);
     expect(inputsOf(calls, 'Query')).toMatchObject([{ ConsistentRead: true, ScanIndexForward: false, Limit: 2 }]);
   });
   test('that is empty has no records', async () => {
     fakeAws({ Query: {} });
-    expect([await ledger.read(APP), await ledger.newest(APP, 1)]).toEqual([[], []]);
+    expect([await ledger.read(APP), await ledger.readNewest(APP, 1)]).toEqual([[], []]);
   });
   test.each<[string, Answer]>([
     ['is silent', silence()],
@@ -88,7 +88,7 @@ describe('a stream', () => {
   ])('with an item %s is not read past it', async (_, one, why) => {
     fakeAws({ Query: page([items[0] as object, one]) });
     await expect(ledger.read(APP)).rejects.toThrow(why);
-    await expect(ledger.newest(APP, 2)).rejects.toThrow(why);
+    await expect(ledger.readNewest(APP, 2)).rejects.toThrow(why);
   });
 });
 

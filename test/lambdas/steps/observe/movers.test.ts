@@ -300,9 +300,9 @@ describe('the writer, as promote-database observes it', () => {
     const { database: plan } = context.operation.plan;
     if (plan.method === 'none') throw new Error('the example has a database');
     const busy = { kind: 'refused', code: 'InvalidGlobalClusterStateFault', text: 'busy' } as const;
-    expect(promoteDatabase.refused?.({ plan }, busy, context)).toMatchObject({ do: 'retry' });
+    expect(promoteDatabase.handleRefusal?.({ plan }, busy, context)).toMatchObject({ do: 'retry' });
     const stop = { part: 'services', service: 'web', capacity: { min: 0, desired: 0, max: 1 } } as const;
     // The others are stopped all the same, and the move does not wait for people.
-    expect(promoteDatabase.refused?.(stop, busy, context)).toMatchObject({ do: 'retry' });
+    expect(promoteDatabase.handleRefusal?.(stop, busy, context)).toMatchObject({ do: 'retry' });
   });
 });

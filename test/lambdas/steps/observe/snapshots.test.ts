@@ -1,12 +1,12 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
-import { snapshotClient } from '../../../../lambdas/data/aurora-global/snapshots.ts';
+import { createSnapshotClient } from '../../../../lambdas/data/aurora-global/snapshots.ts';
 import { fails, fakeAws, inputsOf, inTurn, no, silence } from '../../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const RESCUE = 'rds:unplanned-global-failover-shop-use1-2026-11-21-02-10';
-const client = () => snapshotClient('us-east-1', { ...STANDARD_RETRY, account: undefined });
+const client = () => createSnapshotClient('us-east-1', { ...STANDARD_RETRY, account: undefined });
 const shown = (id: string, more: object = {}) => ({ DBClusterSnapshotIdentifier: id, Status: 'available', ...more });
 
 test('the snapshots of a cluster are on every page, and only those that Aurora or Muster made for it count', async () => {
@@ -19,7 +19,7 @@ test('the snapshots of a cluster are on every page, and only those that Aurora o
       { DBClusterSnapshots: [shown(RESCUE, { Status: undefined }), shown('muster-rescue-x')], Marker: '' },
     ),
   });
-  const found = await client().of('shop-use1');
+  const found = await client().list('shop-use1');
   expect(found.map(({ id, status }) => [id, status])).toEqual([
     [RESCUE, 'unknown'],
     ['muster-rescue-x', 'available'],
@@ -29,10 +29,10 @@ test('the snapshots of a cluster are on every page, and only those that Aurora o
 
 test('an answer without a list has none, and no answer is not an empty one', async () => {
   fakeAws({ DescribeDBClusterSnapshots: {} });
-  expect(await client().of('shop-use1')).toEqual([]);
+  expect(await client().list('shop-use1')).toEqual([]);
   for (const error of [no('AccessDenied'), fails(), silence()]) {
     fakeAws({ DescribeDBClusterSnapshots: error });
-    await expect(client().of('shop-use1')).rejects.toBe(error);
+    await expect(client().list('shop-use1')).rejects.toBe(error);
     await expect(client().find('x')).rejects.toBe(error);
   }
 });

@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { WorkerConfig } from '../../../../core/base/config/schema.ts';
 import type { ServiceOfKind } from '../../../../core/compute/rules.ts';
-import { listenerClient, toListenerObservation } from '../../../../lambdas/aws/listener.ts';
-import { findScheduleRoleMismatch, parseRoleName, workerClient } from '../../../../lambdas/aws/workers.ts';
+import { createListenerClient, toListenerObservation } from '../../../../lambdas/aws/listener.ts';
+import { createWorkerClient, findScheduleRoleMismatch, parseRoleName } from '../../../../lambdas/aws/workers.ts';
 import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
-import { blockRuleClient } from '../../../../lambdas/compute/block-rule.ts';
+import { createBlockRuleClient } from '../../../../lambdas/compute/block-rule.ts';
 import { createEcsTaskClient } from '../../../../lambdas/compute/ecs/tasks.ts';
 import { shop } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, inTurn, no, SILENT, silence } from '../../aws.ts';
@@ -29,7 +29,7 @@ describe('the rule that turns users away', () => {
     RuleArn: `arn:theirs-${Priority}`,
     Actions: [{ Type: 'forward' }],
   });
-  const client = () => blockRuleClient('us-east-1', reach, shop());
+  const client = () => createBlockRuleClient('us-east-1', reach, shop());
   const seen = async (...pages: readonly (readonly object[])[]) => {
     const answers = pages.map((Rules, index) => ({
       Rules,
@@ -39,19 +39,19 @@ describe('the rule that turns users away', () => {
     return { calls, listener: await client().observe(LISTENER) };
   };
 
-  test.each<[string, readonly (readonly object[])[], { isClosed: boolean; barred?: RegExp }]>([
+  test.each<[string, readonly (readonly object[])[], { isClosed: boolean; blocker?: RegExp }]>([
     ['stands at priority 1', [[ours('1'), theirs('default')]], { isClosed: true }],
     ['stands there though the page of it comes last', [[theirs('5')], [theirs('7')], [ours('1')]], { isClosed: true }],
     ['is not there', [[theirs('2'), theirs('default')]], { isClosed: false }],
     ['closes nothing where another rule comes first', [[ours('10'), theirs('2')]], { isClosed: false }],
-    ['cannot be made where another has its place', [[theirs('1')]], { isClosed: false, barred: /arn:listener/ }],
+    ['cannot be made where another has its place', [[theirs('1')]], { isClosed: false, blocker: /arn:listener/ }],
     ['is not there where nothing is', [[]], { isClosed: false }],
-    ['is not a rule without actions', [[{ Priority: '1' }]], { isClosed: false, barred: /arn:listener/ }],
+    ['is not a rule without actions', [[{ Priority: '1' }]], { isClosed: false, blocker: /arn:listener/ }],
   ])('%s', async (_, pages, expected) => {
     const { listener } = await seen(...pages);
     expect(listener.isClosed).toBe(expected.isClosed);
-    if (expected.barred === undefined) expect(listener.barred).toBeUndefined();
-    else expect(listener.barred).toMatch(expected.barred);
+    if (expected.blocker === undefined) expect(listener.blocker).toBeUndefined();
+    else expect(listener.blocker).toMatch(expected.blocker);
   });
   test('is searched for on every page', async () => {
     const { calls } = await seen([theirs('2')], [theirs('3')]);
@@ -108,7 +108,7 @@ describe('the rule that turns users away', () => {
 });
 
 describe('a listener of the standby', () => {
-  const client = () => listenerClient('us-west-2', reach);
+  const client = () => createListenerClient('us-west-2', reach);
   test.each([{}, { Listeners: [] }, { Listeners: [{}] }])(
     'that is left out of the answer %j is not seen',
     async (answer) => {
@@ -193,22 +193,22 @@ describe('a worker', () => {
     Target: { Arn: 'a', RoleArn: 'arn:aws:iam::1:role/r2' },
   };
   const client = (side: 'home' | 'standby' = 'standby') =>
-    workerClient(side === 'home' ? 'us-east-1' : 'us-west-2', side, reach);
+    createWorkerClient(side === 'home' ? 'us-east-1' : 'us-west-2', side, reach);
   const observe = (worker: WorkerConfig, answer: Answer) => {
     fakeAws({ DescribeRule: answer, GetEventSourceMapping: answer, GetSchedule: answer });
     return client().observe(worker);
   };
 
   test.each([rule, queue])('$kind is at what AWS says, and changing where it says nothing', async (worker) => {
-    expect(await observe(worker, { State: 'DISABLED' })).toEqual({ state: 'disabled', raw: 'DISABLED' });
-    expect(await observe(worker, {})).toEqual({ state: 'changing', raw: 'unknown' });
+    expect(await observe(worker, { State: 'DISABLED' })).toEqual({ state: 'disabled', awsState: 'DISABLED' });
+    expect(await observe(worker, {})).toEqual({ state: 'changing', awsState: 'unknown' });
     await expect(observe(worker, no('ResourceNotFoundException'))).rejects.toThrow('ResourceNotFoundException');
   });
   test('schedule with the role that muster.yaml names can be set, and no other', async () => {
-    expect(await observe(hourly, whole)).toEqual({ state: 'enabled', raw: 'ENABLED' });
+    expect(await observe(hourly, whole)).toEqual({ state: 'enabled', awsState: 'ENABLED' });
     expect(await observe(hourly, { ...whole, Target: undefined })).toMatchObject({
       state: 'enabled',
-      barred: expect.any(String),
+      blocker: expect.any(String),
     });
   });
   test('is set by its own names on each side', async () => {

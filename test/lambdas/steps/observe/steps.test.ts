@@ -196,7 +196,7 @@ test('switch-listener checks the standby’s listener and forwards it', async ()
   const { context } = looking('switch-listener', 100, { app });
   const seen = await switchListener.observe(context);
   expect(seen?.listener.targetGroupArn).toBe('arn:maintenance');
-  await switchListener.perform({ arn: 'arn:l', group: { arn: 'arn:active', others: [] } }, context);
+  await switchListener.perform({ arn: 'arn:l', group: { arn: 'arn:active', alternates: [] } }, context);
   expect(inputsOf(calls, 'ModifyListener')).toEqual([
     { ListenerArn: 'arn:l', DefaultActions: [{ Type: 'forward', TargetGroupArn: 'arn:active' }] },
   ]);
