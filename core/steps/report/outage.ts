@@ -108,7 +108,7 @@ export function findOutageStart(
       (observation, index) => index > draftIndex && observation.at < interruptedAt && isOutage(observation),
     );
     const failedAt = earlierOutage?.at ?? findOwnFailure(operation, placements, interruptedAt);
-    const since = failedAt && new Date(Date.parse(failedAt) - OBSERVATION_INTERVAL_MS).toISOString();
+    const since = failedAt && getEarliestStart(failedAt);
     return { since: since !== undefined && since < interruptedAt ? since : interruptedAt, bound: 'at-most' };
   }
   const lastServedIndex = observed.findLastIndex((observation, index) => index < outageIndex && !isOutage(observation));
@@ -150,11 +150,13 @@ function wasBlindAtEnd(operation: Operation, observed: readonly UsersObserved[])
   return blind !== undefined && Date.parse(routedAt) - Date.parse(blind.at) > OBSERVATION_INTERVAL_MS;
 }
 
-/** An estimate needs both ends. The observation before the first one of an outage is at most two intervals older. */
+/** The watch's schedule fires at any second of its minute, so the observation before may be two intervals older. */
+const getEarliestStart = (observedAt: string): string =>
+  new Date(Date.parse(observedAt) - 2 * OBSERVATION_INTERVAL_MS).toISOString();
+
+/** An estimate needs both ends. */
 const toUpperBound = (start: OutageStart): OutageStart =>
-  start.bound === 'seen'
-    ? { since: new Date(Date.parse(start.since) - 2 * OBSERVATION_INTERVAL_MS).toISOString(), bound: 'at-most' }
-    : start;
+  start.bound === 'seen' ? { since: getEarliestStart(start.since), bound: 'at-most' } : start;
 
 /** Returns the last instant at which users could not write. They write some time before `verify` does. */
 function getLastKnownDown(

@@ -173,7 +173,7 @@ test('an upper bound includes an outage between the plan and the first change, a
     expect(outage?.bound).toBe('at-most');
     return outage === null ? 0 : totalOutage_s(outage);
   };
-  expect([bound_s(false), bound_s(true)]).toEqual([90, 75 + 240 + 90]);
+  expect([bound_s(false), bound_s(true)]).toEqual([90, 150 + 240 + 90]);
 });
 
 test('where no write was seen to be served, nothing is measured', () => {
