@@ -1,3 +1,4 @@
+import { isSameAct } from '../../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { flagUri, isSameResource } from '../../../core/base/resources.ts';
 import { getSettleTime_s, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
@@ -52,11 +53,13 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     };
     // The pin is read only after users have arrived, because a silent control plane would delay each check of the resolvers.
     // Users who are overdue may be held at home by the check itself.
-    const triedAgo_s = progress.changedAgo_s('watching');
-    const shouldRead = triedAgo_s !== undefined && (triedAgo_s > USERS_OVERDUE_S || (await progress.hasArrived()));
-    const mode = shouldRead ? await tryCall(readCheckMode(app, healthCheck, PIN_READ_TIMEOUT_MS)) : undefined;
+    const wasTried = progress.attemptedActs.some((act) => isSameAct(act, pinChange.act));
+    const hasArrived = wasTried && (await progress.hasArrived());
+    const isOverdue = !hasArrived && (progress.changedAgo_s('watching') ?? 0) > USERS_OVERDUE_S;
+    const mode =
+      hasArrived || isOverdue ? await tryCall(readCheckMode(app, healthCheck, PIN_READ_TIMEOUT_MS)) : undefined;
     if (mode?.ok && mode.value === 'pinned') return { ...SETTLED_SWITCH_STATE, note: '; the health check is pinned' };
-    if (mode?.ok && mode.value === 'held-home') {
+    if (isOverdue && mode?.ok && mode.value === 'held-home') {
       return blockedSwitchState(
         `the health check is disabled and not inverted, as force-home.sh leaves it, so it holds users at home. To let them go, run aws route53 update-health-check --health-check-id ${healthCheck} --disabled --inverted`,
       );
