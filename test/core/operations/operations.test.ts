@@ -137,9 +137,9 @@ describe('the description of a step in a plan', () => {
     expect(idsOf(last)).toEqual(['promote-database', 'unfence']);
   });
 
-  test('exactly the steps with a call that nothing brings back may verify votes', () => {
+  test('only the steps with a call that nothing brings back may verify votes, and preflight for a move without one', () => {
     const steps = STEPS.filter(({ permissions }) => permissions.includes('verify-votes'));
-    expect(idsOf(steps)).toEqual(['promote-database', 'delete-stale', 'unfence']);
+    expect(idsOf(steps)).toEqual(['preflight', 'promote-database', 'delete-stale', 'unfence']);
     const calling = STEPS.filter(({ id, point }) =>
       /noReturn: true|destroys: true/.test(
         readFileSync(
@@ -148,6 +148,6 @@ describe('the description of a step in a plan', () => {
         ),
       ),
     );
-    expect(idsOf(calling)).toEqual(idsOf(steps));
+    expect(['preflight', ...idsOf(calling)]).toEqual(idsOf(steps));
   });
 });
