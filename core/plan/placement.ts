@@ -36,6 +36,8 @@ export interface Writer {
   readonly takesRemoteWrites: boolean;
   /** After a detach the old writer takes writes too, which the new one never gets. Left out if there is one writer. */
   readonly oldRegion?: string;
+  /** A switchover is accepted and has not begun. The old writer may still take writes. */
+  readonly isSwitchoverPending?: true;
   /** The writer was detached, and its tasks may still use the global endpoint, which does not lead to it any more. */
   readonly isEndpointUnverified?: true;
 }
@@ -95,7 +97,8 @@ export function canReachWriter(placement: Placement, region: string): Observed<b
   const { writer } = placement;
   if (writer === undefined) return known(true);
   if (!writer.known) return writer;
-  const { region: writerRegion, takesRemoteWrites } = writer.value;
+  const { region: writerRegion, takesRemoteWrites, isSwitchoverPending } = writer.value;
+  if (isSwitchoverPending) return unknown('a switchover is pending');
   if (writerRegion === null || (writerRegion !== region && !takesRemoteWrites)) return known(false);
   const cluster = placement.regions[writerRegion]?.cluster;
   if (cluster === undefined) return unknown(`the writer is in ${writerRegion}, which muster.yaml does not name`);

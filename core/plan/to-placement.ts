@@ -46,7 +46,7 @@ const toRegions = (
 /** `isForwarding`: the cluster that is no writer passes writes on. Left out: as the standby's cluster says. */
 export function toWriter(observed: DatabaseObserved, app: ApplicationConfig, isForwarding?: boolean): Writer {
   const { home, standby } = app;
-  const { members, standbyCluster } = observed;
+  const { failover, members, standbyCluster, status } = observed;
   const region = getMovement(observed) === 'settled' ? findWriterRegion(observed, standby) : null;
   const hasBothMembers = [home, standby].every((entry) => members.some((member) => member.region === entry));
   const hasWriteForwarding =
@@ -58,6 +58,9 @@ export function toWriter(observed: DatabaseObserved, app: ApplicationConfig, isF
     region,
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
     ...(oldRegion && { oldRegion }),
+    ...(region === null &&
+      status === 'switching-over' &&
+      failover?.status === 'pending' && { isSwitchoverPending: true }),
     ...(hasGlobalEndpoint && isStandalone(observed) && { isEndpointUnverified: true }),
   };
 }
