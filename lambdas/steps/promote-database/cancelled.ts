@@ -93,7 +93,7 @@ function wasCancelledByAws(
   if (!isIdle(observation)) return false;
   const { database } = context.operation;
   const acceptedAt = recordedCall.acceptedAt ?? recordedCall.at;
-  if (database?.movement === 'settled' && database.at > acceptedAt) return isMoveAbandoned(database, context.now_ms);
+  if (database !== undefined && database.at > acceptedAt) return isMoveAbandoned(database, context.now_ms);
   return (
     recordedCall.acceptedAt !== undefined && secondsSince(recordedCall.acceptedAt, context) >= ASSUME_CANCELLED_AFTER_S
   );

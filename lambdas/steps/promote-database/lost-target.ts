@@ -7,17 +7,21 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
-/** Returns whether the target of a switchover is lost. AWS demotes the old writer first, so that one knows how it ended. */
-export const hasLostTarget = ({ operation: { lostRegion, plan } }: StepContext): boolean =>
-  lostRegion?.region === plan.to && plan.database.method === 'switchover' && !needsWritesStopped(plan);
-
-/** Returns the database as the old region has it, if AWS has given up the switchover. People can then abort. */
-export async function observeOldWriter({ app, operation }: StepContext): Promise<Observed<DatabaseObserved>> {
-  const { database, from, to } = operation.plan;
+/**
+ * Returns the database as the old region has it, if the target of a switchover is lost and AWS has given it up. People can
+ * then abort. AWS demotes the old writer first, so that one knows how it ended.
+ */
+export async function observeIfGivenUp({
+  app,
+  operation,
+}: StepContext): Promise<Observed<DatabaseObserved> | undefined> {
+  const { lostRegion, plan } = operation;
+  const { database, from, to } = plan;
+  if (lostRegion?.region !== to || database.method !== 'switchover' || needsWritesStopped(plan)) return undefined;
   const membership = await getDatabaseClient(app).observeMembers(from, getClientOptions(app, STANDARD_RETRY));
-  const unobserved = unknown(`${to} does not answer`);
   const isWriter = membership?.members.some((member) => member.region === from && member.isWriter) === true;
-  if (membership === undefined || !isWriter || !isIdle(membership) || database.method === 'none') return unobserved;
+  if (membership === undefined || !isWriter || !isIdle(membership)) return undefined;
+  const unobserved = unknown(`${to} does not answer`);
   const { globalCluster } = database;
   return known({ ...membership, globalCluster, standbyCluster: unobserved, homeVersion: unobserved, lag: unobserved });
 }

@@ -43,7 +43,7 @@ import {
   observeOldRegion,
   restartEvents,
 } from './last-writes.ts';
-import { hasLostTarget, observeOldWriter } from './lost-target.ts';
+import { observeIfGivenUp } from './lost-target.ts';
 import { findLateAcceptance, handlePromotionRefusal, isFailoverRetryDue, lateAcceptanceEvents } from './refused.ts';
 import { renewPromotion } from './renew.ts';
 import { escalateIfStuck, escalateIfUnobserved, isAwaitingApproval, secondsSince, stuckAfter_s } from './stuck.ts';
@@ -137,12 +137,11 @@ function findLateBlocker(context: StepContext): Promise<Blocker | undefined> | u
     : undefined;
 }
 
-function observeWriter(context: StepContext): Promise<DatabaseObservation> {
+async function observeWriter(context: StepContext): Promise<DatabaseObservation> {
   const { responseCache, app, now_ms } = context;
   const [client, clientOptions] = [getDatabaseClient(app), getClientOptions(app, STANDARD_RETRY)];
   // After the call nothing more is called, so an answer of the last polls is good enough.
-  if (isAccepted(context))
-    return hasLostTarget(context) ? observeOldWriter(context) : client.pollMove(clientOptions, responseCache);
+  if (isAccepted(context)) return (await observeIfGivenUp(context)) ?? client.pollMove(clientOptions, responseCache);
   const oldWriter = isAwaitingLastWrites(context) ? getClientOptions(app, bestEffort(OLD_REGION_CALL_MS)) : undefined;
   return client.observe(clientOptions, { now_ms: canStillCall(context) ? now_ms : undefined, oldWriter });
 }
