@@ -4,10 +4,10 @@ import type { ConfigResult } from '../core/config/parse.ts';
 import { checkConfigFile, InvalidConfigError, loadConfigFile, printWarnings } from '../infra/config-file.ts';
 import { UsageError } from './usage.ts';
 
-/** `muster.yaml`, valid; throws Wrong with every problem in words. */
+/** `muster.yaml`, valid; throws UsageError with every problem in words. */
 export const readConfig = async (file: string): Promise<Config> => withConfigErrors(file, () => loadConfigFile(file));
 
-/** `muster.yaml` with its problems, for a command that lists them itself; throws Wrong where there is no file. */
+/** `muster.yaml` with its problems, for a command that lists them itself; throws UsageError where there is no file. */
 export function checkConfig(file: string): ConfigResult {
   const result = withConfigErrors(file, () => checkConfigFile(file));
   printWarnings(result, file);

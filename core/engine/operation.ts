@@ -3,7 +3,7 @@ import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import { type Abort, foldAbort, type NoReturn } from './abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, refenceAfterNoReturn } from './folds/home.ts';
-import { type Activity, foldActivity } from './folds/interruption.ts';
+import { type Activity, foldActivity, resumeInterruptedSteps } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
 import { foldRequest, type OperationRequest, readRequest } from './folds/request.ts';
 import { type ApprovalRound, foldRounds, foldVote } from './folds/rounds.ts';
@@ -121,6 +121,7 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
   state.home = foldHome(event, state.home);
   foldStep(event, state.steps, state.plan.to);
   foldLostRegion(event, state);
+  resumeInterruptedSteps(event, state);
   switch (event.type) {
     case 'operation-requested':
       setCurrentPlan(

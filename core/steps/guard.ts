@@ -150,13 +150,23 @@ function checkFence(holder: Operation, region: string, facts: GuardFacts): Guard
   }
   if (writer?.known === true && writer.value.region === region && !isReplacingWriter(holder, at))
     return refuse('writer-there', `the writer may be in ${region}`);
-  if (holder.ended === undefined && findInterruption(holder, at) !== undefined)
+  // No one brings an application back to a database that a detach has left behind.
+  const isStale = writer?.known === true && writer.value.oldRegion === region;
+  if (holder.ended === undefined && !isStale && findInterruption(holder, at) !== undefined)
     return refuse('unobserved', `Muster stood still, and people may have brought the application to ${region}`);
   if (writer === undefined) return checkFenceWithoutDatabase(holder, region, facts);
+  if (!writer.known && mayBeForcedHome(holder, region, facts.placement)) return WRITER_UNKNOWN;
   // A stale writer that wakes up takes writes that are lost. So a silent API does not hold up the fence of a finished move.
   return writer.known || isReplacingWriter(holder, at) || hasReachedGoal(holder, 'promote-database')
     ? undefined
     : WRITER_UNKNOWN;
+}
+
+/** The standby's database and application may fail while Muster runs. Users who are back then may have the writer with them. */
+function mayBeForcedHome(holder: Operation, region: string, placement: Placement): boolean {
+  const { frontDoor } = getRegionPlacement(placement, holder.plan.to);
+  const areUsersBack = hasReachedGoal(holder, 'switch-traffic') && listUserRegions(placement).join() === region;
+  return areUsersBack && frontDoor.known && frontDoor.value.result !== 'ok';
 }
 
 /** People move the writer or start the capacity first, and users follow some minutes later. */

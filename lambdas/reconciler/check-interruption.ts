@@ -3,7 +3,6 @@ import { findIntentHolder } from '../../core/engine/intent.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
-import { isWorkDue } from '../../core/engine/work-due.ts';
 import type { Placement } from '../../core/plan/placement.ts';
 import { findSignOfHome } from '../../core/reconciler/sign-of-home.ts';
 import { canUndoMoveHome, findInterruption } from '../../core/steps/interruption.ts';
@@ -22,12 +21,12 @@ export async function checkInterruption(
   { ledger, now_ms }: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
+  const now = new Date(now_ms).toISOString();
   const candidates = new Set([history.recent[0], findIntentHolder(history.recent)]);
   for (const operation of candidates) {
-    if (operation === undefined || !canUndoMoveHome(operation)) continue;
-    const interruption = findInterruption(operation, new Date(now_ms).toISOString());
+    if (operation === undefined || !canUndoMoveHome(operation, now)) continue;
+    const interruption = findInterruption(operation, now);
     if (interruption?.sign !== undefined) continue;
-    if (operation.ended !== undefined && !isWorkDue(Date.parse(operation.ended.at), undefined, now_ms)) continue;
     const check = interruption && (await observeInterrupted(operation, history, guard));
     const isSilent = secondsSince(operation.activity?.lastEventAt, now_ms) >= getHeartbeat_s(operation);
     const event = check ?? (isSilent ? ({ type: 'reconciler-ran', by, data: {} } as const) : undefined);

@@ -36,8 +36,8 @@ interface State {
   readonly steps: ReadonlyMap<StepId, StepState>;
 }
 
-/** The reconciler runs every minute, and one run may be late. */
-const GRACE_S = 105;
+/** The reconciler runs at any second of every minute, and takes some seconds. */
+const GRACE_S = 130;
 
 /** Returns after how long a silence the reconciler writes. Each event redraws a message, and all share Slack's rate. */
 export const getHeartbeat_s = ({ inFlight }: Pick<State, 'inFlight'>): number => Math.max(45, 5 * inFlight);
@@ -70,4 +70,16 @@ export function foldActivity(event: LedgerEvent, state: State): Activity {
   if (!isCheck || gap.sign !== undefined) return { ...unchanged, interruption };
   const { sign } = event.data;
   return sign === null ? settled : { ...unchanged, interruption: { ...interruption, sign } };
+}
+
+/** Ends the pauses that an interruption caused, once it is settled. One Retry so continues parallel steps too. */
+export function resumeInterruptedSteps(
+  { at }: LedgerEvent,
+  { activity, steps }: { readonly activity?: Activity; readonly steps: Map<StepId, StepState> },
+): void {
+  if (activity?.settledAt !== at || activity.interruption !== undefined) return;
+  for (const step of steps.values()) {
+    if (step.pause?.isAfterInterruption)
+      steps.set(step.step, { ...step, status: 'running', pause: undefined, resumedAt: at });
+  }
 }

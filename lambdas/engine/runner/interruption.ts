@@ -16,14 +16,19 @@ export const findStepInterruption = <Observation, Action, Data>({
 }: Attempt<Observation, Action, Data>): Interruption | undefined =>
   step.definition.runsWithoutApproval ? undefined : findGap(operation, toIsoTime(now_ms));
 
+/** Returns whether the application may be home, or the reconciler has not told in time. */
+export const needsPeople = ({ endedAt, sign }: Interruption, now_ms: number): boolean =>
+  sign !== undefined || secondsSince(endedAt, now_ms) >= MAX_WAIT_S;
+
 /**
  * Holds a step of a promote that Muster has lost sight of, until the reconciler has observed where the application is.
  * People are asked if it may be home, or if the reconciler does not tell.
  */
 export async function holdInterruptedStep<Observation, Action, Data>(
   { step, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
-  { length_s, endedAt, sign }: Interruption,
+  interruption: Interruption,
 ): Promise<StepResult> {
+  const { length_s, endedAt, sign } = interruption;
   const { id } = step.definition;
   const { application, noReturn, plan } = operation;
   const stoodStill = `Muster stood still for ${formatDuration(60 * Math.round(length_s / 60))}`;
@@ -31,7 +36,7 @@ export async function holdInterruptedStep<Observation, Action, Data>(
     const data = { step: id, says: `${stoodStill}, and checks where ${application} is` };
     await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data });
   }
-  if (sign === undefined && secondsSince(endedAt, now_ms) < MAX_WAIT_S) return repeatIn(5);
+  if (!needsPeople(interruption, now_ms)) return repeatIn(5);
   const finding = sign ?? `cannot see where ${application} is`;
   const wayOut = noReturn === undefined ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
   const why = `${stoodStill}, and ${finding}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${wayOut}. If no one has, Retry continues the move to ${plan.to}`;

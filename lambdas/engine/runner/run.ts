@@ -29,7 +29,7 @@ import {
   toIsoTime,
 } from './entries.ts';
 import { type AttemptResult, evaluateStep, isPastLimit, recordCancellation } from './evaluate.ts';
-import { findStepInterruption, holdInterruptedStep } from './interruption.ts';
+import { findStepInterruption, holdInterruptedStep, needsPeople } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { recordExternalPromotion } from './no-return.ts';
 import { observeAndDecide } from './observe.ts';
@@ -175,8 +175,8 @@ async function recheckPausedStep<Observation, Action, Data>(
   if (context.state?.pause?.isAfterInterruption === true) return undefined;
   const interruption = findStepInterruption(attempt);
   // People who have moved the application home must not be left with a question about something else.
-  if (interruption?.sign !== undefined) return holdInterruptedStep(attempt, interruption);
-  if (interruption !== undefined) return undefined;
+  if (interruption !== undefined)
+    return needsPeople(interruption, now_ms) ? holdInterruptedStep(attempt, interruption) : undefined;
   const isEarly = step.delaysUsers === true && !isPastLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isEarly) return undefined;
   try {

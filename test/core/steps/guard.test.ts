@@ -158,6 +158,20 @@ describe('a fence', () => {
     expect([fence(interrupted, AT_HOME), fence(waitsLong, AT_HOME)]).toEqual(['writer-there', 'writer-there']);
     expect([fence(interrupted, AWAY), fence(waitsLong, AWAY)]).toEqual(['unobserved', 'allowed']);
   });
+  test('closes a home that a detach has left behind, also after an interruption', () => {
+    const holder = operationWith([...approvedBy(60), ended('preflight', 62), noReturn(80)], approvals);
+    const facts = factsOf(AWAY, { holder });
+    const value = { region: STANDBY, takesRemoteWrites: false, oldRegion: HOME };
+    const placement = { ...facts.placement, writer: { known: true, at: facts.placement.at, value } as const };
+    expect(checkChange({ kind: 'fence', region: HOME, holder }, { ...facts, placement })).toBeUndefined();
+  });
+  test('spares a home that has its users back while the standby fails and names no writer', () => {
+    const back = { writer: 'unknown', users: [HOME] };
+    expect([fence(forced, back), fence(forced, { ...back, standby: { door: 'silent' } })]).toEqual([
+      'allowed',
+      'unobserved',
+    ]);
+  });
   test('needs no answer of RDS once the writer was seen to move', () => {
     const silent = { ...AWAY, writer: 'unknown' };
     expect([fence(forced, silent), fence(cut, silent)]).toEqual(['allowed', 'unobserved']);

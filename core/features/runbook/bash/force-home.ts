@@ -70,5 +70,5 @@ verify_traffic
 finish_force_home
 log "$APP runs in $TO, and there is NO STANDBY. Write down the time."
 log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
-log "If a promote was running, it pauses then. Do not press Retry on it."
+log "If a promote was running, it pauses then: do not press Retry. If it still runs now, stop its execution in Step Functions."
 `;

@@ -35,6 +35,12 @@ test.each([
   ['the application may be home', [looked(100), checked(990, HOME)], 'asks'],
   ['it was home, and a later check differs', [looked(100), checked(930, HOME), checked(990, null)], 'asks'],
   ['it is home while the step asks something else', [paused(100), checked(990, HOME)], 'asks'],
+  ['it does not tell while the step asks something else', [paused(100), ...everyMinute(820)], 'asks'],
+  [
+    'it tells after people were asked',
+    [looked(100), ran(700), paused(860, { isAfterInterruption: true }), checked(990, null)],
+    'runs',
+  ],
   ['the application is not home', [looked(100), checked(990, null)], 'runs'],
   [
     'people retried its own pause',
