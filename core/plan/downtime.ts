@@ -1,5 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
+import { findOwnStep } from './own-steps.ts';
+import type { Plan, PlanFacts } from './plan.ts';
 
 /**
  * Seconds in which nothing is written in either region. ECS stops most tasks within half a minute, and a task behind a
@@ -8,13 +10,23 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 const WRITE_STOP_DURATION_S = [40, 330] as const;
 
 /** Returns the low and the high estimate of the downtime. `writer_s` is that of the writer's move. */
-export function estimateDowntime_s(
-  { traffic }: ApplicationConfig,
-  { oneRegion }: { readonly oneRegion?: readonly string[] },
+export function estimateDowntime(
+  app: ApplicationConfig,
+  plan: Pick<Plan, 'kind' | 'oneRegion'>,
   writer_s: readonly [number, number],
-): readonly [number, number] {
+): Pick<PlanFacts, 'expectedDowntime_s' | 'isDowntimeOpen'> {
+  const { traffic } = app;
   // Users follow after the health check and the TTL.
   const routing_s = traffic.ttl_s + getTrafficRules(traffic).propagation_s;
-  const writeStop_s = oneRegion === undefined ? ([0, 0] as const) : WRITE_STOP_DURATION_S;
-  return [writer_s[0] + Math.round(routing_s / 2) + writeStop_s[0], writer_s[1] + routing_s + writeStop_s[1]];
+  const writeStop_s = plan.oneRegion === undefined ? ([0, 0] as const) : WRITE_STOP_DURATION_S;
+  // Users wait for the team's step `ready`: for a function up to its limit, and for people without one.
+  const ready = findOwnStep('ready', app, plan);
+  const ready_s = ready?.function === undefined ? 0 : ready.within_minutes * 60;
+  return {
+    expectedDowntime_s: [
+      writer_s[0] + Math.round(routing_s / 2) + writeStop_s[0],
+      writer_s[1] + routing_s + writeStop_s[1] + ready_s,
+    ],
+    ...(ready?.ask === undefined ? {} : { isDowntimeOpen: true }),
+  };
 }

@@ -7,7 +7,7 @@ import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
 import { NO_MOVE_RULES } from '../data/none/rules.ts';
 import { findDeclaredStores, largestLoss_s } from '../data/stores.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
-import { estimateDowntime_s } from './downtime.ts';
+import { estimateDowntime } from './downtime.ts';
 import { toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
 import { getLag } from './loss.ts';
@@ -119,11 +119,7 @@ function buildFailbackFacts(
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
     ...toLoadFacts(load),
     writesAcross: null,
-    expectedDowntime_s: estimateDowntime_s(
-      app,
-      plan,
-      (homeDatabase.isHome ? NO_MOVE_RULES : getMoveRules(plan)).duration_s,
-    ),
+    ...estimateDowntime(app, plan, (homeDatabase.isHome ? NO_MOVE_RULES : getMoveRules(plan)).duration_s),
     notices: [
       ...homeDatabase.notices,
       ...warnings,

@@ -15,7 +15,7 @@ import type { StoreLoss } from '../data/store.ts';
 import { findDeclaredStores, largestLoss_s } from '../data/stores.ts';
 import { getTrafficRules, needsApiIn } from '../traffic/kinds.ts';
 import type { TrafficPlan } from '../traffic/rules.ts';
-import { estimateDowntime_s } from './downtime.ts';
+import { estimateDowntime } from './downtime.ts';
 import { type HomeFacts, type HomeVerdict, toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
 import { getLag, hasWriteAfter, plannedLoss_s } from './loss.ts';
@@ -95,7 +95,7 @@ export interface PlanFacts {
   readonly writesAcross: string | null;
   /** From approval to the first served write: low and high. */
   readonly expectedDowntime_s: readonly [number, number];
-  /** Users cannot move until an API answers that is silent now, so the estimate has no upper end. */
+  /** Users wait for people, or for an API that is silent now, so the estimate has no upper end. */
   readonly isDowntimeOpen?: true;
   readonly notices: readonly string[];
   /** The notices that change a decision. Their first sentences stand above its buttons. Left out: all notices do. */
@@ -198,7 +198,7 @@ export function planPromote(
       ...toLoadFacts(load),
       ...(homeInstance === undefined ? {} : { homeInstance }),
       writesAcross: crossRegionWrites,
-      expectedDowntime_s: estimateDowntime_s(app, plan, getMoveRules(plan).duration_s),
+      ...estimateDowntime(app, plan, getMoveRules(plan).duration_s),
       ...(trafficNotices.isDowntimeOpen ? { isDowntimeOpen: true } : {}),
       notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan)],
       warnings,

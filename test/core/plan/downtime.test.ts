@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { estimateDowntime } from '../../../core/plan/downtime.ts';
+import { shop } from '../fixture.ts';
+
+const estimate = (ready?: object) => {
+  const steps = ready && { ready: { title: 'Ready', on: ['promote'], within_minutes: 8, ...ready } };
+  return estimateDowntime({ ...shop(), steps } as ReturnType<typeof shop>, { kind: 'promote' }, [60, 180]);
+};
+
+test('users wait for a team’s function up to its limit, and for a question without one', () => {
+  const [low_s, high_s] = estimate().expectedDowntime_s;
+  expect(estimate({ function: 'shop-dns' })).toEqual({ expectedDowntime_s: [low_s, high_s + 480] });
+  expect(estimate({ ask: 'Is it open?' })).toEqual({ expectedDowntime_s: [low_s, high_s], isDowntimeOpen: true });
+  expect(estimate({ ask: 'Is it open?', on: ['failback'] })).toEqual(estimate());
+});
