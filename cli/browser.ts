@@ -3,7 +3,7 @@ import { withSlashCommand } from '../core/base/slash-command.ts';
 import { type Page, serve } from '../sandbox/browser/server.ts';
 import { Stage } from '../sandbox/browser/stage.ts';
 import { loadArtifacts, loadScenario } from './artifacts.ts';
-import { loadPage } from './built.ts';
+import { loadSandboxPage } from './built.ts';
 import { loadSimulatedConfig, parseSeed } from './simulated.ts';
 import { UsageError } from './usage.ts';
 
@@ -63,7 +63,7 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = { html: 'text/html', js:
 
 async function loadPageFiles(command: string | undefined): Promise<Page> {
   return new Map(
-    Object.entries(withSlashCommand(await loadPage(), command)).map(([name, content]) => [
+    Object.entries(withSlashCommand(await loadSandboxPage(), command)).map(([name, content]) => [
       name === 'index.html' ? '/' : `/${name}`,
       { type: `${CONTENT_TYPES[name.split('.').at(-1) ?? '']}; charset=utf-8`, content },
     ]),

@@ -34,7 +34,7 @@ export function loadBundles(transport: SdkTransport): Promise<Readonly<Record<st
 }
 
 /** The files of the page that `muster sandbox --browser` serves, by name. */
-export async function loadPage(): Promise<Readonly<Record<string, string>>> {
+export async function loadSandboxPage(): Promise<Readonly<Record<string, string>>> {
   if (typeof MUSTER_IS_PACKAGED === 'undefined') {
     const { buildBrowser } = await import('../scripts/build-browser.ts');
     await buildBrowser();

@@ -56,7 +56,7 @@ function extractConstraints(service: Service, model: Model): Structures {
   const { schemas, operations } = service;
   const sdkOperations = modelOf(service).operations;
   const structures: Record<string, Record<string, Rule>> = {};
-  const toRule = (name: string): Rule | undefined => {
+  const collectRule = (name: string): Rule | undefined => {
     const shape = model.shapes[name];
     if (shape === undefined) throw new Error(`The model of ${model.metadata.serviceId} has no shape ${name}.`);
     if (shape.type === 'structure') visit(name, shape);
@@ -75,18 +75,18 @@ function extractConstraints(service: Service, model: Model): Structures {
     return Object.keys(rule).length === 0 ? undefined : rule;
   };
   const toMemberRule = (memberRef: { readonly shape: string } | undefined): Rule | undefined =>
-    memberRef === undefined ? undefined : toRule(memberRef.shape);
+    memberRef === undefined ? undefined : collectRule(memberRef.shape);
   const visit = (name: string, { members = {} }: ModelShape): void => {
     if (name in structures) return;
     const rules: Record<string, Rule> = {};
     structures[name] = rules;
     for (const [member, { shape }] of Object.entries(members)) {
-      const rule = toRule(shape);
+      const rule = collectRule(shape);
       if (rule !== undefined) rules[member] = rule;
     }
   };
   const inputs = Object.keys(operations).flatMap((name) => model.operations[name]?.input?.shape ?? []);
-  for (const name of inputs.sort()) toRule(name);
+  for (const name of inputs.sort()) collectRule(name);
   // The SDK may know operations that these models do not have yet.
   for (const name of Object.keys(operations)) {
     const input = sdkOperations.get(name)?.input.getName();

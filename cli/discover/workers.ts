@@ -34,25 +34,25 @@ export const pairWorkers = memoize(({ home, standby }: Inventory) => {
       home.region,
       standby.region,
     ]);
-  const sorted = { pairs: [] as WorkerPair[], inBoth: [] as Worker[], alone: [] as Worker[] };
+  const sorted = { pairs: [] as WorkerPair[], inBoth: [] as Worker[], homeOnly: [] as Worker[] };
   for (const worker of listWorkers(home).filter((each) => each.enabled)) {
     const disabledCounterpart = findStandbyWorker(worker, false);
     if (disabledCounterpart !== undefined) sorted.pairs.push({ home: worker, standby: disabledCounterpart });
-    else (findStandbyWorker(worker, true) === undefined ? sorted.alone : sorted.inBoth).push(worker);
+    else (findStandbyWorker(worker, true) === undefined ? sorted.homeOnly : sorted.inBoth).push(worker);
   }
   return sorted;
 });
 
 /** Returns notes on what is on in home and is no application's worker. */
-export function listWorkerNotes(inventory: Inventory, drafted: ReadonlySet<Worker>): readonly string[] {
-  const { pairs, inBoth, alone } = pairWorkers(inventory);
+export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlySet<Worker>): readonly string[] {
+  const { pairs, inBoth, homeOnly } = pairWorkers(inventory);
   const format = (workers: readonly Worker[], why: string): readonly string[] =>
     workers.length === 0
       ? []
       : [`${formatNameList(workers.map((worker) => `${worker.kind} ${formatWorker(worker)}`))}: ${why}`];
   return [
     ...format(
-      pairs.map((pair) => pair.home).filter((worker) => !drafted.has(worker)),
+      pairs.map((pair) => pair.home).filter((worker) => !assignedWorkers.has(worker)),
       'on in home and off in the standby, but named after no application. CHECK: add each to the workers of its own',
     ),
     ...format(
@@ -60,7 +60,7 @@ export function listWorkerNotes(inventory: Inventory, drafted: ReadonlySet<Worke
       'on in both regions, so not switched. CHECK: what must run once, turn off in the standby and add to workers',
     ),
     ...format(
-      alone,
+      homeOnly,
       `not seen in ${inventory.standby.region}, so nothing takes over. CHECK: create it there, turned off, and add it to workers`,
     ),
   ];

@@ -12,12 +12,12 @@ export interface ServerlessLimits {
 export function findServerlessProblem(
   standby: ServerlessLimits,
   home: ServerlessLimits,
-  fixedSize?: string,
+  homeSizeText?: string,
 ): string | undefined {
   const { MinCapacity: min = 0, MaxCapacity: max = 0 } = standby;
   const range = `is serverless with ${min} to ${max} ACU`;
   if (home.MaxCapacity !== undefined && max < home.MaxCapacity)
-    return `${range}, and home's has ${fixedSize ?? `${home.MinCapacity ?? 0} to ${home.MaxCapacity}`}`;
+    return `${range}, and home's has ${homeSizeText ?? `${home.MinCapacity ?? 0} to ${home.MaxCapacity}`}`;
   // A primary cluster never pauses, a secondary one does (Aurora User Guide, "Scaling to Zero ACUs").
   return min === 0 ? `${range}: it pauses while it stands by, and takes about 15 s to resume` : undefined;
 }

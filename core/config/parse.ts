@@ -34,8 +34,8 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
     locateProblem(yaml, normalized.originalPath(path), value, fix);
   const parsed = v.safeParse(ConfigSchema, normalized.value);
   const schemaProblems = parsed.success ? [] : parsed.issues.map(issueToContradiction);
-  const contradictions = keepFirstPerPath([...normalized.problems, ...schemaProblems]);
-  const problems = [...yaml.problems.slice(0, MAX_PROBLEMS), ...contradictions.slice(0, MAX_PROBLEMS).map(toProblem)];
+  const valueProblems = keepFirstPerPath([...normalized.problems, ...schemaProblems]);
+  const problems = [...yaml.problems.slice(0, MAX_PROBLEMS), ...valueProblems.slice(0, MAX_PROBLEMS).map(toProblem)];
   if (!parsed.success || problems.length > 0) return toFailure(problems);
   const config = parsed.output;
   const ruleProblems = findContradictions(config).map(toProblem);
@@ -52,8 +52,8 @@ function issueToContradiction(issue: v.BaseIssue<unknown>): Contradiction {
 }
 
 /** The first problem of each path names the cause, because the typed values are read before they are checked. */
-const keepFirstPerPath = (contradictions: readonly Contradiction[]): readonly Contradiction[] =>
-  [...groupBy(contradictions, ({ path }) => path.join('.')).values()].flatMap((samePath) => samePath.slice(0, 1));
+const keepFirstPerPath = (valueProblems: readonly Contradiction[]): readonly Contradiction[] =>
+  [...groupBy(valueProblems, ({ path }) => path.join('.')).values()].flatMap((samePath) => samePath.slice(0, 1));
 
 /** Shows the value as people typed it if YAML reads a different one. */
 function locateProblem(yaml: YamlFile, path: Path, value: unknown, fix: string): ConfigProblem {

@@ -21,14 +21,17 @@ export const readPlacements = async (
   listPlacements(toEvents(await ledger.readNewest(ledger.placement(application), count)));
 
 /** Returns where the watch last observed the application, with one read. Undefined if the watch does not run. */
-export async function readPlacement(ledger: Ledger, application: string): Promise<RecordedPlacement | undefined> {
+export async function readCurrentPlacement(
+  ledger: Ledger,
+  application: string,
+): Promise<RecordedPlacement | undefined> {
   const [newest] = await readPlacements(ledger, application, 1);
   return newest !== undefined && isPlacementCurrent(newest, new Date().toISOString()) ? newest : undefined;
 }
 
 /** Returns what the watch knows of the start of an outage, for a plan. A plan does without it if the ledger fails. */
 export async function readOutageStart(ledger: Ledger, application: string, home: string): Promise<Topology['since']> {
-  const result = await tryCall(readPlacement(ledger, application));
+  const result = await tryCall(readCurrentPlacement(ledger, application));
   const recorded = result.ok ? result.value : undefined;
   // Without an outage the watch records only changes, so a gap in its observations would not show.
   return recorded?.outage && { outage: recorded.outage.since, homeLost: recorded.lostSince[home] };
@@ -57,9 +60,9 @@ export async function recordPlacement(
       const previous = listPlacements(toEvents(records)).at(-1);
       data = continueHistory(previous, placement, lastObservedAt.get(application));
       if (isArmed) data = { ...data, routedWhileUp: listRoutedWhileUp(previous, placement) };
-      const isEvidence =
+      const isArmedLossCheck =
         isArmed && Object.keys(data.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
-      return isEvidence || isWorthRecording(previous, placement)
+      return isArmedLossCheck || isWorthRecording(previous, placement)
         ? { type: 'placement-observed', by: 'muster', data }
         : undefined;
     },

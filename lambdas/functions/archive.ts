@@ -52,8 +52,8 @@ function shouldArchive({ eventName, dynamodb }: DynamoDBRecord, region: string):
 function findOperationToAudit({ eventName, dynamodb }: DynamoDBRecord): string | undefined {
   const type = dynamodb?.NewImage?.['type']?.S;
   const stream = parseStream(dynamodb?.Keys?.['stream']?.S ?? '');
-  const isEnd = type === 'approval-decided' || type === 'operation-ended';
-  return eventName === 'INSERT' && stream?.kind === 'op' && isEnd ? stream.name : undefined;
+  const isDecisionOrEnd = type === 'approval-decided' || type === 'operation-ended';
+  return eventName === 'INSERT' && stream?.kind === 'op' && isDecisionOrEnd ? stream.name : undefined;
 }
 
 /**

@@ -6,7 +6,7 @@ import type { MessageParts } from '../slack/notify/publish-context.ts';
 
 /** What each feature adds to the messages that `notify` draws. */
 export const MESSAGE_PARTS: MessageParts = {
-  renderOneLine: renderSelfTestMessage,
+  renderThreadlessMessage: renderSelfTestMessage,
   renderEndBlocks: renderAddFindingButton,
   postReport: async (deps, { operation, isAttached }, root) => {
     if (!isAttached) {

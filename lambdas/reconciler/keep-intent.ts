@@ -13,7 +13,7 @@ import {
 } from '../../core/reconciler/divergence.ts';
 import { checkChange, type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
 import { loadOperation } from '../engine/ledger.ts';
-import { readPlacement } from '../engine/placement-history.ts';
+import { readCurrentPlacement } from '../engine/placement-history.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
@@ -41,7 +41,8 @@ export async function reconcileIntent(
   const operation =
     running !== undefined && isMoving(running) ? running : (holder ?? recent.find(({ plan }) => isMove(plan)));
   if (operation === undefined) return;
-  const lastPlacement = await (guard.peek() ?? readPlacement(ledger, name).then((candidate) => candidate?.placement));
+  const lastPlacement = await (guard.peek() ??
+    readCurrentPlacement(ledger, name).then((candidate) => candidate?.placement));
   if (lastPlacement === undefined) return;
   const record = async ({ id }: Operation, event: NewEvent | undefined): Promise<void> => {
     if (event !== undefined) await ledger.append(ledger.op(id), () => event);
@@ -54,7 +55,7 @@ export async function reconcileIntent(
     const facts = toGuardFacts(await guard.observeAgain());
     if (await isWriterDisputed(app, facts.placement)) return;
     const stopped = await stopWorkers(facts, operation, history, deps, guard);
-    if (stopped !== 'stopping' && !mayMoveGoOn(facts, await readPlacement(ledger, name), deps.now_ms))
+    if (stopped !== 'stopping' && !mayMoveGoOn(facts, await readCurrentPlacement(ledger, name), deps.now_ms))
       await record(operation, findEventToRecord(name, facts, stopped));
   }
   // Only a duty that has just tried again knows that the guard still refuses.

@@ -14,7 +14,7 @@ import type { Decision, PauseOptions, StepContext } from '../engine/runner/step.
 import { getSwitchCheck, getTrafficClient } from '../traffic/kinds.ts';
 import { createRoute53Client } from '../traffic/stop/pin.ts';
 import { findLongDrain } from './stop-writes/drains.ts';
-import { listTablesBehind, observeTables } from './stop-writes/tables.ts';
+import { listTableBlockers, observeTables } from './stop-writes/tables.ts';
 import { getUserMove } from './switch-traffic/move.ts';
 
 /** Why a later step would keep users waiting. `isTransient`: it may end without people. */
@@ -117,7 +117,7 @@ async function findTrafficBlocker(context: StepContext): Promise<Blocker | undef
 async function findTableBlocker(context: StepContext): Promise<Blocker | undefined> {
   const { plan } = context.operation;
   if (plan.oneRegion === undefined || plan.database.method !== 'switchover') return undefined;
-  const laggingTables = listTablesBehind(await observeTables(context), plan);
+  const laggingTables = listTableBlockers(await observeTables(context), plan);
   if (laggingTables.length === 0) return undefined;
   return {
     why: `Users would wait for a table after the writer has moved. ${laggingTables.join('; ')}`,

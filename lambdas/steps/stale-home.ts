@@ -41,17 +41,17 @@ export const findRebuildBlocker = (context: StepContext, home: ClusterDetails, e
   );
 
 /** The records of earlier operations about home's old database. */
-export interface EarlierResults {
+export interface StaleHomeHistory {
   /** Until when the writer has everything that home had. UTC, ISO 8601. */
   readonly copiedUntil: string | null;
   /** The result of the newest failback that kept a snapshot. */
   readonly keptSnapshot: SnapshotData | undefined;
 }
 
-export async function loadEarlierResults(
+export async function loadStaleHomeHistory(
   ledger: Ledger,
   { id, application }: StepContext['operation'],
-): Promise<EarlierResults> {
+): Promise<StaleHomeHistory> {
   const { recent } = await loadRecentOperations(ledger, application);
   const earlier = recent.filter((operation) => operation.id !== id);
   const lastMoveAway = earlier.find(

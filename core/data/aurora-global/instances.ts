@@ -34,19 +34,19 @@ export function checkAddedInstanceName(database: Aurora): readonly Contradiction
   return id.length > MAX_ID_LENGTH ? [{ path: ['database', 'addInstance', 'class'], value, fix }] : [];
 }
 
-const COMMON_SIZE = { class: 'db.r6g.large' };
+const FALLBACK_INSTANCE_SIZE = { class: 'db.r6g.large' };
 
 /** Returns the command that gives a headless cluster an instance like home's. Every cluster takes a provisioned class. */
 export function formatFirstInstanceCommand(
   region: string,
   cluster: string,
   engine: string | undefined,
-  home: InstanceSize = COMMON_SIZE,
+  home: InstanceSize = FALLBACK_INSTANCE_SIZE,
 ): string {
   const instance = {
     id: `${cluster.slice(0, MAX_ID_LENGTH - 2)}-1`,
     cluster,
-    class: chooseProvisionedClass(COMMON_SIZE, home),
+    class: chooseProvisionedClass(FALLBACK_INSTANCE_SIZE, home),
   };
   return formatCreateInstanceCommand(region, instance, engine);
 }
@@ -65,14 +65,14 @@ export function planInstance(
   database: Aurora,
   target: ClusterObserved,
   home: InstanceSize | undefined,
-  hasMoved: boolean,
+  hasWriterMoved: boolean,
 ): InstanceDecision {
   const added = getAddedInstance(database);
-  const own = target.instances.filter(({ id, status }) => id !== added?.id && status !== 'deleting');
-  const largest = findLargest(own.map(({ size }) => size));
+  const teamInstances = target.instances.filter(({ id, status }) => id !== added?.id && status !== 'deleting');
+  const largest = findLargest(teamInstances.map(({ size }) => size));
   if (added === null) return { plan: {}, notices: listShortfall(largest, home) };
   const size = toInstanceSize(added.class, target.maxAcu);
-  if (own.length === 0 && !hasMoved) {
+  if (teamInstances.length === 0 && !hasWriterMoved) {
     const present = findInstance(target, added.id);
     const isPresent = present !== undefined && isInstanceServing(present);
     const minutes = CREATE_INSTANCE_S.map((seconds) => seconds / 60).join(' to ');

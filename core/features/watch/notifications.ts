@@ -1,5 +1,5 @@
 import type { LedgerEvent } from '../../engine/ledger.ts';
-import { listServiceChanges } from '../../steps/report/detected-outage.ts';
+import { listAvailabilityChanges } from '../../steps/report/detected-outage.ts';
 import { AVAILABILITIES, type Availability, type WatchEvents } from './availability.ts';
 
 export type AvailabilityChange = WatchEvents['service-changed'];
@@ -21,7 +21,7 @@ export const isUrgent = ({ service, isPartial }: AvailabilityChange): boolean =>
 
 /** Returns the state that people know, from the newest events of watch#. Pure. */
 export function getReportedAvailability(history: readonly LedgerEvent[]): Availability {
-  return listServiceChanges(history).at(-1)?.data.service ?? 'served';
+  return listAvailabilityChanges(history).at(-1)?.data.service ?? 'served';
 }
 
 /** Returns the event that Slack has not taken yet. Undefined if people know everything, or if it is too old. */
@@ -51,7 +51,7 @@ export function getBelievedAvailability(
 
 /** Returns the worst change since the service last worked, the first one of equals. Pure. */
 export function findWorstChange(history: readonly LedgerEvent[]): AvailabilityChange | undefined {
-  const changes = listServiceChanges(history).map(({ data }) => data);
+  const changes = listAvailabilityChanges(history).map(({ data }) => data);
   const outageChanges = changes.slice(changes.findLastIndex(({ service }) => service === 'served') + 1);
   return outageChanges.find(({ service }) => service === 'not-served') ?? outageChanges[0];
 }
@@ -81,8 +81,10 @@ export function chooseDestination(
   const recent = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
   const lastMessage = recent.findLast((event) => event.type === 'watch-told');
   // A move has ended that outage, so this is another one.
-  if (lastMessage?.type !== 'watch-told' || listServiceChanges(recent).at(-1)?.data.movedTo !== undefined)
+  if (lastMessage?.type !== 'watch-told' || listAvailabilityChanges(recent).at(-1)?.data.movedTo !== undefined)
     return 'channel';
-  const worstSeverity = Math.max(...listServiceChanges(recent).map(({ data }) => AVAILABILITIES.indexOf(data.service)));
+  const worstSeverity = Math.max(
+    ...listAvailabilityChanges(recent).map(({ data }) => AVAILABILITIES.indexOf(data.service)),
+  );
   return AVAILABILITIES.indexOf(service) > worstSeverity ? 'channel' : lastMessage.data;
 }

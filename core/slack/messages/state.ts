@@ -60,15 +60,15 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
   // People decide one thing at a time. An approval expires, so it comes before a pause in a parallel branch.
   if (quorumPhase?.phase === 'asking') return quorumPhase;
   const answer = decision ?? (quorumPhase?.phase === 'decided' ? quorumPhase : undefined);
-  const isClosing = answer?.outcome === 'declined' && getDeclineEffect(operation) === 'ends';
-  if (paused.length > 0 && !isClosing) return { phase: 'paused', steps: paused };
+  const isEndingByDecline = answer?.outcome === 'declined' && getDeclineEffect(operation) === 'ends';
+  if (paused.length > 0 && !isEndingByDecline) return { phase: 'paused', steps: paused };
   if (round === undefined && steps.length > 0 && !KIND_TRAITS[operation.plan.kind].needsApproval) {
     return { phase: 'running', steps: steps.filter(({ status }) => status === 'running') };
   }
   if (decision === undefined) return quorumPhase ?? { phase: 'starting' };
   // The work that people approved first has begun. If they are asked again in the middle, it goes on, unless a decline
   // ends it.
-  const hasBegun = !isClosing && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
+  const hasBegun = !isEndingByDecline && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
   if (decision.outcome === 'approved' || decision.outcome === 'not-needed' || hasBegun) {
     const running = steps.filter((step) => step.status === 'running' && step.step !== 'request-approval');
     // Preflight continues in the next round, so its end counts as well as a beginning.
@@ -161,12 +161,12 @@ export const getPlannedAt = ({ facts, request: { draftedAt } }: Operation): stri
 export function formatLocations(operation: Operation): { readonly writer: string; readonly traffic: string } {
   const { database, steps } = operation;
   const { at = '', writer = null, routedTo = [] } = getCurrentUsers(operation) ?? {};
-  const isNewer = (stepAt = ''): boolean => at > stepAt && (steps.get('verify')?.endedAt ?? '') < at;
+  const isObservedAfterSteps = (stepAt = ''): boolean => at > stepAt && (steps.get('verify')?.endedAt ?? '') < at;
   const format = (place: string): string => `${place}, as observed at ${formatUtcTime(at)}`;
   return {
-    writer: writer !== null && isNewer(database?.at) ? format(writer) : formatWriterLocation(operation),
+    writer: writer !== null && isObservedAfterSteps(database?.at) ? format(writer) : formatWriterLocation(operation),
     traffic:
-      routedTo.length > 0 && isNewer(steps.get('switch-traffic')?.endedAt)
+      routedTo.length > 0 && isObservedAfterSteps(steps.get('switch-traffic')?.endedAt)
         ? format(routedTo.join(' and '))
         : formatTrafficLocation(operation),
   };

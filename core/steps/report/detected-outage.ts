@@ -11,11 +11,11 @@ export interface DetectedOutage {
 
 /** Returns the outage that lasted at that time, from events of watch#. Undefined if people were not told of one. */
 export function findDetectedOutage(history: readonly LedgerEvent[], at: string): DetectedOutage | undefined {
-  const changes = listServiceChanges(history).filter(({ data }) => data.since <= at);
+  const changes = listAvailabilityChanges(history).filter(({ data }) => data.since <= at);
   const lastServed = changes.findLastIndex(({ data }) => data.service !== 'not-served');
   const first = changes[lastServed + 1];
   return first === undefined ? undefined : { since: first.data.since, notifiedAt: first.at };
 }
 
-export const listServiceChanges = (history: readonly LedgerEvent[]) =>
+export const listAvailabilityChanges = (history: readonly LedgerEvent[]) =>
   history.flatMap((event) => (event.type === 'service-changed' ? [event] : []));

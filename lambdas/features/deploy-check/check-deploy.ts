@@ -62,12 +62,12 @@ async function loadRunningOperations(
   executions: readonly string[],
 ): Promise<readonly Operation[]> {
   try {
-    const holders = await Promise.all(
+    const newestOperations = await Promise.all(
       Object.keys(config.applications).map(async (name) => (await loadRecentOperations(ledger, name, 1)).recent[0]),
     );
     const withExecution = await Promise.all(executions.map((id) => loadOperation(ledger, id)));
     const operationsById = new Map(
-      [...holders, ...withExecution].flatMap((operation) =>
+      [...newestOperations, ...withExecution].flatMap((operation) =>
         operation === undefined ? [] : [[operation.id, operation]],
       ),
     );

@@ -3,7 +3,7 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import { renderPickerModal } from '../../../core/features/picker/picker-modal.ts';
 import { isUrgent } from '../../../core/features/watch/notifications.ts';
 import { findCommand, findUnnamedKind } from '../../../core/slack/commands.ts';
-import { listServiceChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import type { CommandRequest } from '../../slack/commands/handler.ts';
 import type { RequestContext } from '../../slack/context.ts';
@@ -27,7 +27,7 @@ export async function showPicker(context: RequestContext, { payload, viewId }: C
       'DynamoDB',
       ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH),
     );
-    const lastChange = result.ok ? listServiceChanges(toEvents(result.value)).at(-1) : undefined;
+    const lastChange = result.ok ? listAvailabilityChanges(toEvents(result.value)).at(-1) : undefined;
     return lastChange !== undefined && isUrgent(lastChange.data);
   };
   const downFlags = await Promise.all(applicationNames.map((name) => config.applications[name]?.watch && isDown(name)));

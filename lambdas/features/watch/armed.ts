@@ -8,7 +8,7 @@ import { type ArmedDecision, findWitnessHold, hold } from '../../../core/feature
 import { WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import { findWorstChange } from '../../../core/features/watch/notifications.ts';
 import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
-import { listServiceChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { invokeFunction } from '../../aws/functions.ts';
 import { tryCall } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
@@ -63,7 +63,7 @@ async function askCommand({ environment, name }: WatchTarget, timeout_ms: number
 export async function showArmedDecision(target: WatchTarget, found: ArmedDecision): Promise<void> {
   const { config, environment, ledger, name, app } = target;
   const history = toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH));
-  const change = listServiceChanges(history).at(-1);
+  const change = listAvailabilityChanges(history).at(-1);
   if (change === undefined || change.data.service === 'served') return;
   const stream = ledger.watch(`${name}/armed`);
   const [holder, { region }, [last]] = await Promise.all([

@@ -18,7 +18,7 @@ import {
 } from '../../../core/features/watch/notifications.ts';
 import { hasUnverifiedEndpoint } from '../../../core/plan/placement.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
-import { listServiceChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
+import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { sleep } from '../../aws/web.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { recordPlacement } from '../../engine/placement-history.ts';
@@ -95,7 +95,7 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
     return;
   const { region, isMoving, lastMove } = await loadWatchContext(target);
   if (isMoving) return;
-  const isAfterMove = (lastMove?.endedAt ?? '') > (listServiceChanges(history).at(-1)?.at ?? '');
+  const isAfterMove = (lastMove?.endedAt ?? '') > (listAvailabilityChanges(history).at(-1)?.at ?? '');
   const isInDoubt =
     hasUnverifiedEndpoint(firstSample.placement) && summarizeUsers(firstSample.placement).canWrite !== 'all';
   const movedAt = isAfterMove && !isInDoubt ? lastMove?.movedAt : undefined;

@@ -99,7 +99,7 @@ function throwIfRetryable(action: string, results: readonly SlackResult<MessageR
     if (!result.ok && result.failure.kind !== 'rejected') throw new SlackRefusal(action, result.failure);
 }
 
-function findLastDirectRequest(view: readonly LedgerRecord[]): EventData['asked-directly'] | undefined {
-  const event = view.findLast((record) => record.event.type === 'asked-directly')?.event;
+function findLastDirectRequest(viewRecords: readonly LedgerRecord[]): EventData['asked-directly'] | undefined {
+  const event = viewRecords.findLast((record) => record.event.type === 'asked-directly')?.event;
   return event?.type === 'asked-directly' ? event.data : undefined;
 }

@@ -18,7 +18,7 @@ export interface PublishedState extends ThreadCursor {
 /** What features add to the messages of operations. The function's entry point passes it in. */
 export interface MessageParts {
   /** The only message of an operation whose kind has no thread. */
-  readonly renderOneLine: (operation: Operation, now: string) => Message;
+  readonly renderThreadlessMessage: (operation: Operation, now: string) => Message;
   /** Blocks below the message that tells the end of an operation with a report. */
   readonly renderEndBlocks: (operation: Operation) => readonly Block[];
   /** Adds the report and what belongs to it to the thread. */
@@ -56,7 +56,7 @@ export interface ThreadProgress {
   /** Slack has taken all up to here. */
   readonly cursor?: ThreadCursor;
   /** The event whose call Slack has taken. */
-  readonly callSeq?: number;
+  readonly notificationSeq?: number;
   /** The same for notices (core/slack/messages/notices.ts). */
   readonly noticeSeqs?: readonly number[];
   /**

@@ -174,7 +174,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
 
 const renderRoot = ({ config, parts }: PublishDependencies, operation: Operation, now: string): Message =>
   KIND_TRAITS[operation.plan.kind].isInternal
-    ? parts.renderOneLine(operation, now)
+    ? parts.renderThreadlessMessage(operation, now)
     : renderRootMessage(operation, config, now);
 
 /** Returns whether the thread already has the plan of the open question. It must be there before the buttons. */

@@ -82,11 +82,11 @@ export async function updateThread(
     seq,
     shouldNotify: isBroadcast,
   }: NonNullable<ThreadUpdate['notification']>): Promise<void> => {
-    if (seq === getProgress().callSeq) return;
+    if (seq === getProgress().notificationSeq) return;
     const posted = await postReply(words, { isLoud: isBroadcast, dedupeKey: `${root.ts}/call/${seq}` });
     if (posted !== undefined && phase.phase === 'asking')
       await recordQuestion(deps, operation.id, { channel: posted.channel, ts: posted.ts, round: phase.round.round });
-    saveProgress({ callSeq: seq });
+    saveProgress({ notificationSeq: seq });
   };
 
   const posted_ms = 1000 * Number(root.ts);

@@ -36,7 +36,7 @@ async function loadEarlier({ ledger }: StepDependencies, operation: Operation): 
   const members = operation.request.group?.members.filter(({ application }) => names.includes(application)) ?? [];
   const ids = members.map((member) => member.operation);
   const loaded = (await loadOperations(ledger, ids)).filter((other) => other !== undefined);
-  const current = loaded.filter((other) => other.request.requestedAt && (!other.ended || hasServed(other)));
-  const others = names.filter((name) => !current.some(({ application }) => application === name));
-  return [...current, ...(await loadNewestOperations(ledger, others))];
+  const runningOrServed = loaded.filter((other) => other.request.requestedAt && (!other.ended || hasServed(other)));
+  const others = names.filter((name) => !runningOrServed.some(({ application }) => application === name));
+  return [...runningOrServed, ...(await loadNewestOperations(ledger, others))];
 }

@@ -5,7 +5,12 @@ import { digest } from '../../base/digest.ts';
 import { toFailureCause } from '../../base/errors.ts';
 import type { ClusterDetails } from '../../data/database-client.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { type EarlierResults, findRebuildBlocker, loadEarlierResults, requireRebuildClient } from '../stale-home.ts';
+import {
+  findRebuildBlocker,
+  loadStaleHomeHistory,
+  requireRebuildClient,
+  type StaleHomeHistory,
+} from '../stale-home.ts';
 
 /** A snapshot of a large volume takes hours. */
 const TIME_LIMIT_S = 8 * 3600;
@@ -18,7 +23,7 @@ export interface StaleClusterObservation {
   readonly keyState: string | undefined;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
   readonly obstacle?: string | undefined;
-  readonly earlierResults: EarlierResults;
+  readonly earlierResults: StaleHomeHistory;
 }
 
 /** Keeps the data that only home's old cluster has. Done only when the snapshot can be restored. */
@@ -34,7 +39,7 @@ export const snapshotStale: Step<StaleClusterObservation, string, SnapshotData> 
     const [home, snapshot, earlierResults, writer] = await Promise.all([
       client.observeHome(),
       client.observeSnapshot(getSnapshotName(context)),
-      loadEarlierResults(ledger, operation),
+      loadStaleHomeHistory(ledger, operation),
       client.observeWriter(),
     ]);
     const [keyState, rebuildBlocker] = await Promise.all([

@@ -10,7 +10,7 @@ import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { renewPromotion } from '../promote-database/renew.ts';
-import { listTablesBehind, observeTables, type TableObservations } from './tables.ts';
+import { listTableBlockers, observeTables, type TableObservations } from './tables.ts';
 
 interface StopWritesObservation {
   readonly oldRegion: FenceObservation;
@@ -91,7 +91,7 @@ export function decideStopWrites(
   const ownStepBlocker = findOwnCapacityBlocker(operation);
   if (ownStepBlocker !== undefined) return { do: 'wait', why: ownStepBlocker, waitsForStep: true };
   const isStopping = (state?.acts.length ?? 0) > 0;
-  const laggingTables = listTablesBehind(tables, plan);
+  const laggingTables = listTableBlockers(tables, plan);
   if (!isStopping && laggingTables.length > 0)
     return waitOrPause(`${plan.from} still serves users: ${laggingTables.join('; ')}`);
   const { changes, fence, detail } = decideFence(oldRegion, getFenceScope(context));

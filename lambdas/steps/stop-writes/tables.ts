@@ -17,5 +17,5 @@ export function observeTables({ configured, operation: { plan }, now_ms }: StepC
 }
 
 /** Returns why the region that is left must not stop yet, one sentence for each table. */
-export const listTablesBehind = (tables: TableObservations, plan: Plan): readonly string[] =>
+export const listTableBlockers = (tables: TableObservations, plan: Plan): readonly string[] =>
   tables.flatMap((table) => (table.known ? (findStopBlocker(table.value, plan) ?? []) : table.why));

@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import { expect, test, vi } from 'vitest';
 import { loadConfig } from '../../../cli/artifacts.ts';
 import { runBrowser } from '../../../cli/browser.ts';
-import { loadPage } from '../../../cli/built.ts';
+import { loadSandboxPage } from '../../../cli/built.ts';
 import { serve } from '../../../sandbox/browser/server.ts';
 import { Stage } from '../../../sandbox/browser/stage.ts';
 
@@ -55,7 +55,7 @@ test.each<[string, Asked, number]>([
 });
 
 test('the page’s files have less than 100 KB', async () => {
-  const files = Object.values(await loadPage()).join('');
+  const files = Object.values(await loadSandboxPage()).join('');
   expect(files.length).toBeGreaterThan(5_000);
   expect(files.length).toBeLessThan(100_000);
 });
