@@ -94,9 +94,9 @@ function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolea
     case 'fence-acting':
     case 'fence-observed':
       return true;
-    // People may try again what was refused.
+    // People may try again what was refused, and abort what is ending already.
     case 'vote':
-      return event.data.choice === 'retry' || !event.data.accepted;
+      return ['retry', 'abort'].includes(event.data.choice) || !event.data.accepted;
     // The region was otherwise meanwhile.
     case 'home-observed':
     case 'region-observed':
