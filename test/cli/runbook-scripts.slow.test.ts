@@ -108,21 +108,25 @@ async function openShop(yaml: string): Promise<{ sandbox: RunningSandbox; termin
 
 /** Two people promote the shop in Slack. On a busy machine they miss Slack's 3 s, and try again. */
 async function promoteInSlack(sandbox: RunningSandbox): Promise<void> {
+  // The sandbox starts at the wall's time, so the daily self-test may run too.
+  const readPromotes = async () =>
+    ((await sandbox.control('/operations')).body as { id: string; outcome: string }[]).filter(({ id }) =>
+      id.startsWith('promote-'),
+    );
   const submitDialog = (user: string, open: object, fields: Readonly<Record<string, string>>) => async () => {
     const fills = Object.entries(fields).map(([name, value]) => ({ fill: { [name]: value } }));
     for (const action of [{ dismiss: true }, open, { waitForDialog: 'approval' }, ...fills])
       await sandbox.control(`/people/${user}`, action);
     await sandbox.control(`/people/${user}`, { submit: true });
     // A submission that Slack has given up on may count all the same.
-    return JSON.stringify((await sandbox.control('/operations')).body);
+    return JSON.stringify(await readPromotes());
   };
   const request = submitDialog('U0ANA', { type: '/dr promote shop' }, { region: 'us-west-2', reason: 'maintenance' });
   await expect.poll(request, { timeout: 90_000 }).toContain('operation-requested');
   await expect
     .poll(submitDialog('U0BO', { click: 'approve' }, { region: 'us-west-2' }), { timeout: 90_000 })
     .toContain('approval-decided');
-  const readOutcomes = async () =>
-    ((await sandbox.control('/operations')).body as { outcome: string }[]).map(({ outcome }) => outcome);
+  const readOutcomes = async () => (await readPromotes()).map(({ outcome }) => outcome);
   await expect.poll(readOutcomes, { timeout: 240_000, interval: 2_000 }).toContain('succeeded');
 }
 

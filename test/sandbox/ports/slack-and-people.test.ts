@@ -131,7 +131,7 @@ test('home is lost, two people promote by hand, and DNS and the application foll
 
   const outcome = async () => {
     const { body } = await sandbox.control('/operations');
-    return (body as { outcome: string }[])[0]?.outcome;
+    return (body as { id: string; outcome: string }[]).find(({ id }) => id.startsWith('promote-'))?.outcome;
   };
   await expect.poll(outcome, { timeout: 50_000, interval: 500 }).toBe('succeeded');
   expect(await addresses(sandbox.ports.dns, 'shop.example.com')).toEqual(['203.0.113.10']);
