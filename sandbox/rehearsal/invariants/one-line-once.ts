@@ -113,9 +113,9 @@ function mayComeAgain(event: LedgerEvent, since: readonly LedgerEvent[]): boolea
   }
 }
 
-/** A step that people let try again makes again what never arrived, or was taken away meanwhile. */
+/** A step that goes on after a pause makes again what never arrived, or was taken away meanwhile. */
 const isRetried = (event: LedgerEvent, until: readonly LedgerEvent[]): boolean =>
-  until.some((one) => one.type === 'step-resumed' && one.data.step === stepOf(event));
+  until.some((one) => (one.type === 'step-paused' || one.type === 'step-resumed') && one.data.step === stepOf(event));
 
 /** Home got back what the fence had stopped, and the next move stops it once more. */
 const stopsHome = (event: LedgerEvent): boolean => ['fence', 'promote-database'].includes(stepOf(event) ?? '');
