@@ -31,7 +31,7 @@ const UNCERTAIN_USERS: UsersStatement = { sentence: 'Users may not be served.', 
 
 /**
  * Returns whether the observation may be wrong. It infers writes from health pages and from the writer that AWS names, and
- * in two cases the tasks write elsewhere.
+ * in three cases the tasks write elsewhere.
  */
 function isInconclusive(operation: Operation, { at, canWrite, regions, writer }: UsersObserved): boolean {
   const { home, noReturn, plan, steps } = operation;
@@ -40,6 +40,9 @@ function isInconclusive(operation: Operation, { at, canWrite, regions, writer }:
   if (writer === plan.to && regions.includes(plan.to)) {
     return changesEndpoint && hasDetached(operation) && steps.get('verify')?.outcome !== 'done';
   }
+  // Tasks that were given their cluster's own address after a detach do not follow the writer home.
+  const wasRebuilt = ['done', 'adopted'].includes(steps.get('recreate-home')?.outcome ?? '');
+  if (wasRebuilt && writer === plan.to && regions.includes(plan.from)) return true;
   // A home that was lost has missed the order to stop writing. Once it is back, it may take writes until the writer has moved.
   const promotion = steps.get('promote-database');
   const isWriterMoving = writer === null && promotion !== undefined && at <= (promotion.endedAt ?? at);
