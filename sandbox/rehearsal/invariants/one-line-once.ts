@@ -17,6 +17,8 @@ export const oneLineOnce: Rule = {
     const told = new Map<string, Map<string, string[]>>();
     /** For each line without a time: how often its operation had asked people when it was posted. */
     const askedThen = new Map<string, number>();
+    /** When each line was last posted. */
+    const postedAt_ms = new Map<string, number>();
     /** Thread -> its operation. */
     const operations = new Map<string, string>();
     return (happened) => {
@@ -43,6 +45,9 @@ export const oneLineOnce: Rule = {
         const isOfLaterRound = before.length < asked;
         const isAskedAgain = isOfLaterRound || asked > (askedThen.get(`${key}/${words}`) ?? 0);
         askedThen.set(`${key}/${words}`, asked);
+        const last_ms = postedAt_ms.get(`${key}/${words}`);
+        postedAt_ms.set(`${key}/${words}`, scene.world.clock.now_ms());
+        if (last === line && last_ms !== undefined && diedAfterPost(last_ms, scene)) return NOTHING;
         return words === '' ||
           last === undefined ||
           isAskedAgain ||
@@ -53,6 +58,20 @@ export const oneLineOnce: Rule = {
     };
   },
 };
+
+/** A post is recorded within so long. */
+const RECORDED_WITHIN_MS = 5_000;
+
+/** If `notify` dies between a post and its record, it cannot know that Slack has the line. A lost one would be worse. */
+const diedAfterPost = (posted_ms: number, { world }: Scene): boolean =>
+  world.lambda.logs.some(
+    ({ at_ms, level, functionName, message }) =>
+      level === 'PLATFORM' &&
+      functionName.endsWith('-notify') &&
+      message.includes('signal: killed') &&
+      at_ms >= posted_ms &&
+      at_ms <= posted_ms + RECORDED_WITHIN_MS,
+  );
 
 const isNew = ({ revisions, ephemeralFor }: Message): boolean => revisions.length === 1 && ephemeralFor === undefined;
 
