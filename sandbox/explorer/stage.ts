@@ -51,10 +51,16 @@ export class Stage {
   /** Every fault so far. One that still holds has no end. */
   readonly faultSpans: { readonly hinders: readonly Ability[]; readonly from_ms: number; to_ms: number }[] = [];
 
+  /** When each region was last lost. */
+  readonly lostAt_ms = new Map<string, number>();
+
   constructor(world: World, app: RunningApplication) {
     this.world = world;
     this.app = app;
     this.firstRecords = recordsOf(world, app, this.now_ms());
+    world.environment.onRegionChange((region) => {
+      if (!this.serves(region)) this.lostAt_ms.set(region, this.now_ms());
+    });
   }
 
   now_ms(): number {

@@ -158,7 +158,10 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
       const { stage, world, app, fail } = scene;
       // The total leaves out a store whose loss is called not measured.
       const isClaimed = ({ name }: StoreTruth): boolean => data.find((one) => one.name === name)?.rpo_s !== null;
-      const stores = stage.serves(plan.from) ? [] : world.storeTruth(app).filter(isClaimed);
+      // The end is sampled some seconds after the report, which knows nothing of a later loss.
+      const reported_ms = Date.parse(move.steps.get('report')?.startedAt ?? '');
+      const wasLost = !stage.serves(plan.from) && (stage.lostAt_ms.get(plan.from) ?? 0) <= reported_ms;
+      const stores = wasLost ? world.storeTruth(app).filter(isClaimed) : [];
       const database_s = measureDatabaseLoss_s(scene, move, samples);
       const judge = (name: string, lost_s: number, source: string, claimed_s: number | null | undefined): void => {
         if (claimed_s == null || lost_s <= claimed_s + (name === 'the database' ? 10 : 30)) return;
