@@ -8,8 +8,8 @@ import type { MessageParts } from '../slack/notify/publish-context.ts';
 export const MESSAGE_PARTS: MessageParts = {
   renderThreadlessMessage: renderSelfTestMessage,
   renderEndBlocks: renderAddFindingButton,
-  postReport: async (deps, { operation, isAttached }, root) => {
-    if (!isAttached) {
+  postReport: async (deps, { operation, isReportAttached }, root) => {
+    if (!isReportAttached) {
       await recordDrillFindings(deps, operation);
       await attachReport(deps, operation, root);
     }

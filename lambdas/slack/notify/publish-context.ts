@@ -46,8 +46,10 @@ export interface OperationSnapshot {
   /** The newest root message. Undefined if there is none yet. */
   readonly rootMessage: MessageRef | undefined;
   readonly cursor: ThreadCursor;
+  /** The cursor covers all that the post of the root message showed. */
+  readonly hasThreadFollowed: boolean;
   /** The report's files are already in the thread, or cannot be attached. */
-  readonly isAttached: boolean;
+  readonly isReportAttached: boolean;
   readonly questions: readonly OpenQuestion[];
 }
 

@@ -20,7 +20,7 @@ import { sendWithFallback } from './send-simplified.ts';
 import type { OperationUpdate } from './stream-updates.ts';
 import { listOpenQuestions, updateQuestions } from './update-question.ts';
 import { findThreadCursor, updateThread } from './update-thread.ts';
-import { findRootMessage, isReportAttached } from './view.ts';
+import { findRootMessage, hasThreadFollowed, isReportAttached } from './view.ts';
 
 /** chat.update allows about 50 calls a minute, all operations together. */
 const UPDATE_INTERVAL_MS = 2_500;
@@ -115,7 +115,8 @@ async function loadSnapshot(
     votes,
     rootMessage: findRootMessage(view),
     cursor: maxCursor(findThreadCursor(view), publishedCache.get(id)?.thread?.cursor),
-    isAttached: isReportAttached(view),
+    hasThreadFollowed: hasThreadFollowed(view),
+    isReportAttached: isReportAttached(view),
     questions: listOpenQuestions(view),
   };
 }

@@ -89,7 +89,8 @@ export async function updateThread(
     saveProgress({ notificationSeq: seq });
   };
 
-  const posted_ms = 1000 * Number(root.ts);
+  // An event may be older than the post and still have come too late for it.
+  const posted_ms = snapshot.hasThreadFollowed && snapshot.rootMessage?.ts === root.ts ? 0 : 1000 * Number(root.ts);
   const { notification, cursor: postedCursor } = buildThreadUpdate(operation, history, snapshot.cursor, deps.config, {
     phase,
     posted_ms,

@@ -9,3 +9,9 @@ export function findRootMessage(view: readonly Pick<LedgerRecord, 'event'>[]): E
 /** The files of its report are in the thread, or Slack refused them for good. */
 export const isReportAttached = (view: readonly LedgerRecord[]): boolean =>
   view.some(({ event }) => event.type === 'report-attached');
+
+/** Returns whether the thread was updated since the newest root message was posted. */
+export const hasThreadFollowed = (view: readonly LedgerRecord[]): boolean =>
+  view.findLast(
+    ({ event }) => event.type === 'message-posted' || (event.type === 'thread-told' && !event.data.isOfGroup),
+  )?.event.type === 'thread-told';
