@@ -31,7 +31,7 @@ export function startDeadline(limit_ms: number): Deadline {
   return { limit_ms, left_ms: remaining_ms, onExpiry };
 }
 
-/** Returns the result of `promise`, or `fallback` if the deadline passes first. `part` continues in the background. */
+/** Returns the result of `promise`, or `fallback` if the deadline passes first. It continues in the background. */
 export async function withDeadline<T>(deadline: Deadline, promise: Promise<T>, fallback: T): Promise<T> {
   let cancel = (): void => undefined;
   const timeout = new Promise<T>((resolve) => {

@@ -7,6 +7,8 @@ export interface StepDependencies extends Dependencies {
   readonly createNonce: () => string;
   /** Left out: every poll asks everything again. */
   readonly responseCache?: ResponseCache;
+  /** An observation that is not over by then has failed. Left out: it has no limit but the function's. */
+  readonly observeUntil_ms?: number;
 }
 
 /** For functions that check more than once. */

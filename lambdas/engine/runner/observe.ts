@@ -1,4 +1,6 @@
+import { startDeadline, withDeadline } from '../../base/deadline.ts';
 import type { Attempt } from './attempt.ts';
+import type { StepDependencies } from './dependencies.ts';
 import { appendUnlessEnded, requireOperation } from './entries.ts';
 import { recordExternalPromotion } from './no-return.ts';
 import type { Decision, StepContext } from './step.ts';
@@ -19,7 +21,7 @@ export async function observeAndDecide<Observation, Action, Data>(
   context: StepContext,
   startRecorded?: Promise<void>,
 ): Promise<StepEvaluation<Observation, Action, Data>> {
-  const [observation] = await Promise.all([step.observe(context, previous), startRecorded]);
+  const [observation] = await Promise.all([endInTime(step.observe(context, previous), deps), startRecorded]);
   const events = step.eventsToRecord?.(observation, context) ?? [];
   for (const event of events) await appendUnlessEnded(deps, operation, event);
   if (events.length > 0) {
@@ -28,4 +30,16 @@ export async function observeAndDecide<Observation, Action, Data>(
       return { decision: { do: 'stop' }, wroteEvents: true, observation };
   }
   return { decision: step.decide(observation, context), wroteEvents: events.length > 0, observation };
+}
+
+/** Rejects before Lambda ends the function, so that the step can say what it waits for and keep its own limit. */
+async function endInTime<Observation>(
+  observation: Promise<Observation>,
+  { now_ms, observeUntil_ms }: StepDependencies,
+): Promise<Observation> {
+  if (observeUntil_ms === undefined) return observation;
+  const timely = observation.then((value) => ({ value }));
+  const result = await withDeadline(startDeadline(Math.max(0, observeUntil_ms - now_ms())), timely, undefined);
+  if (result === undefined) throw new Error('AWS answers too slowly to check it');
+  return result.value;
 }

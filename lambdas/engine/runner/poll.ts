@@ -9,6 +9,8 @@ import type { PreviousObservation, Step } from './step.ts';
 
 /** One invocation begins no check and no pause after so long. The longest of either still fits into the function's limit. */
 const MAX_POLLING_MS = 50_000;
+/** Slow calls in a row can take longer than the function's 110 s. The rest is for the ledger. */
+const MAX_OBSERVING_MS = 100_000;
 /** Parts that cannot end the wait are read again after so long. */
 const OBSERVATION_TTL_MS = 10_000;
 /** The longest pause between two checks, unless the step or the pace says otherwise. */
@@ -28,8 +30,12 @@ export async function pollStep<Observation, Action, Data>(
   input: StepInput,
   baseDeps: PollDependencies,
 ): Promise<StepResult> {
-  const deps = { ...baseDeps, responseCache: new ResponseCache(baseDeps.now_ms) };
-  const invokedAt_ms = deps.now_ms();
+  const invokedAt_ms = baseDeps.now_ms();
+  const deps = {
+    ...baseDeps,
+    responseCache: new ResponseCache(baseDeps.now_ms),
+    observeUntil_ms: invokedAt_ms + MAX_OBSERVING_MS,
+  };
   const isOutOfTime = (): boolean => deps.now_ms() - invokedAt_ms >= MAX_POLLING_MS;
   let readAt_ms = 0;
   let cachedOperation: Operation | undefined;
