@@ -36,8 +36,8 @@ export interface Writer {
   readonly takesRemoteWrites: boolean;
   /** After a detach the old writer takes writes too, which the new one never gets. Left out if there is one writer. */
   readonly oldRegion?: string;
-  /** A switchover is accepted and has not begun. The old writer may still take writes. */
-  readonly isSwitchoverPending?: true;
+  /** A switchover is under way, and AWS still names the old writer. `isPending`: it has not begun. */
+  readonly switchover?: { readonly from: string; readonly isPending: boolean };
   /** The writer was detached, and its tasks may still use the global endpoint, which does not lead to it any more. */
   readonly isEndpointUnverified?: true;
 }
@@ -92,13 +92,20 @@ function isServing(placement: Placement, region: string): Observed<boolean> {
   return unknown(frontDoor.known ? frontDoor.value.detail : frontDoor.why);
 }
 
+/** Returns whether a switchover may not have stopped the old writer: it has not begun, or its target is lost. */
+function mayStillWrite(placement: Placement, { from, isPending }: NonNullable<Writer['switchover']>): boolean {
+  if (!(from in placement.regions) || isRegionLost(placement, from)) return false;
+  return isPending || Object.keys(placement.regions).some((region) => isRegionLost(placement, region));
+}
+
 /** Returns whether the region's tasks reach a writer, if they run. */
 export function canReachWriter(placement: Placement, region: string): Observed<boolean> {
   const { writer } = placement;
   if (writer === undefined) return known(true);
   if (!writer.known) return writer;
-  const { region: writerRegion, takesRemoteWrites, isSwitchoverPending } = writer.value;
-  if (isSwitchoverPending) return unknown('a switchover is pending');
+  const { region: writerRegion, takesRemoteWrites, switchover } = writer.value;
+  if (switchover !== undefined && mayStillWrite(placement, switchover))
+    return unknown('the old writer may take writes until the switchover stops it');
   if (writerRegion === null || (writerRegion !== region && !takesRemoteWrites)) return known(false);
   const cluster = placement.regions[writerRegion]?.cluster;
   if (cluster === undefined) return unknown(`the writer is in ${writerRegion}, which muster.yaml does not name`);

@@ -1,4 +1,4 @@
-import type { DatabaseObserved, ServiceObserved, TrafficObserved } from '../aws/topology.ts';
+import { type DatabaseObserved, findWriter, type ServiceObserved, type TrafficObserved } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import { findWriterRegion, getMovement, isStandalone, isUnpromotable } from '../data/database-state.ts';
@@ -52,15 +52,14 @@ export function toWriter(observed: DatabaseObserved, app: ApplicationConfig, isF
   const hasWriteForwarding =
     isForwarding ?? (standbyCluster.known && standbyCluster.value.writeForwarding === 'enabled');
   const hasGlobalEndpoint = getDatabaseRules(app).hasGlobalEndpoint;
+  const from = region === null && status === 'switching-over' ? findWriter(observed)?.region : undefined;
   const oldRegion =
     region === null ? undefined : members.find((member) => member.isWriter && member.region !== region)?.region;
   return {
     region,
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
     ...(oldRegion && { oldRegion }),
-    ...(region === null &&
-      status === 'switching-over' &&
-      failover?.status === 'pending' && { isSwitchoverPending: true }),
+    ...(from && { switchover: { from, isPending: failover?.status === 'pending' } }),
     ...(hasGlobalEndpoint && isStandalone(observed) && { isEndpointUnverified: true }),
   };
 }
