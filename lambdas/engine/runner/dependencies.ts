@@ -9,6 +9,8 @@ export interface StepDependencies extends Dependencies {
   readonly responseCache?: ResponseCache;
   /** An observation that is not over by then has failed. Left out: it has no limit but the function's. */
   readonly observeUntil_ms?: number;
+  /** A change that is decided later is left to the next invocation. */
+  readonly changeUntil_ms?: number;
 }
 
 /** For functions that check more than once. */

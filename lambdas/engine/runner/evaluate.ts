@@ -93,6 +93,7 @@ async function applyDecision<Observation, Action, Data>(
     case 'stop':
       return STOP;
     case 'change': {
+      if (deps.changeUntil_ms !== undefined && deps.now_ms() > deps.changeUntil_ms) return repeatIn(1);
       const isRepeat = decision.changes.every((change) => wasTried(change, context.state));
       if (isRepeat && isOverdue(attempt, context)) {
         // The last check has just shown that the changes had no effect.

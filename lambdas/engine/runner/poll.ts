@@ -11,6 +11,8 @@ import type { PreviousObservation, Step } from './step.ts';
 const MAX_POLLING_MS = 50_000;
 /** Slow calls in a row can take longer than the function's 110 s. The rest is for the ledger. */
 const MAX_OBSERVING_MS = 100_000;
+/** A call with all its tries takes up to 50 s. An invocation's first check may always call, or a slow one never would. */
+const MAX_CHANGING_MS = 55_000;
 /** Parts that cannot end the wait are read again after so long. */
 const OBSERVATION_TTL_MS = 10_000;
 /** The longest pause between two checks, unless the step or the pace says otherwise. */
@@ -41,7 +43,7 @@ export async function pollStep<Observation, Action, Data>(
   let cachedOperation: Operation | undefined;
   let fullObservation: PreviousObservation<Observation> | undefined;
   let consecutiveThrottles = 0;
-  for (;;) {
+  for (let isFirst = true; ; isFirst = false) {
     const pollStart_ms = deps.now_ms();
     const isFresh =
       cachedOperation !== undefined && pollStart_ms - readAt_ms < 1000 * ledgerCacheTtl_s(cachedOperation);
@@ -49,7 +51,8 @@ export async function pollStep<Observation, Action, Data>(
       fullObservation !== undefined && pollStart_ms - fullObservation.at_ms < OBSERVATION_TTL_MS
         ? fullObservation
         : undefined;
-    const result = await runStep(step, input, deps, {
+    const attemptDeps = isFirst ? deps : { ...deps, changeUntil_ms: invokedAt_ms + MAX_CHANGING_MS };
+    const result = await runStep(step, input, attemptDeps, {
       cachedOperation: isFresh ? cachedOperation : undefined,
       previous,
     });
