@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import type { OperationKind } from '../base/kinds.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { findOwnStep } from './own-steps.ts';
-import type { Plan, PlanFacts } from './plan.ts';
 
 /**
  * Seconds in which nothing is written in either region. ECS stops most tasks within half a minute, and a task behind a
@@ -12,9 +12,9 @@ const WRITE_STOP_DURATION_S = [40, 330] as const;
 /** Returns the low and the high estimate of the downtime. `writer_s` is that of the writer's move. */
 export function estimateDowntime(
   app: ApplicationConfig,
-  plan: Pick<Plan, 'kind' | 'oneRegion'>,
+  plan: { readonly kind: OperationKind; readonly oneRegion?: readonly string[] },
   writer_s: readonly [number, number],
-): Pick<PlanFacts, 'expectedDowntime_s' | 'isDowntimeOpen'> {
+): { readonly expectedDowntime_s: readonly [number, number]; readonly isDowntimeOpen?: true } {
   const { traffic } = app;
   // Users follow after the health check and the TTL.
   const routing_s = traffic.ttl_s + getTrafficRules(traffic).propagation_s;

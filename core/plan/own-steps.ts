@@ -1,14 +1,13 @@
 import type { OwnCall } from '../aws/changes.ts';
 import type { OwnPoint, OwnStepConfig } from '../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import { KIND_TRAITS } from '../base/kinds.ts';
-import type { Plan } from './plan.ts';
+import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
 
 /** Returns the team's own step at a point of this kind of operation, or undefined if it has none. */
 export function findOwnStep(
   point: OwnPoint,
   app: Pick<ApplicationConfig, 'steps'> | undefined,
-  { kind }: Pick<Plan, 'kind'>,
+  { kind }: { readonly kind: OperationKind },
 ): OwnStepConfig | undefined {
   const step = app?.steps?.[point];
   return step?.on.some((stepKind) => stepKind === kind) ? step : undefined;
@@ -30,7 +29,7 @@ export const buildOwnCall = (
     to,
     forced,
     drill,
-  }: Pick<Plan, 'application' | 'kind' | 'from' | 'to' | 'forced' | 'drill'>,
+  }: Pick<OwnCall, 'application' | 'kind' | 'from' | 'to' | 'forced'> & { readonly drill?: unknown },
 ): OwnCall => ({
   version: 1,
   do: 'run',
