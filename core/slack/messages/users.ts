@@ -5,6 +5,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getCurrentUsers, listUsersObserved } from '../../engine/users.ts';
 import { isMove } from '../../plan/plan.ts';
 import { isOutage, type UsersObserved } from '../../plan/users.ts';
+import { getLatestFenceVerdict } from '../../steps/fence/verdict.ts';
 import { hasDetached } from '../../steps/verify/endpoint.ts';
 
 /** A sentence about users, and the same as data. */
@@ -31,11 +32,11 @@ const UNCERTAIN_USERS: UsersStatement = { sentence: 'Users may not be served.', 
 
 /**
  * Returns whether the observation may be wrong. It infers writes from health pages and from the writer that AWS names, and
- * in three cases the tasks write elsewhere.
+ * in these cases the tasks write elsewhere.
  */
-function isInconclusive(operation: Operation, { at, canWrite, regions, writer }: UsersObserved): boolean {
+function isInconclusive(operation: Operation, { at, canWrite, regions, routedTo, writer }: UsersObserved): boolean {
   const { home, noReturn, plan, steps } = operation;
-  const { changesEndpoint } = getMoveRules(plan);
+  const { changesEndpoint, oldSide } = getMoveRules(plan);
   // After a detach, tasks keep the old endpoint until people replace it. Only `verify` shows that they have.
   if (writer === plan.to && regions.includes(plan.to)) {
     return changesEndpoint && hasDetached(operation) && steps.get('verify')?.outcome !== 'done';
@@ -43,6 +44,12 @@ function isInconclusive(operation: Operation, { at, canWrite, regions, writer }:
   // Tasks that were given their cluster's own address after a detach do not follow the writer home.
   const wasRebuilt = ['done', 'adopted'].includes(steps.get('recreate-home')?.outcome ?? '');
   if (wasRebuilt && writer === plan.to && regions.includes(plan.from)) return true;
+  // A home whose APIs are silent cannot be fenced, and goes on writing to the database that was left behind.
+  const mayWriteAlone =
+    oldSide === 'stale' &&
+    home.observed?.verdict === 'impaired' &&
+    getLatestFenceVerdict(operation)?.fence === 'unreachable';
+  if (mayWriteAlone && canWrite === 'none' && routedTo.includes(plan.from)) return true;
   // A home that was lost has missed the order to stop writing. Once it is back, it may take writes until the writer has moved.
   const promotion = steps.get('promote-database');
   const isWriterMoving = writer === null && promotion !== undefined && at <= (promotion.endedAt ?? at);
