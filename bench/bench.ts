@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadConfig } from '../cli/artifacts.ts';
+import { loadConfigOrExample } from '../cli/artifacts.ts';
 import { buildConfigured } from '../scripts/build.ts';
 import { type BundleReport, bundleReport } from './bundles.ts';
 import { bundlesText } from './bundles-text.ts';
@@ -79,7 +79,7 @@ async function measured(what: string | undefined, json: boolean): Promise<string
 async function deployedBundles(): Promise<BundleReport> {
   const folder = await mkdtemp(join(tmpdir(), 'muster-bench-'));
   try {
-    return await bundleReport(await buildConfigured(await loadConfig(), folder), BUNDLE_ROUNDS);
+    return await bundleReport(await buildConfigured(await loadConfigOrExample(), folder), BUNDLE_ROUNDS);
   } finally {
     await rm(folder, { recursive: true });
   }

@@ -1,4 +1,4 @@
-import { loadConfig, loadScenario } from '../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../cli/artifacts.ts';
 import { outage } from '../sandbox/application/user.ts';
 import { ANA, approve, askForPromote, BO, byHand, STANDBY, watchFor } from '../sandbox/rehearsal/actions.ts';
 import { rehearse } from '../sandbox/rehearsal/rehearse.ts';
@@ -68,7 +68,7 @@ function planned(writesThrough: OrderRow['writes'], switchover_s: number | null,
 }
 
 async function failed(scenario: Scenario, seed: string): Promise<number> {
-  const { config, artifacts } = await loadScenario(await loadConfig(), scenario, 'direct');
+  const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const { world, result } = await rehearse({ scenario, seed, config, artifacts });
   const running = world.applications.find(({ name }) => name === scenario.application);
   const approvedAt = world.operation(result.operation ?? '')?.rounds[0]?.decision?.at;

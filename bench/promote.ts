@@ -1,4 +1,4 @@
-import { loadConfig, loadScenario } from '../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../cli/artifacts.ts';
 import { firstServedWrite } from '../sandbox/application/user.ts';
 import { rehearse } from '../sandbox/rehearsal/rehearse.ts';
 import type { RehearsalResult } from '../sandbox/rehearsal/result.ts';
@@ -45,7 +45,7 @@ export async function comparePromotes(seeds: readonly string[]): Promise<readonl
 
 async function compare(variant: Variant, seed: string): Promise<PromoteRow> {
   const scenario = VARIANTS[variant];
-  const loaded = await loadScenario(await loadConfig(), scenario, 'direct');
+  const loaded = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const { world, result } = await rehearse({ ...loaded, scenario, seed });
   const vote = world.operation(result.operation ?? '')?.rounds[0]?.votes.at(-1);
   if (vote === undefined) throw new Error(`${variant}, seed ${seed}: the move was not approved`);

@@ -2,11 +2,11 @@ import { parseArgs } from 'node:util';
 import type { App } from 'aws-cdk-lib';
 import type { Config } from '../core/base/config/schema.ts';
 import { InvalidConfigError } from '../infra/config-file.ts';
-import { listLimitProblems, NO_CDK_RESOURCE_LIMIT } from '../infra/limits.ts';
+import { listTemplateLimitProblems, NO_CDK_RESOURCE_LIMIT } from '../infra/limits.ts';
 import { createMusterApp } from '../infra/muster-app.ts';
 import { ensureBuilt } from './built.ts';
 import { readConfig } from './config-file.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster app [--config muster.yaml]
 
@@ -28,7 +28,7 @@ function createApp(config: Config): App {
 }
 
 export function appCommand(args: readonly string[]): Promise<number> {
-  return withUsage('app', USAGE, async () => {
+  return withUsageErrors('app', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {
@@ -43,7 +43,7 @@ export function appCommand(args: readonly string[]): Promise<number> {
     const config = await readConfig(values.config);
     await ensureBuilt('wire');
     const { stacks } = createApp(config).synth();
-    const limitProblems = listLimitProblems(stacks);
+    const limitProblems = listTemplateLimitProblems(stacks);
     for (const why of limitProblems) console.error(`muster app: ${why}`);
     return limitProblems.length === 0 ? 0 : 1;
   });

@@ -1,5 +1,5 @@
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
-import { isDenied, toCallFailure } from '../lambdas/base/errors.ts';
+import { isAccessDenied, toCallFailure } from '../lambdas/base/errors.ts';
 
 /** A command must not hang; a throttled call is tried three times. */
 const TIMEOUT_MS = 10_000;
@@ -29,7 +29,7 @@ export interface AwsIdentity {
   readonly account: string;
   readonly arn: string;
   /** AWS's clock minus this machine's, from the answer's Date header (whole seconds). */
-  readonly skew_ms: number | undefined;
+  readonly clockSkew_ms: number | undefined;
 }
 
 /**
@@ -38,11 +38,11 @@ export interface AwsIdentity {
  */
 export async function readCallerIdentity(region: string): Promise<AwsIdentity> {
   const sts = new STSClient(createCliClientConfig(region));
-  let date: string | undefined;
+  let dateHeader: string | undefined;
   sts.middlewareStack.add(
     (next) => async (request) => {
       const answer = await next(request);
-      date = (answer.response as { headers?: Record<string, string> }).headers?.['date'];
+      dateHeader = (answer.response as { headers?: Record<string, string> }).headers?.['date'];
       return answer;
     },
     { step: 'deserialize', name: 'musterDate' },
@@ -50,10 +50,11 @@ export async function readCallerIdentity(region: string): Promise<AwsIdentity> {
   const sentAt_ms = Date.now();
   try {
     const { Account = '?', Arn = '?' } = await sts.send(new GetCallerIdentityCommand({}));
-    const local_ms = (sentAt_ms + Date.now()) / 2;
+    const localMidpoint_ms = (sentAt_ms + Date.now()) / 2;
     // The header has whole seconds: half of one is added, as the best estimate.
-    const skew_ms = date === undefined ? undefined : Math.round(Date.parse(date) + 500 - local_ms);
-    return { account: Account, arn: Arn, skew_ms };
+    const clockSkew_ms =
+      dateHeader === undefined ? undefined : Math.round(Date.parse(dateHeader) + 500 - localMidpoint_ms);
+    return { account: Account, arn: Arn, clockSkew_ms };
   } catch (error) {
     throw toCredentialsError(error) ?? error;
   }
@@ -89,7 +90,7 @@ function toCredentialsError(error: unknown): NoCredentials | undefined {
 export function describeAwsError(error: unknown): { readonly denied: boolean; readonly text: string } {
   const failure = toCallFailure(error);
   if (failure.kind === 'refused') {
-    const denied = isDenied(error);
+    const denied = isAccessDenied(error);
     return { denied, text: denied ? `AccessDenied (${failure.code})` : failure.text };
   }
   // A person at a terminal can repair the connection, and needs the connection's own message for that.

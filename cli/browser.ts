@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { withSlashCommand } from '../core/base/slash-command.ts';
 import { type Page, serve } from '../sandbox/browser/server.ts';
 import { Stage } from '../sandbox/browser/stage.ts';
-import { loadArtifacts, loadScenario } from './artifacts.ts';
+import { loadArtifacts, loadScenarioDeployment } from './artifacts.ts';
 import { loadSandboxPage } from './built.ts';
 import { loadSimulatedConfig, parseSeed } from './simulated.ts';
 import { UsageError } from './usage.ts';
@@ -11,7 +11,7 @@ import { UsageError } from './usage.ts';
 const PORT_MODE_OPTIONS = ['speed', 'port-base', 'talk', 'json'] as const;
 
 /** `muster sandbox --browser`: the incident channel and both regions as a page, until a signal ends it. Throws UsageError. */
-export async function runBrowser(args: readonly string[]): Promise<number> {
+export async function runBrowserSandbox(args: readonly string[]): Promise<number> {
   const conflictingOption = PORT_MODE_OPTIONS.find((name) =>
     args.some((arg) => arg === `--${name}` || arg.startsWith(`--${name}=`)),
   );
@@ -35,7 +35,7 @@ export async function runBrowser(args: readonly string[]): Promise<number> {
     load: async (scenario) =>
       scenario === undefined
         ? { config, artifacts: await loadArtifacts(config, 'direct') }
-        : loadScenario(config, scenario, 'direct'),
+        : loadScenarioDeployment(config, scenario, 'direct'),
     onError: reportDefect,
   });
   const listeningPort = await serve(await loadPageFiles(config.slack.command), stage, port).catch(
@@ -61,9 +61,9 @@ export async function runBrowser(args: readonly string[]): Promise<number> {
 
 const CONTENT_TYPES: Readonly<Record<string, string>> = { html: 'text/html', js: 'text/javascript', css: 'text/css' };
 
-async function loadPageFiles(command: string | undefined): Promise<Page> {
+async function loadPageFiles(slashCommand: string | undefined): Promise<Page> {
   return new Map(
-    Object.entries(withSlashCommand(await loadSandboxPage(), command)).map(([name, content]) => [
+    Object.entries(withSlashCommand(await loadSandboxPage(), slashCommand)).map(([name, content]) => [
       name === 'index.html' ? '/' : `/${name}`,
       { type: `${CONTENT_TYPES[name.split('.').at(-1) ?? '']}; charset=utf-8`, content },
     ]),

@@ -1,21 +1,21 @@
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { exists, writeNew } from './files.ts';
+import { exists, writeWholeFile } from './files.ts';
 
 /** The file that a team's own repository needs besides `muster.yaml`, so that `npx cdk` finds Muster's stacks. */
-const CDK_FILE = { app: 'npx --no-install muster app' };
+const CDK_JSON_CONTENT = { app: 'npx --no-install muster app' };
 
 /**
  * Writes `cdk.json` beside a new `muster.yaml` if there is none. Returns a sentence for the person, or undefined if there is
  * nothing to say.
  */
-export async function writeCdkFile(config: string): Promise<string | undefined> {
+export async function writeCdkFileIfMissing(configPath: string): Promise<string | undefined> {
   // `muster app` reads muster.yaml: a file of another name is a draft, or one of several.
-  if (basename(config) !== 'muster.yaml') return undefined;
-  const file = join(dirname(config), 'cdk.json');
+  if (basename(configPath) !== 'muster.yaml') return undefined;
+  const file = join(dirname(configPath), 'cdk.json');
   if (!(await exists(file))) {
-    await writeNew(file, `${JSON.stringify(CDK_FILE, null, 2)}\n`, false);
-    return `${file} is written too: with it, \`npx cdk deploy Muster\` deploys ${config}.`;
+    await writeWholeFile(file, `${JSON.stringify(CDK_JSON_CONTENT, null, 2)}\n`, false);
+    return `${file} is written too: with it, \`npx cdk deploy Muster\` deploys ${configPath}.`;
   }
   if (/\bmuster\b/.test(await readFile(file, 'utf8'))) return undefined;
   return `${file} is of another CDK app, and stays as it is: add Muster's stacks to that app with addMuster (docs/deploy.md).`;

@@ -1,24 +1,24 @@
 import type { ApplicationConfig, Config } from '../core/base/config/schema.ts';
-import { findNearest } from '../core/base/nearest.ts';
+import { findNearestWord } from '../core/base/nearest.ts';
 import type { ConfigResult } from '../core/config/parse.ts';
-import { checkConfigFile, InvalidConfigError, loadConfigFile, printWarnings } from '../infra/config-file.ts';
+import { checkConfigFile, InvalidConfigError, loadConfigFile, printConfigWarnings } from '../infra/config-file.ts';
 import { UsageError } from './usage.ts';
 
 /** `muster.yaml`, valid; throws UsageError with every problem in words. */
 export const readConfig = async (file: string): Promise<Config> => withConfigErrors(file, () => loadConfigFile(file));
 
 /** `muster.yaml` with its problems, for a command that lists them itself; throws UsageError where there is no file. */
-export function checkConfig(file: string): ConfigResult {
+export function checkConfigAndPrintWarnings(file: string): ConfigResult {
   const result = withConfigErrors(file, () => checkConfigFile(file));
-  printWarnings(result, file);
+  printConfigWarnings(result, file);
   return result;
 }
 
 /** Throws UsageError if the file has no application of this name. */
-export function findApplication({ applications }: Config, name: string): ApplicationConfig {
+export function requireApplication({ applications }: Config, name: string): ApplicationConfig {
   const app = Object.hasOwn(applications, name) ? applications[name] : undefined;
   if (app !== undefined) return app;
-  const suggestion = findNearest(name, Object.keys(applications));
+  const suggestion = findNearestWord(name, Object.keys(applications));
   throw new UsageError(
     `muster.yaml has no application '${name}'${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}`,
   );

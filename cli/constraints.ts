@@ -8,9 +8,9 @@ import type { Service } from '../simulator/aws/service.ts';
 import type { Rule, Structures } from '../simulator/aws/wire/constraints.ts';
 import { modelOf } from '../simulator/aws/wire/model.ts';
 import { VirtualClock } from '../simulator/clock.ts';
-import { loadArtifacts, loadConfig } from './artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from './artifacts.ts';
 
-const FILE = packagePath('simulator/aws/wire/constraints.json');
+const CONSTRAINTS_FILE = packagePath('simulator/aws/wire/constraints.json');
 const USAGE = `usage: npm run constraints -- FOLDER
 
   FOLDER  the models of botocore: 'data' in its package (pip download botocore), or beside an AWS command line`;
@@ -59,9 +59,9 @@ function extractConstraints(service: Service, model: Model): Structures {
   const collectRule = (name: string): Rule | undefined => {
     const shape = model.shapes[name];
     if (shape === undefined) throw new Error(`The model of ${model.metadata.serviceId} has no shape ${name}.`);
-    if (shape.type === 'structure') visit(name, shape);
-    const item = toMemberRule(shape.member ?? shape.value);
-    const key = toMemberRule(shape.key);
+    if (shape.type === 'structure') collectStructure(name, shape);
+    const itemRule = collectMemberRule(shape.member ?? shape.value);
+    const keyRule = collectMemberRule(shape.key);
     const rule: Rule = {
       // The SDK exports the values of nearly every enum, and has the newest; a list of its own is for the others.
       ...(shape.enum === undefined ? {} : { enum: name in schemas ? name : shape.enum }),
@@ -69,14 +69,14 @@ function extractConstraints(service: Service, model: Model): Structures {
       ...(shape.max === undefined || shape.enum !== undefined ? {} : { max: shape.max }),
       ...(shape.pattern === undefined || !isUsablePattern(shape.pattern) ? {} : { pattern: shape.pattern }),
       ...(shape.type === 'integer' || shape.type === 'long' ? { whole: shape.type === 'long' ? 64 : 32 } : {}),
-      ...(item === undefined ? {} : { item }),
-      ...(key === undefined ? {} : { key }),
+      ...(itemRule === undefined ? {} : { item: itemRule }),
+      ...(keyRule === undefined ? {} : { key: keyRule }),
     };
     return Object.keys(rule).length === 0 ? undefined : rule;
   };
-  const toMemberRule = (memberRef: { readonly shape: string } | undefined): Rule | undefined =>
+  const collectMemberRule = (memberRef: { readonly shape: string } | undefined): Rule | undefined =>
     memberRef === undefined ? undefined : collectRule(memberRef.shape);
-  const visit = (name: string, { members = {} }: ModelShape): void => {
+  const collectStructure = (name: string, { members = {} }: ModelShape): void => {
     if (name in structures) return;
     const rules: Record<string, Rule> = {};
     structures[name] = rules;
@@ -85,8 +85,8 @@ function extractConstraints(service: Service, model: Model): Structures {
       if (rule !== undefined) rules[member] = rule;
     }
   };
-  const inputs = Object.keys(operations).flatMap((name) => model.operations[name]?.input?.shape ?? []);
-  for (const name of inputs.sort()) collectRule(name);
+  const inputShapeNames = Object.keys(operations).flatMap((name) => model.operations[name]?.input?.shape ?? []);
+  for (const name of inputShapeNames.sort()) collectRule(name);
   // The SDK may know operations that these models do not have yet.
   for (const name of Object.keys(operations)) {
     const input = sdkOperations.get(name)?.input.getName();
@@ -94,7 +94,7 @@ function extractConstraints(service: Service, model: Model): Structures {
   }
   // An input without constraints stays: a test sees by it that the list knows the operation.
   const shouldKeep = ([name, rules]: [string, object]): boolean =>
-    inputs.includes(name) || !(name in model.shapes) || Object.keys(rules).length > 0;
+    inputShapeNames.includes(name) || !(name in model.shapes) || Object.keys(rules).length > 0;
   return Object.fromEntries(Object.entries(structures).filter(shouldKeep));
 }
 
@@ -122,7 +122,7 @@ function serializeConstraints(services: readonly (readonly [string, Structures])
 }
 
 async function listSimulatedServices(): Promise<readonly Service[]> {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   const clock = new VirtualClock(0);
   const world = createWorld({ config, seed: 'constraints', clock, artifacts: await loadArtifacts(config) });
   return [...servicesOf(world.accounts.own), world.stepFunctions.service];
@@ -139,6 +139,6 @@ if (folder === undefined) {
     if (model === undefined) throw new Error(`${folder} has no model of ${service.id}.`);
     return [service.id, extractConstraints(service, model)];
   });
-  writeFileSync(FILE, serializeConstraints(services.sort(([a], [b]) => (a < b ? -1 : 1))));
+  writeFileSync(CONSTRAINTS_FILE, serializeConstraints(services.sort(([a], [b]) => (a < b ? -1 : 1))));
   console.log('simulator/aws/wire/constraints.json');
 }

@@ -1,19 +1,21 @@
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import {
-  FIGURE_NAMES,
-  FIGURES,
-  type FigureName,
-  type Figures,
+  COST_FIGURE_NAMES,
+  COST_FIGURES,
+  type CostFigureName,
+  type CostFigures,
   findFigureProblems,
 } from '../core/base/config/figures.ts';
 import { computeCostPerHour, computeOutageCost, computeStandbyCase } from '../core/features/cost/cost.ts';
 import { remoteCommand } from './remote.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 /** `annualRevenue` -> `annual-revenue`. */
-const toFlagName = (name: FigureName): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+const toFlagName = (name: CostFigureName): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-const FLAGS = FIGURE_NAMES.map((name) => `  --${toFlagName(name).padEnd(24)}${FIGURES[name].description}`);
+const FLAG_USAGE_LINES = COST_FIGURE_NAMES.map(
+  (name) => `  --${toFlagName(name).padEnd(24)}${COST_FIGURES[name].description}`,
+);
 
 const USAGE = `usage: muster cost --annual-revenue N --incident-hours N [further figures] [--json]
 
@@ -21,7 +23,7 @@ const USAGE = `usage: muster cost --annual-revenue N --incident-hours N [further
   With them it calculates the cost of an outage and, with the last five figures, whether a standby region pays off.
   Money is in one currency of your choice; shares are from 0 to 1, so that 5 % is 0.05.
 
-${FLAGS.join('\n')}
+${FLAG_USAGE_LINES.join('\n')}
   --json                    print one JSON object and nothing else
 
 exit status: 0 printed, 2 wrong usage`;
@@ -33,9 +35,9 @@ const REMOTE_OPTIONS = ['--json', '--region', '--url', '--config', '--prefix'];
 export function costCommand(args: readonly string[]): Promise<number> {
   const options = args.filter((arg) => arg.startsWith('-')).map((arg) => arg.split('=')[0] ?? '');
   if (options.every((option) => REMOTE_OPTIONS.includes(option))) return remoteCommand('cost', args);
-  return withUsage('cost', USAGE, async () => {
+  return withUsageErrors('cost', USAGE, async () => {
     const options: ParseArgsOptionsConfig = {
-      ...Object.fromEntries(FIGURE_NAMES.map((name) => [toFlagName(name), { type: 'string' }])),
+      ...Object.fromEntries(COST_FIGURE_NAMES.map((name) => [toFlagName(name), { type: 'string' }])),
       json: { type: 'boolean' },
       help: { type: 'boolean', short: 'h' },
     };
@@ -44,8 +46,8 @@ export function costCommand(args: readonly string[]): Promise<number> {
       console.log(USAGE);
       return 0;
     }
-    const figures: Figures = Object.fromEntries(
-      FIGURE_NAMES.flatMap((name) => {
+    const figures: CostFigures = Object.fromEntries(
+      COST_FIGURE_NAMES.flatMap((name) => {
         const input = values[toFlagName(name)];
         return typeof input === 'string' ? [[name, parseFigure(name, input)]] : [];
       }),
@@ -71,7 +73,7 @@ const joinNegativeValues = (args: readonly string[]): string[] =>
   });
 
 /** Accepts only digits and a point. `10,000` is ten thousand to some people and ten to others. */
-function parseFigure(name: FigureName, input: string): number {
+function parseFigure(name: CostFigureName, input: string): number {
   if (/^-?\d+(\.\d+)?$/.test(input)) return Number(input);
   throw new UsageError(
     `--${toFlagName(name)} '${input}' is no number: write digits and a point, such as '10000000' or '0.05'`,
@@ -80,7 +82,7 @@ function parseFigure(name: FigureName, input: string): number {
 
 const formatMoney = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 0 });
 
-function formatOutageCost(figures: Figures): string {
+function formatOutageCost(figures: CostFigures): string {
   const cost = computeOutageCost(figures);
   const costPerHour = computeCostPerHour(figures);
   const businessCase = computeStandbyCase(figures);
@@ -101,7 +103,7 @@ function formatOutageCost(figures: Figures): string {
 }
 
 function formatStandbyCase(
-  figures: Figures,
+  figures: CostFigures,
   businessCase: NonNullable<ReturnType<typeof computeStandbyCase>>,
 ): readonly string[] {
   const { avoidedOutages, avoidedCost, extraInfrastructure, net, recommendation } = businessCase;

@@ -3,12 +3,12 @@ import type { Target } from '../sandbox/explorer/draw.ts';
 import { type LoadScenario, playRun } from '../sandbox/explorer/play.ts';
 import type { Failure } from '../sandbox/explorer/rules/judge.ts';
 import type { Run } from '../sandbox/explorer/run.ts';
-import { loadScenario } from './artifacts.ts';
+import { loadScenarioDeployment } from './artifacts.ts';
 
-export const loadScenarioDirectly: LoadScenario = (base, scenario) => loadScenario(base, scenario, 'direct');
+export const loadScenarioDirectly: LoadScenario = (base, scenario) => loadScenarioDeployment(base, scenario, 'direct');
 
 /** Plays one run at a time, and returns its broken rules. */
-export interface Player {
+export interface RunPlayer {
   play(run: Run): Promise<readonly Failure[]>;
   close(): void;
 }
@@ -18,8 +18,7 @@ export const NOT_PLAYED_RULE = 'not-played';
 
 const createNotPlayedFailure = (detail: string): readonly Failure[] => [{ at_ms: 0, rule: NOT_PLAYED_RULE, detail }];
 
-/** Plays in this process. */
-export const createPlayer = (target: Target): Player => ({
+export const createInProcessPlayer = (target: Target): RunPlayer => ({
   play: (run) =>
     playRun(target, run, loadScenarioDirectly).then(
       ({ failures }) => failures,
@@ -34,7 +33,7 @@ const V8_FLAGS = ['--max-semi-space-size=64', '--single-threaded-gc', '--retain-
 const CHILD_ENV_VARIABLE = 'MUSTER_EXPLORER_CHILD';
 
 /** Plays in another process, which runs the same command and so reads the same configuration. */
-export function forkPlayer(): Player {
+export function forkPlayer(): RunPlayer {
   let child: ChildProcess | undefined;
   const start = (): ChildProcess =>
     fork(process.argv[1] ?? '', process.argv.slice(2), {
@@ -63,8 +62,8 @@ export function forkPlayer(): Player {
 export const isForkedPlayer = (): boolean => process.env[CHILD_ENV_VARIABLE] === '1' && process.send !== undefined;
 
 /** Plays what the parent sends, until it disconnects. */
-export function serveParent(target: Target): Promise<void> {
-  const player = createPlayer(target);
+export function playRunsForParent(target: Target): Promise<void> {
+  const player = createInProcessPlayer(target);
   process.on('message', async (run) => {
     const failures = await player.play(run as Run);
     if (process.connected) process.send?.(failures);
@@ -74,9 +73,9 @@ export function serveParent(target: Target): Promise<void> {
 
 /** Gives each item to the next player that is free. The results are in the order of the items. */
 export async function distributeToPlayers<T, R>(
-  players: readonly Player[],
+  players: readonly RunPlayer[],
   items: readonly T[],
-  work: (player: Player, item: T) => Promise<R>,
+  work: (player: RunPlayer, item: T) => Promise<R>,
 ): Promise<R[]> {
   const results: R[] = [];
   const queue = items.entries();

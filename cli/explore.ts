@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { canonicalJson } from '../core/base/canonical.ts';
+import { toCanonicalJson } from '../core/base/canonical.ts';
 import { detectEncoding } from '../core/base/config/decode.ts';
-import { findNearest } from '../core/base/nearest.ts';
+import { findNearestWord } from '../core/base/nearest.ts';
 import { drawRun, drawRuns, listFeatures, MAX_MISSES, type Target } from '../sandbox/explorer/draw.ts';
 import { playRun } from '../sandbox/explorer/play.ts';
 import { type Failure, RULES } from '../sandbox/explorer/rules/judge.ts';
@@ -11,20 +11,20 @@ import { compactRun, parseRun, type Run } from '../sandbox/explorer/run.ts';
 import { shrinkRun } from '../sandbox/explorer/shrink.ts';
 import { formatTimeline } from '../sandbox/explorer/timeline.ts';
 import { RULES as INVARIANTS } from '../sandbox/rehearsal/invariants/rules.ts';
-import { loadConfig } from './artifacts.ts';
+import { loadConfigOrExample } from './artifacts.ts';
 import { loadBundles } from './built.ts';
 import {
-  createPlayer,
+  createInProcessPlayer,
   distributeToPlayers,
   forkPlayer,
   isForkedPlayer,
   loadScenarioDirectly,
   NOT_PLAYED_RULE,
-  type Player,
-  serveParent,
+  playRunsForParent,
+  type RunPlayer,
 } from './explore-pool.ts';
 import { chooseApplication, loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster rehearse --explore N [--config FILE] [--app NAME] [--seed N] [--json]
        muster rehearse --tell RUN [--config FILE] [--app NAME]
@@ -61,40 +61,43 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h' },
 } as const;
 
-export const isExploring = (args: readonly string[]): boolean =>
+export const hasExploreFlag = (args: readonly string[]): boolean =>
   args.some((arg) => /^--(explore|tell|shrink)(=|$)/.test(arg));
 
 /** `muster rehearse --explore N` and `npm run explore`. */
 export const exploreCommand = (args: readonly string[]): Promise<number> =>
-  withUsage('rehearse --explore', USAGE, async () => {
+  withUsageErrors('rehearse --explore', USAGE, async () => {
     if (args.includes('--help') || args.includes('-h')) {
       console.log(USAGE);
       return 0;
     }
     const { values } = parseArgs({ args: [...args], options: OPTIONS });
     const target = await loadTarget(values.config, values.app);
-    if (isForkedPlayer()) return serveParent(target).then(() => 0);
-    if (values.tell !== undefined) return printRun(target, await readRun(target, values.tell));
-    const count = parseCount(values.runs === undefined ? '--explore' : '--runs', values.runs ?? values.explore ?? '1');
+    if (isForkedPlayer()) return playRunsForParent(target).then(() => 0);
+    if (values.tell !== undefined) return playAndPrintRun(target, await readRun(target, values.tell));
+    const runCount = parseCount(
+      values.runs === undefined ? '--explore' : '--runs',
+      values.runs ?? values.explore ?? '1',
+    );
     const seed = parseSeed(values.seed);
-    checkRule(values.rule);
+    requireKnownRule(values.rule);
     const runs =
       values.shrink === undefined
-        ? drawWanted(target, `${seed}`, count, values.with ?? [])
+        ? drawRunsWithFeatures(target, `${seed}`, runCount, values.with ?? [])
         : [await readRun(target, values.shrink)];
-    const jobs = Math.min(runs.length, parseCount('--jobs', values.jobs ?? String(availableParallelism())));
+    const jobCount = Math.min(runs.length, parseCount('--jobs', values.jobs ?? String(availableParallelism())));
     // Once, before several processes would build them at the same time.
     await loadBundles('direct');
     // Also with one job, because V8's flags can only be set for a new process.
     const players =
       runs.length === 1 && values.shrink === undefined
-        ? [createPlayer(target)]
-        : Array.from({ length: jobs }, forkPlayer);
+        ? [createInProcessPlayer(target)]
+        : Array.from({ length: jobCount }, forkPlayer);
     try {
       return await explore(players, runs, {
         isJson: values.json === true,
-        shrinks: !values['no-shrink'],
-        rule: values.rule,
+        shouldShrink: !values['no-shrink'],
+        onlyRule: values.rule,
       });
     } finally {
       for (const player of players) player.close();
@@ -107,26 +110,26 @@ function parseCount(flag: string, input: string): number {
   return Number(input);
 }
 
-function drawWanted(target: Target, seed: string, count: number, features: readonly string[]): Run[] {
+function drawRunsWithFeatures(target: Target, seed: string, count: number, features: readonly string[]): Run[] {
   const runs = drawRuns(target, seed, count, features);
   if (runs.length === count) return runs;
-  const known = [...new Set(drawRuns(target, seed, MAX_MISSES).flatMap(listFeatures))];
-  const unknown = features.find((one) => !known.includes(one));
-  if (unknown === undefined) {
+  const knownFeatures = [...new Set(drawRuns(target, seed, MAX_MISSES).flatMap(listFeatures))];
+  const unknownFeature = features.find((one) => !knownFeatures.includes(one));
+  if (unknownFeature === undefined) {
     throw new UsageError(`${features.join(' with ')} is drawn too seldom, or never`, 'Leave out one --with.');
   }
-  const suggestion = findNearest(unknown, known);
+  const suggestion = findNearestWord(unknownFeature, knownFeatures);
   throw new UsageError(
-    `no run has '${unknown}'${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}`,
+    `no run has '${unknownFeature}'${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}`,
     'The first line of --tell shows what a run has. The plainest value of a setting has no name.',
   );
 }
 
 /** A misspelt rule would count nothing, and every run would pass. */
-function checkRule(input: string | undefined): void {
+function requireKnownRule(input: string | undefined): void {
   const names = [...Object.keys(RULES), ...INVARIANTS.map(({ name }) => name), NOT_PLAYED_RULE];
   if (input === undefined || names.includes(input)) return;
-  const suggestion = findNearest(input, names);
+  const suggestion = findNearestWord(input, names);
   throw new UsageError(
     `there is no rule '${input}'; ${suggestion === undefined ? `there are ${names.join(', ')}` : `did you mean '${suggestion}'?`}`,
   );
@@ -135,8 +138,9 @@ function checkRule(input: string | undefined): void {
 /** A file that was named is explored as it is, even if it is a copy of the example. */
 async function loadTarget(file: string | undefined, app: string | undefined): Promise<Target> {
   const config = await loadSimulatedConfig(file);
-  const isOwn = file !== undefined || app !== undefined || canonicalJson(config) !== canonicalJson(await loadConfig());
-  return { config, application: chooseApplication(config, app), isOwn };
+  const isTeamConfig =
+    file !== undefined || app !== undefined || toCanonicalJson(config) !== toCanonicalJson(await loadConfigOrExample());
+  return { config, application: chooseApplication(config, app), isOwn: isTeamConfig };
 }
 
 async function readRun(target: Target, input: string): Promise<Run> {
@@ -163,46 +167,47 @@ async function readText(file: string): Promise<string> {
   return new TextDecoder(detectEncoding(bytes)).decode(bytes);
 }
 
-async function printRun(target: Target, run: Run): Promise<number> {
-  const played = await playRun(target, run, loadScenarioDirectly);
-  const brokenRules = [...new Set(played.failures.map(({ rule }) => rule))];
+async function playAndPrintRun(target: Target, run: Run): Promise<number> {
+  const playedRun = await playRun(target, run, loadScenarioDirectly);
+  const brokenRules = [...new Set(playedRun.failures.map(({ rule }) => rule))];
   const verdict = brokenRules.length === 0 ? 'Every rule held.' : `Broken: ${brokenRules.join(', ')}`;
-  console.log(`${JSON.stringify(compactRun(run))}\n${formatTimeline(played)}\n${verdict}`);
+  console.log(`${JSON.stringify(compactRun(run))}\n${formatTimeline(playedRun)}\n${verdict}`);
   return brokenRules.length === 0 ? 0 : 1;
 }
 
-interface Options {
+interface ExploreOptions {
   readonly isJson: boolean;
-  readonly shrinks: boolean;
-  readonly rule: string | undefined;
+  readonly shouldShrink: boolean;
+  readonly onlyRule: string | undefined;
 }
 
 const formatFailure = ({ seed }: Run, { rule, detail }: Failure): string => `${seed}  ${rule}: ${detail}`;
 
-async function explore(players: readonly Player[], runs: readonly Run[], options: Options): Promise<number> {
+async function explore(players: readonly RunPlayer[], runs: readonly Run[], options: ExploreOptions): Promise<number> {
   const print = (line: string): void => void (options.isJson || console.log(line));
   const results = await distributeToPlayers(players, runs, async (player, run) => {
-    const failures = (await player.play(run)).filter(({ rule }) => (options.rule ?? rule) === rule);
-    const rules = [...new Set(failures.map(({ rule }) => rule))];
-    for (const rule of rules) print(formatFailure(run, failures.find((failure) => failure.rule === rule) as Failure));
-    return failures.slice(0, 1).map(({ rule, detail }) => ({ run, rule, detail, rules }));
+    const failures = (await player.play(run)).filter(({ rule }) => (options.onlyRule ?? rule) === rule);
+    const brokenRules = [...new Set(failures.map(({ rule }) => rule))];
+    for (const rule of brokenRules)
+      print(formatFailure(run, failures.find((failure) => failure.rule === rule) as Failure));
+    return failures.slice(0, 1).map(({ rule, detail }) => ({ run, rule, detail, rules: brokenRules }));
   });
-  const failed = results.flat();
+  const failedRuns = results.flat();
   // Shrinking plays about 20 runs, and failures of one rule often have one cause.
-  const firstFailurePerRule = failed.filter(
-    (failedRun) => options.shrinks && failed.find(({ rule }) => rule === failedRun.rule) === failedRun,
+  const firstFailurePerRule = failedRuns.filter(
+    (failedRun) => options.shouldShrink && failedRuns.find(({ rule }) => rule === failedRun.rule) === failedRun,
   );
-  const shrunk = await distributeToPlayers(players, firstFailurePerRule, async (player, { run, rule }) => {
+  const smallestRuns = await distributeToPlayers(players, firstFailurePerRule, async (player, { run, rule }) => {
     const stillFails = async (smaller: Run) => (await player.play(smaller)).some((failure) => failure.rule === rule);
     const smallest = compactRun(await shrinkRun(run, stillFails));
     print(`\n${run.seed} breaks ${rule}. To read the smallest such run, add:\n--tell '${JSON.stringify(smallest)}'`);
     return smallest;
   });
-  const failureReports = failed.map((failedRun) => {
+  const failureReports = failedRuns.map((failedRun) => {
     const { run, ...details } = failedRun;
-    return { seed: run.seed, ...details, run: shrunk[firstFailurePerRule.indexOf(failedRun)] ?? compactRun(run) };
+    return { seed: run.seed, ...details, run: smallestRuns[firstFailurePerRule.indexOf(failedRun)] ?? compactRun(run) };
   });
   if (options.isJson) console.log(JSON.stringify({ runs: runs.length, failed: failureReports }));
-  print(`${failed.length > 0 ? '\n' : ''}${runs.length - failed.length} passed, ${failed.length} failed`);
-  return failed.length === 0 ? 0 : 1;
+  print(`${failedRuns.length > 0 ? '\n' : ''}${runs.length - failedRuns.length} passed, ${failedRuns.length} failed`);
+  return failedRuns.length === 0 ? 0 : 1;
 }

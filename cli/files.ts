@@ -12,15 +12,15 @@ export async function exists(file: string): Promise<boolean> {
 }
 
 /**
- * Writes a whole file or none: a full disk or an early end leaves an old file as it was. Without `overwrite` one that is
+ * Writes a whole file or none: a full disk or an early end leaves an old file as it was. Without `canOverwrite` one that is
  * there, even since a moment ago, is left alone and an error thrown.
  */
-export async function writeNew(file: string, text: string | Uint8Array, overwrite: boolean): Promise<void> {
+export async function writeWholeFile(file: string, text: string | Uint8Array, canOverwrite: boolean): Promise<void> {
   const oldStats = await stat(file).catch(() => undefined);
   // What is no ordinary file, such as /dev/stdout, cannot be replaced by another one.
-  if (overwrite && oldStats?.isFile() === true) return replaceAtomically(await realpath(file), text, oldStats.mode);
+  if (canOverwrite && oldStats?.isFile() === true) return replaceAtomically(await realpath(file), text, oldStats.mode);
   try {
-    await writeFile(file, text, { flag: overwrite ? 'w' : 'wx' });
+    await writeFile(file, text, { flag: canOverwrite ? 'w' : 'wx' });
   } catch (error) {
     if (oldStats === undefined && (error as { code?: unknown }).code !== 'EEXIST') await rm(file, { force: true });
     throw error;
@@ -37,10 +37,10 @@ async function replaceAtomically(file: string, text: string | Uint8Array, mode: 
   }
 }
 
-/** Before anything is read, not after: throws Wrong where `writeNew` would fail. `flag`: the option that names the file. */
-export async function requireNew(flag: string, file: string, overwrite: boolean): Promise<void> {
+/** Before anything is read, not after: throws Wrong where `writeWholeFile` would fail. `flag`: the option that names the file. */
+export async function requireWritableOutput(flag: string, file: string, canOverwrite: boolean): Promise<void> {
   await requireWritable(flag, file);
-  if (!overwrite && (await exists(file))) {
+  if (!canOverwrite && (await exists(file))) {
     throw new UsageError(`${file} is there already: --force overwrites it, ${flag} names another file`);
   }
 }
@@ -51,10 +51,10 @@ async function requireWritable(flag: string, file: string): Promise<void> {
   if (folderStats?.isDirectory() !== true) {
     throw new UsageError(`${flag} ${file}: there is no folder ${folder}; make it, or name another file`);
   }
-  const existing = await stat(file).catch(() => undefined);
-  if (existing?.isDirectory() === true) throw new UsageError(`${flag} ${file} is a folder: name a file in it`);
+  const fileStats = await stat(file).catch(() => undefined);
+  if (fileStats?.isDirectory() === true) throw new UsageError(`${flag} ${file} is a folder: name a file in it`);
   try {
-    await access(existing === undefined ? folder : file, constants.W_OK);
+    await access(fileStats === undefined ? folder : file, constants.W_OK);
   } catch {
     throw new UsageError(`${flag} ${file}: you may not write there; name another file`);
   }

@@ -3,17 +3,17 @@ import { parseArgs } from 'node:util';
 import * as v from 'valibot';
 import { Deployment } from '../core/base/config/deployment.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
-import { writeCdkFile } from './cdk-file.ts';
+import { writeCdkFileIfMissing } from './cdk-file.ts';
 import { type DiscoveryResult, formatDiscoverySummary, listStateFiles, runDiscovery } from './discover/discover.ts';
 import { claimUniqueName, toConfigKey } from './discover/names.ts';
 import { writeDraftFile } from './discover/schema-link.ts';
 import type { ApproverAnswer, InitAnswers } from './discover/write.ts';
 import { findIdentityProblem } from './discover/write-for-init.ts';
-import { exists, requireNew } from './files.ts';
-import { formatPersonPlaceholder, isPlaceholder, PLACEHOLDERS } from './placeholders.ts';
+import { exists, requireWritableOutput } from './files.ts';
+import { formatPersonPlaceholder, isPlaceholder, SLACK_ID_PLACEHOLDERS } from './placeholders.ts';
 import { CANCELLED_EXIT_STATUS, isYes, PromptCancelled, promptUntilValid, readLine } from './questions.ts';
 import { createSlackCallerFromEnv, isSlackId, parsePastedId, resolveSlackId } from './slack-ids.ts';
-import { type RegionPair, requireKnownRegion, requireRegionPair, UsageError, withUsage } from './usage.ts';
+import { type RegionPair, requireKnownRegion, requireRegionPair, UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver 'Ana Souza']... [--me NAME] [--email ADDRESS]
                    [--team T...] [--channel C...] [--app A...] [--tfstate FILE...] [--offline] [--out FILE] [--force]
@@ -33,7 +33,7 @@ const USAGE = `usage: muster init [--home REGION] [--standby REGION] [--approver
 exit status: 0 complete, 1 something is left to fill in or could not be read, 2 wrong usage`;
 
 export function initCommand(args: readonly string[]): Promise<number> {
-  return withUsage('init', USAGE, () => init(args));
+  return withUsageErrors('init', USAGE, () => init(args));
 }
 
 function parseInitArgs(args: readonly string[]) {
@@ -89,33 +89,35 @@ async function promptAndWrite(args: readonly string[], terminal: Interface | und
     console.log(USAGE);
     return 0;
   }
-  const out = values.out ?? 'muster.yaml';
-  const overwrite = values.force === true || (await confirmOverwrite(out, terminal));
-  await requireNew('--out', out, overwrite);
+  const outFile = values.out ?? 'muster.yaml';
+  const canOverwrite = values.force === true || (await confirmOverwrite(outFile, terminal));
+  await requireWritableOutput('--out', outFile, canOverwrite);
   const { pair, answers } = await promptForAnswers(values, terminal);
   // While it is open Ctrl-C is a key like others, and would not end the reading.
   terminal?.close();
   const scope = { pair, files: values.tfstate, offline: values.offline === true };
   const result: DiscoveryResult | number = await runDiscovery(scope, answers);
   if (typeof result === 'number') return result;
-  await writeDraftFile(out, result.text, overwrite);
-  console.log(formatDiscoverySummary(result, out, 'setup'));
-  const cdkFileNote = await writeCdkFile(out);
+  await writeDraftFile(outFile, result.text, canOverwrite);
+  console.log(formatDiscoverySummary(result, outFile, 'setup'));
+  const cdkFileNote = await writeCdkFileIfMissing(outFile);
   if (cdkFileNote !== undefined) console.log(cdkFileNote);
-  for (const note of listNotes(answers, result)) console.log(note);
+  for (const note of listRemainingSetupNotes(answers, result)) console.log(note);
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
 
 /** A file that is there is overwritten when a person says so, and never otherwise. */
-async function confirmOverwrite(out: string, terminal: Interface | undefined): Promise<boolean> {
-  if (!(await exists(out))) return false;
-  const answer = terminal && (await readLine(terminal, `${out} is there already. Overwrite it? [y/N] `));
+async function confirmOverwrite(outFile: string, terminal: Interface | undefined): Promise<boolean> {
+  if (!(await exists(outFile))) return false;
+  const answer = terminal && (await readLine(terminal, `${outFile} is there already. Overwrite it? [y/N] `));
   if (answer !== undefined && isYes(answer)) return true;
-  throw new UsageError(`${out} is there already, and stays as it is: --force overwrites it, --out names another file`);
+  throw new UsageError(
+    `${outFile} is there already, and stays as it is: --force overwrites it, --out names another file`,
+  );
 }
 
 const { team_id, channel } = ConfigSchema.entries.slack.entries;
-const AppId = ConfigSchema.entries.slack.entries.app_id;
+const AppIdSchema = ConfigSchema.entries.slack.entries.app_id;
 const PersonSchema = ConfigSchema.entries.people.value;
 
 async function promptForAnswers(
@@ -123,77 +125,84 @@ async function promptForAnswers(
   terminal: Interface | undefined,
 ): Promise<{ pair: RegionPair; answers: InitAnswers }> {
   const prompt = createPrompt(terminal);
-  const anyRegion = values['any-region'];
+  const allowsAnyRegion = values['any-region'];
   const email = values.email && createValidator('--email', Deployment.entries.alarmEmail.wrapped)(values.email);
   const home = await prompt('--home', values.home, 'Home region (serves in normal times)', (text) =>
-    requireKnownRegion('home', text, anyRegion),
+    requireKnownRegion('home', text, allowsAnyRegion),
   );
   const standby = await prompt(
     '--standby',
     values.standby,
     'Standby region',
-    (text) => requireRegionPair(home, text, anyRegion).standby,
+    (text) => requireRegionPair(home, text, allowsAnyRegion).standby,
   );
-  const pair = requireRegionPair(home, standby, anyRegion);
+  const pair = requireRegionPair(home, standby, allowsAnyRegion);
   let pastedChannelId: string | undefined;
   const flagValueOrSkip = (flagValue: string | undefined, shouldPrompt = true) =>
     flagValue ?? (terminal && shouldPrompt ? undefined : '');
-  const team = await prompt(
+  const slackTeamId = await prompt(
     '--team',
     flagValueOrSkip(values.team),
     "Slack workspace id (T...) or the channel's address in a browser (empty: muster setup finds the ids)",
     (text) => {
       // https://app.slack.com/client/T.../C... names both.
       pastedChannelId = parsePastedId('channel', text);
-      return createValidator('--team', team_id)(parsePastedId('team', text) ?? (text || PLACEHOLDERS.team));
+      return createValidator('--team', team_id)(parsePastedId('team', text) ?? (text || SLACK_ID_PLACEHOLDERS.team));
     },
   );
-  const hasIds = !isPlaceholder(team);
+  const hasWorkspaceId = !isPlaceholder(slackTeamId);
   const channelId = await prompt(
     '--channel',
-    flagValueOrSkip(values.channel ?? pastedChannelId, hasIds),
+    flagValueOrSkip(values.channel ?? pastedChannelId, hasWorkspaceId),
     'Slack channel id (C...) or link (empty: later)',
     async (text) =>
-      createValidator('--channel', channel)((await resolveSlackId('channel', text, team)) || PLACEHOLDERS.channel),
+      createValidator(
+        '--channel',
+        channel,
+      )((await resolveSlackId('channel', text, slackTeamId)) || SLACK_ID_PLACEHOLDERS.channel),
   );
-  const app = await prompt(
+  const slackAppId = await prompt(
     '--app',
-    flagValueOrSkip(values.app, hasIds),
+    flagValueOrSkip(values.app, hasWorkspaceId),
     'Slack app id (A...; empty: it does not exist yet)',
-    (text) => createValidator('--app', AppId)(parsePastedId('app', text) ?? (text || PLACEHOLDERS.app)),
+    (text) => createValidator('--app', AppIdSchema)(parsePastedId('app', text) ?? (text || SLACK_ID_PLACEHOLDERS.app)),
   );
-  const people = await promptForApprovers(values.approver, team, terminal);
-  const question = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
-  const me = await prompt('--me', flagValueOrSkip(values.me, values.offline !== true), question, (text) =>
-    findApprover(text, people),
+  const people = await promptForApprovers(values.approver, slackTeamId, terminal);
+  const meQuestion = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
+  const callerPersonId = await prompt('--me', flagValueOrSkip(values.me, values.offline !== true), meQuestion, (text) =>
+    requireApproverKey(text, people),
   );
-  return { pair, answers: { team, app, channel: channelId, people, init: { me, email } } };
+  return {
+    pair,
+    answers: { slackTeamId, slackAppId, slackChannelId: channelId, people, init: { callerPersonId, email } },
+  };
 }
 
 /** Returns the key of the approver whom the text names, or '' for an empty text. */
-function findApprover(text: string, people: readonly ApproverAnswer[]): string {
+function requireApproverKey(text: string, people: readonly ApproverAnswer[]): string {
   const byName = people.filter(({ name }) => name.toLowerCase() === text.toLowerCase());
-  const [answer, secondMatch] = byName.length > 0 ? byName : people.filter(({ id }) => id === text.toLowerCase());
-  if (text === '' || (answer !== undefined && secondMatch === undefined)) return answer?.id ?? '';
+  const [firstMatch, secondMatch] = byName.length > 0 ? byName : people.filter(({ id }) => id === text.toLowerCase());
+  if (text === '' || (firstMatch !== undefined && secondMatch === undefined)) return firstMatch?.id ?? '';
   throw new UsageError(
     `--me '${text}' does not name one approver: write one of ${people.map(({ id }) => id).join(', ')}`,
   );
 }
 
-/** Returns what the written file cannot do yet. */
-function listNotes(
-  { team, app, channel, people, init }: InitAnswers,
+function listRemainingSetupNotes(
+  { slackTeamId, slackAppId, slackChannelId, people, init }: InitAnswers,
   { callerArn }: DiscoveryResult,
 ): readonly string[] {
-  const hasPlaceholder = [team, app, channel, ...people.flatMap(({ slack }) => slack)].some((id = '') =>
-    isPlaceholder(id),
+  const hasPlaceholder = [slackTeamId, slackAppId, slackChannelId, ...people.flatMap(({ slack }) => slack)].some(
+    (id = '') => isPlaceholder(id),
   );
-  const identityProblem = init?.me ? findIdentityProblem(callerArn) : undefined;
+  const identityProblem = init?.callerPersonId ? findIdentityProblem(callerArn) : undefined;
   return [
     ...(hasPlaceholder
       ? ["Slack's ids with the word PLACEHOLDER stay until the Slack app exists: npx muster setup fills them in."]
       : []),
-    ...(identityProblem === undefined ? [] : [`people.${init?.me}.aws is not written: ${identityProblem}.`]),
+    ...(identityProblem === undefined
+      ? []
+      : [`people.${init?.callerPersonId}.aws is not written: ${identityProblem}.`]),
     init?.email === undefined
       ? 'No one is paged yet: set deployment.alarmEmail, or subscribe your pager to the topic muster-pages.'
       : `After the first deployment, confirm the e-mail from AWS to ${init.email}. Until then no one is paged.`,
@@ -208,7 +217,7 @@ const createValidator =
     throw new UsageError(`${flag} '${text}': ${parsed.issues[0].message}`);
   };
 
-type Prompt = (
+type FlagOrPrompt = (
   flag: string,
   flagValue: string | undefined,
   question: string,
@@ -216,7 +225,7 @@ type Prompt = (
 ) => Promise<string>;
 
 /** Asks again until the answer is good; a flag that is wrong ends it. */
-function createPrompt(terminal: Interface | undefined): Prompt {
+function createPrompt(terminal: Interface | undefined): FlagOrPrompt {
   return async (flag, flagValue, question, accept) => {
     if (flagValue !== undefined) return accept(flagValue);
     if (terminal === undefined) throw new UsageError(`${flag} is missing, and there is no terminal to ask at`);
@@ -232,9 +241,9 @@ async function promptForApprovers(
   team: string,
   terminal: Interface | undefined,
 ): Promise<ApproverAnswer[]> {
-  const ids = new Set<string>();
+  const claimedKeys = new Set<string>();
   const people: ApproverAnswer[] = [];
-  for (const text of flagValue ?? []) people.push(await parseApprover(text, team, ids));
+  for (const text of flagValue ?? []) people.push(await resolveApprover(text, team, claimedKeys));
   if (flagValue === undefined && terminal !== undefined) {
     const prompt = createPrompt(terminal);
     for (let isDone = false; !isDone; ) {
@@ -242,7 +251,7 @@ async function promptForApprovers(
       const example = `the name in Slack, such as Ana Souza${stopHint}`;
       await prompt('--approver', undefined, `Approver ${people.length + 1} (${example})`, async (text) => {
         isDone = text === '' && people.length >= MIN_APPROVERS;
-        if (!isDone) people.push(await parseApprover(text, team, ids));
+        if (!isDone) people.push(await resolveApprover(text, team, claimedKeys));
         return text;
       });
     }
@@ -257,23 +266,26 @@ async function promptForApprovers(
 }
 
 /** `Ana Souza:U024BE7LH,U0ANA2`. A name alone is looked up in Slack, or gets a placeholder without a token. */
-async function parseApprover(text: string, team: string, ids: Set<string>): Promise<ApproverAnswer> {
+async function resolveApprover(text: string, team: string, claimedKeys: Set<string>): Promise<ApproverAnswer> {
   const colonIndex = text.indexOf(':');
   const name = (colonIndex < 0 ? text : text.slice(0, colonIndex)).trim();
-  const example = "write a name, ':' and Slack user ids, such as 'Ana Souza:U024BE7LH'";
+  const formatHint = "write a name, ':' and Slack user ids, such as 'Ana Souza:U024BE7LH'";
   const needsPlaceholder =
     colonIndex < 0 && name !== '' && createSlackCallerFromEnv() === undefined && !isSlackId('person', name);
-  const slack = needsPlaceholder ? [formatPersonPlaceholder(ids.size + 1)] : [];
+  const slackIds = needsPlaceholder ? [formatPersonPlaceholder(claimedKeys.size + 1)] : [];
   for (const account of needsPlaceholder ? [] : text.slice(colonIndex + 1).split(',')) {
-    slack.push(
+    slackIds.push(
       await resolveSlackId('person', account.trim(), team).catch((error: unknown) => {
         if (!(error instanceof UsageError)) throw error;
-        throw new UsageError(`--approver '${text}': ${example} (${error.message})`);
+        throw new UsageError(`--approver '${text}': ${formatHint} (${error.message})`);
       }),
     );
   }
-  const parsed = v.safeParse(PersonSchema, { name, slack, approver: true });
-  if (!parsed.success) throw new UsageError(`--approver '${text}': ${example} (${parsed.issues[0].message})`);
-  const id = claimUniqueName(toConfigKey((name.split(/\s+/)[0] ?? '').normalize('NFD').replaceAll(/\p{M}/gu, '')), ids);
-  return { id, name, slack };
+  const parsed = v.safeParse(PersonSchema, { name, slack: slackIds, approver: true });
+  if (!parsed.success) throw new UsageError(`--approver '${text}': ${formatHint} (${parsed.issues[0].message})`);
+  const id = claimUniqueName(
+    toConfigKey((name.split(/\s+/)[0] ?? '').normalize('NFD').replaceAll(/\p{M}/gu, '')),
+    claimedKeys,
+  );
+  return { id, name, slack: slackIds };
 }

@@ -1,5 +1,5 @@
-import { getHost } from '../core/aws/alias.ts';
-import { formatDuration, stepTitle } from '../core/engine/format/text.ts';
+import { getHostToResolve } from '../core/aws/alias.ts';
+import { formatDuration, getStepTitle } from '../core/engine/format/text.ts';
 import type { Operation } from '../core/engine/operation.ts';
 import { listVisibleSteps } from '../core/operations/describe.ts';
 import { listApplicableSteps } from '../core/slack/messages/progress.ts';
@@ -19,11 +19,11 @@ export class LiveView {
   readonly #scenario: Scenario;
   readonly #seed: string;
   #world: World | undefined;
-  #zero_ms: () => number | undefined = () => undefined;
-  #calls = 0;
-  #bestEffort = 0;
-  #unanswered = 0;
-  #last = '';
+  #getClockZero_ms: () => number | undefined = () => undefined;
+  #callCount = 0;
+  #bestEffortCallCount = 0;
+  #unansweredCallCount = 0;
+  #lastCallText = '';
 
   constructor(scenario: Scenario, seed: string) {
     this.#scenario = scenario;
@@ -32,13 +32,13 @@ export class LiveView {
 
   start(world: World, zero_ms: () => number | undefined): void {
     this.#world = world;
-    this.#zero_ms = zero_ms;
+    this.#getClockZero_ms = zero_ms;
     world.onCall.push((call) => {
       if (!call.caller.name.startsWith('muster-')) return;
-      this.#calls += 1;
-      if (call.userAgent.includes('muster-best-effort')) this.#bestEffort += 1;
-      if (call.outcome === 'NoAnswer') this.#unanswered += 1;
-      this.#last = `${call.service}:${call.action} in ${call.region}: ${call.outcome}`;
+      this.#callCount += 1;
+      if (call.userAgent.includes('muster-best-effort')) this.#bestEffortCallCount += 1;
+      if (call.outcome === 'NoAnswer') this.#unansweredCallCount += 1;
+      this.#lastCallText = `${call.service}:${call.action} in ${call.region}: ${call.outcome}`;
     });
   }
 
@@ -60,62 +60,64 @@ export class LiveView {
   }
 
   #lastFrame_ms = 0;
-  #height = 0;
+  #drawnLineCount = 0;
 
-  #draw(now_ms: number, force = false): void {
-    const real_ms = performance.now();
-    if (!force && real_ms - this.#lastFrame_ms < FRAME_MS) return;
-    this.#lastFrame_ms = real_ms;
+  #draw(now_ms: number, ignoresFrameRate = false): void {
+    const realNow_ms = performance.now();
+    if (!ignoresFrameRate && realNow_ms - this.#lastFrame_ms < FRAME_MS) return;
+    this.#lastFrame_ms = realNow_ms;
     const { columns, rows } = process.stdout;
-    const lines = fitToTerminal(this.#lines(now_ms), columns || 110, rows || 50);
-    const cursorUp = this.#height > 0 ? `\x1b[${this.#height}A` : '';
-    const blankLines = Math.max(0, this.#height - lines.length);
+    const lines = fitToTerminal(this.#renderFrame(now_ms), columns || 110, rows || 50);
+    const cursorUp = this.#drawnLineCount > 0 ? `\x1b[${this.#drawnLineCount}A` : '';
+    const blankLineCount = Math.max(0, this.#drawnLineCount - lines.length);
     process.stdout.write(
-      `${cursorUp}${lines.map((line) => `\x1b[2K${colorize(line)}\n`).join('')}${'\x1b[2K\n'.repeat(blankLines)}`,
+      `${cursorUp}${lines.map((line) => `\x1b[2K${colorize(line)}\n`).join('')}${'\x1b[2K\n'.repeat(blankLineCount)}`,
     );
-    this.#height = lines.length + blankLines;
+    this.#drawnLineCount = lines.length + blankLineCount;
   }
 
-  #lines(now_ms: number): string[] {
+  #renderFrame(now_ms: number): string[] {
     const world = this.#world;
     if (world === undefined) return [];
-    const zero_ms = this.#zero_ms() ?? now_ms;
-    const operation = this.#operation(world);
+    const zero_ms = this.#getClockZero_ms() ?? now_ms;
+    const operation = this.#findFirstOperation(world);
     const timeText = new Date(now_ms).toISOString().slice(11, 19);
     return [
       `${formatRehearsalHeadline({ application: this.#scenario.application, scenario: this.#scenario.name, seed: this.#seed, kind: this.#scenario.kind ?? 'promote' })}   ${timeText} UTC  ${formatElapsedClock((now_ms - zero_ms) / 1000)}`,
       `  ${this.#scenario.says}`,
       '',
-      ...this.#regions(world),
+      ...this.#renderRegions(world),
       '',
-      ...(renderChannel(world) ?? ['  An engineer is being paged, or reads the plan in the dialog.']),
+      ...(renderOperationMessage(world) ?? ['  An engineer is being paged, or reads the plan in the dialog.']),
       '',
       ...renderSteps(operation, now_ms),
       '',
-      `AWS calls ${this.#calls} (${this.#bestEffort} best effort, ${this.#unanswered} never answered)  last: ${this.#last}`,
+      `AWS calls ${this.#callCount} (${this.#bestEffortCallCount} best effort, ${this.#unansweredCallCount} never answered)  last: ${this.#lastCallText}`,
     ];
   }
 
-  #operation(world: World): Operation | undefined {
+  #findFirstOperation(world: World): Operation | undefined {
     const [firstId] = world.operationIds();
     return firstId === undefined ? undefined : world.operation(firstId);
   }
 
-  #regions(world: World): string[] {
-    const running = world.applications.find((app) => app.name === this.#scenario.application);
-    if (running === undefined) return [];
-    const { config: app, application } = running;
+  #renderRegions(world: World): string[] {
+    const simulatedApp = world.applications.find((app) => app.name === this.#scenario.application);
+    if (simulatedApp === undefined) return [];
+    const { config: app, application } = simulatedApp;
     const [resolver = ''] = app.verify.resolvers;
     const now_ms = world.clock.now_ms();
-    const answer = world.route53.resolverAnswer(resolver, getHost(app), 'A', now_ms).records;
+    const answer = world.route53.resolverAnswer(resolver, getHostToResolve(app), 'A', now_ms).records;
     const usersRegion = application.regionOf(answer.find((record) => record.type === 'A')?.data ?? '', now_ms);
     return (['home', 'standby'] as const).map((side) => {
       const region = app[side];
-      const serves = world.environment.regionServes(region) ? 'serves   ' : 'NO ANSWER';
-      const writer = running.writerRegion() === region ? 'WRITER' : '      ';
-      const users = usersRegion === region ? '<- users' : '        ';
-      const tasks = app.services.map((service) => `${service.name} ${countRunning(running, service, side)}`);
-      return `  ${side.padEnd(8)} ${region.padEnd(11)} ${serves}  ${writer}  ${users}  running: ${tasks.join(', ')}`;
+      const servesLabel = world.environment.regionServes(region) ? 'serves   ' : 'NO ANSWER';
+      const writerLabel = simulatedApp.writerRegion() === region ? 'WRITER' : '      ';
+      const usersLabel = usersRegion === region ? '<- users' : '        ';
+      const taskCountTexts = app.services.map(
+        (service) => `${service.name} ${countRunning(simulatedApp, service, side)}`,
+      );
+      return `  ${side.padEnd(8)} ${region.padEnd(11)} ${servesLabel}  ${writerLabel}  ${usersLabel}  running: ${taskCountTexts.join(', ')}`;
     });
   }
 }
@@ -142,15 +144,15 @@ const colorize = (line: string): string =>
   isColored ? COLORS.reduce((text, [pattern, color]) => text.replace(pattern, `\x1b[${color}m$&\x1b[0m`), line) : line;
 
 /** Returns the operation's message as people see it, down to the first divider, or undefined if there is none yet. */
-function renderChannel(world: World): readonly string[] | undefined {
+function renderOperationMessage(world: World): readonly string[] | undefined {
   const { messages, spec } = world.slack.workspace;
-  const root = messages
+  const operationMessage = messages
     .in(world.config.slack.channel)
     .findLast(
       (message) => message.thread_ts === undefined && message.user === spec.botUserId && message.blocks.length > 0,
     );
-  if (root === undefined) return undefined;
-  const [topText = ''] = withNames(renderMessage(root), spec).split('\n----');
+  if (operationMessage === undefined) return undefined;
+  const [topText = ''] = withNames(renderMessage(operationMessage), spec).split('\n----');
   return [
     '  In Slack',
     ...asSimulated(topText.replaceAll('*', ''))
@@ -165,12 +167,12 @@ function renderSteps(operation: Operation | undefined, now_ms: number): string[]
     operation === undefined ? listVisibleSteps('promote').map(({ id }) => id) : listApplicableSteps(operation);
   return stepIds.map((id) => {
     const step = operation?.steps.get(id);
-    const title = stepTitle(id, operation).padEnd(36);
+    const title = getStepTitle(id, operation).padEnd(36);
     if (step === undefined) return `  .            ${title}`;
-    const took_s =
+    const duration_s =
       ((step.endedAt === undefined ? now_ms : Date.parse(step.endedAt)) - Date.parse(step.startedAt)) / 1000;
     const state = step.status === 'done' ? (step.outcome ?? 'done') : step.status;
     const detail = step.pause?.why ?? step.detail;
-    return `  ${state.padEnd(12)} ${title} ${formatDuration(Math.max(0, took_s)).padEnd(12)} ${detail}`;
+    return `  ${state.padEnd(12)} ${title} ${formatDuration(Math.max(0, duration_s)).padEnd(12)} ${detail}`;
   });
 }

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { stringify } from 'yaml';
-import { decodeConfigFile, TOO_LARGE_PROBLEM } from '../core/base/config/decode.ts';
+import { CONFIG_TOO_LARGE_PROBLEM, decodeConfigFile } from '../core/base/config/decode.ts';
 import { normalizeInput } from '../core/base/config/normalize.ts';
 import { formatConfigProblem } from '../core/base/config/problem.ts';
 import { ConfigSchema } from '../core/base/config/schema.ts';
@@ -8,9 +8,9 @@ import { getValueAt } from '../core/base/config/values-at.ts';
 import { readYaml } from '../core/base/config/yaml-file.ts';
 import { FILE_LIMITS } from '../core/base/file-limits.ts';
 import { SLASH_COMMAND } from '../core/base/slash-command.ts';
-import { readLimited } from '../infra/read-limited.ts';
+import { readFileWithinLimit } from '../infra/read-limited.ts';
 import { exists } from './files.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster manifest --url URL [--command /dr] [--name Muster] [--config FILE] [--json]
 
@@ -24,7 +24,7 @@ const USAGE = `usage: muster manifest --url URL [--command /dr] [--name Muster] 
 exit status: 0 printed, 2 wrong usage`;
 
 /** The scopes that Muster's calls need, and no others. `muster doctor` compares the token's scopes with these. */
-export const SCOPES = [
+export const SLACK_BOT_SCOPES = [
   'commands',
   'chat:write',
   'users:read',
@@ -52,18 +52,19 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
       'Name it with --command /dr, or as slack.command in muster.yaml.',
     );
   }
-  const bot = name.trim();
-  if (bot === '') throw new UsageError("--name is empty: write the app's name");
+  const botName = name.trim();
+  if (botName === '') throw new UsageError("--name is empty: write the app's name");
   const description = 'Moves an application out of a lost AWS region, and back, when two people approve.';
   const usage_hint = 'help | status [app] | promote [app] [reason] | failback [app] [reason] | abort <operation>';
-  const parts = { name: bot, description, command, botName: bot, usageHint: usage_hint };
-  for (const [part, text] of Object.entries(parts)) requireMaxLength(part as keyof typeof MAX_LENGTHS, text);
+  const lengthLimitedTexts = { name: botName, description, command, botName, usageHint: usage_hint };
+  for (const [part, text] of Object.entries(lengthLimitedTexts))
+    requireMaxLength(part as keyof typeof MAX_LENGTHS, text);
   return {
-    display_information: { name: bot, description, background_color: '#1d2b3a' },
+    display_information: { name: botName, description, background_color: '#1d2b3a' },
     features: {
       // Direct messages need this tab. Muster sends them when it cannot post in its channel.
       app_home: { home_tab_enabled: false, messages_tab_enabled: true, messages_tab_read_only_enabled: true },
-      bot_user: { display_name: bot, always_online: true },
+      bot_user: { display_name: botName, always_online: true },
       slash_commands: [
         {
           command,
@@ -75,7 +76,7 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
         },
       ],
     },
-    oauth_config: { scopes: { bot: [...SCOPES] } },
+    oauth_config: { scopes: { bot: [...SLACK_BOT_SCOPES] } },
     settings: {
       interactivity: { is_enabled: true, request_url },
       org_deploy_enabled: false,
@@ -93,8 +94,9 @@ export function buildManifest({ url, command, name }: ManifestOptions): object {
 async function readConfiguredCommand(configPath: string | undefined): Promise<string | undefined> {
   const file = configPath ?? 'muster.yaml';
   if (configPath === undefined && !(await exists(file))) return undefined;
-  const bytes = readLimited(file, FILE_LIMITS.config_bytes);
-  const text = bytes === undefined ? { ok: false as const, failure: TOO_LARGE_PROBLEM } : decodeConfigFile(bytes);
+  const bytes = readFileWithinLimit(file, FILE_LIMITS.config_bytes);
+  const text =
+    bytes === undefined ? { ok: false as const, failure: CONFIG_TOO_LARGE_PROBLEM } : decodeConfigFile(bytes);
   const yaml = text.ok ? readYaml(text.value) : { ok: false as const, failure: [text.failure] };
   if (!yaml.ok) {
     const [problem] = yaml.failure.map((configProblem) => formatConfigProblem(configProblem, file));
@@ -129,7 +131,7 @@ function requireMaxLength(part: keyof typeof MAX_LENGTHS, text: string): void {
 }
 
 export function manifestCommand(args: readonly string[]): Promise<number> {
-  return withUsage('manifest', USAGE, async () => {
+  return withUsageErrors('manifest', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {

@@ -6,7 +6,7 @@ import { isHelpWord } from '../core/slack/stray-arguments.ts';
 import { renderCompletionScript } from './completion.ts';
 import { shortenSdkWarning } from './sdk-warning.ts';
 import { UsageError } from './usage.ts';
-import { withCdk } from './with-cdk.ts';
+import { importNeedingCdk } from './with-cdk.ts';
 
 /** `muster runbook | head` closes the pipe early. The command finishes its work all the same, without the output. */
 function ignoreClosedPipe(): void {
@@ -61,11 +61,11 @@ const LOCAL_COMMANDS = {
   },
   package: {
     description: 'write templates, code and a Terraform module, to deploy without CDK',
-    run: async (args: readonly string[]) => (await withCdk(() => import('./package.ts'))).packageCommand(args),
+    run: async (args: readonly string[]) => (await importNeedingCdk(() => import('./package.ts'))).packageCommand(args),
   },
   app: {
     description: 'describe the stacks of muster.yaml to CDK, which calls it',
-    run: async (args: readonly string[]) => (await withCdk(() => import('./app.ts'))).appCommand(args),
+    run: async (args: readonly string[]) => (await importNeedingCdk(() => import('./app.ts'))).appCommand(args),
   },
   cost: {
     description: 'calculate the cost of an outage, and whether a standby region pays off',
@@ -83,13 +83,13 @@ const REMOTE_COMMANDS = COMMANDS.filter((row) => !Object.hasOwn(LOCAL_COMMANDS, 
 /** Commands about this command line itself. */
 const META_COMMANDS: Readonly<Record<string, (args: readonly string[]) => number | Promise<number>>> = {
   help: ([command]) => main(command === undefined ? ['--help'] : [command, '--help']),
-  '--help': () => print(USAGE),
-  '-h': () => print(USAGE),
-  '?': () => print(USAGE),
-  version: () => print(VERSION),
-  '--version': () => print(VERSION),
-  '-v': () => print(VERSION),
-  completion: () => print(renderCompletionScript(listCommandNames())),
+  '--help': () => printAndSucceed(USAGE),
+  '-h': () => printAndSucceed(USAGE),
+  '?': () => printAndSucceed(USAGE),
+  version: () => printAndSucceed(VERSION),
+  '--version': () => printAndSucceed(VERSION),
+  '-v': () => printAndSucceed(VERSION),
+  completion: () => printAndSucceed(renderCompletionScript(listCommandNames())),
 };
 
 const listCommandNames = (): readonly string[] => [
@@ -99,7 +99,7 @@ const listCommandNames = (): readonly string[] => [
   'completion',
 ];
 
-function print(text: string): number {
+function printAndSucceed(text: string): number {
   console.log(text);
   return 0;
 }
@@ -120,12 +120,12 @@ const USAGE = [
 /** Exit status: 0 done, 1 the operation did not succeed, 2 wrong usage. */
 async function main(args: readonly string[]): Promise<number> {
   const [name, ...commandArgs] = args;
-  const emptyIndex = commandArgs.findIndex(
+  const emptyValueIndex = commandArgs.findIndex(
     (arg, index) => /^--[a-z-]+=$/.test(arg) || (arg === '' && commandArgs[index - 1]?.startsWith('--')),
   );
-  if (emptyIndex >= 0)
+  if (emptyValueIndex >= 0)
     throw new UsageError(
-      `${(commandArgs[emptyIndex] || commandArgs[emptyIndex - 1])?.replace('=', '')} is empty: leave it out, or say what`,
+      `${(commandArgs[emptyValueIndex] || commandArgs[emptyValueIndex - 1])?.replace('=', '')} is empty: leave it out, or say what`,
     );
   if (name === undefined) {
     console.log(USAGE);
@@ -160,7 +160,7 @@ function applyProfileFlag(args: readonly string[]): readonly string[] {
 const MISSING_PROFILE_TEXT = '--profile needs the name of a profile of ~/.aws/config';
 
 /** Such a Node 20 lacks functions of `node:vm` and `node:zlib`; every other command runs on it. */
-const isOldNode = (version: string): boolean => /^v20\.(\d|1[0-7])\./.test(version);
+const isUnsupportedNode20 = (version: string): boolean => /^v20\.(\d|1[0-7])\./.test(version);
 
 async function runCli(): Promise<number> {
   shortenSdkWarning();
@@ -170,7 +170,7 @@ async function runCli(): Promise<number> {
     const { message, stack } = error instanceof Error ? error : new Error(String(error));
     console.error(`muster: ${message}`);
     if (error instanceof UsageError) return 2;
-    if (isOldNode(process.version)) {
+    if (isUnsupportedNode20(process.version)) {
       console.error(`This is Node ${process.version}: the simulation and the package need Node 20.18 or later.`);
       return 2;
     }

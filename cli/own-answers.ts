@@ -1,11 +1,11 @@
-import { OWN_POINTS } from '../core/base/config/own-steps.ts';
+import { OWN_STEP_POINTS } from '../core/base/config/own-steps.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { PAUSE_CHOICES, type Scenario } from '../sandbox/rehearsal/scenario.ts';
 import { FUNCTION_ANSWERS, QUESTION_ANSWERS } from '../sandbox/world/own-functions.ts';
 import { UsageError } from './usage.ts';
 
 /** Returns the scenario with `--answer` and `--decide` of `muster rehearse`. Throws UsageError. */
-export function withOwnAnswers(
+export function withOwnStepAnswers(
   scenario: Scenario,
   config: Config,
   { answer = [], decide }: { readonly answer?: readonly string[]; readonly decide?: string },
@@ -14,20 +14,20 @@ export function withOwnAnswers(
   const atOwnPause = PAUSE_CHOICES.find((choice) => choice === decide);
   if (decide !== undefined && atOwnPause === undefined)
     throw new UsageError(`--decide is '${decide}': write one of ${PAUSE_CHOICES.join(', ')}`);
-  const entries = answer.map((input) => {
-    const [, name, list = ''] = /^(\w+)=(.+)$/.exec(input) ?? [];
-    const point = OWN_POINTS.find((ownPoint) => ownPoint === name);
+  const answersByPoint = answer.map((input) => {
+    const [, name, answersText = ''] = /^(\w+)=(.+)$/.exec(input) ?? [];
+    const point = OWN_STEP_POINTS.find((ownPoint) => ownPoint === name);
     if (point === undefined)
-      throw new UsageError(`--answer is '${input}': write POINT=WORD[,WORD] with one of ${OWN_POINTS.join(', ')}`);
+      throw new UsageError(`--answer is '${input}': write POINT=WORD[,WORD] with one of ${OWN_STEP_POINTS.join(', ')}`);
     const step = steps?.[point];
     if (step === undefined)
       throw new UsageError(`--answer ${point}: ${scenario.application} has no steps.${point} in muster.yaml`);
     const validAnswers: readonly string[] = step.function === undefined ? QUESTION_ANSWERS : FUNCTION_ANSWERS;
-    const invalidAnswer = list.split(',').find((word) => !validAnswers.includes(word));
+    const invalidAnswer = answersText.split(',').find((word) => !validAnswers.includes(word));
     if (invalidAnswer !== undefined)
       throw new UsageError(`--answer ${point} has '${invalidAnswer}': write ${validAnswers.join(', ')}`);
-    return [point, list.split(',')];
+    return [point, answersText.split(',')];
   });
-  const ownAnswers = { ...scenario.changes?.ownAnswers, ...Object.fromEntries(entries) };
+  const ownAnswers = { ...scenario.changes?.ownAnswers, ...Object.fromEntries(answersByPoint) };
   return { ...scenario, changes: { ...scenario.changes, ownAnswers }, ...(atOwnPause && { atOwnPause }) };
 }

@@ -4,7 +4,7 @@ import { packagePath } from '../infra/package-path.ts';
 import { writePackage } from '../infra/terraform/package.ts';
 import { ensureBuilt } from './built.ts';
 import { readConfig } from './config-file.ts';
-import { withUsage } from './usage.ts';
+import { withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster package [--out DIR] [--config muster.yaml] [--deploy-during-operation OPERATION]
 
@@ -18,7 +18,7 @@ const USAGE = `usage: muster package [--out DIR] [--config muster.yaml] [--deplo
 exit status: 0 written, 2 wrong usage or too many applications for one deployment`;
 
 export function packageCommand(args: readonly string[]): Promise<number> {
-  return withUsage('package', USAGE, async () => {
+  return withUsageErrors('package', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {
@@ -34,14 +34,14 @@ export function packageCommand(args: readonly string[]): Promise<number> {
     }
     const config = await readConfig(values.config);
     await ensureBuilt('wire');
-    const override = values['deploy-during-operation'];
-    const context = override === undefined ? {} : { deployDuringOperation: override };
+    const overriddenOperationId = values['deploy-during-operation'];
+    const context = overriddenOperationId === undefined ? {} : { deployDuringOperation: overriddenOperationId };
     const stacks = writePackage(config, values.out, context);
     for (const { name, region, account, template } of stacks) {
       console.log(`${name} in ${region}${account === null ? '' : ` of ${account}`}: ${values.out}/${template}`);
     }
-    const page = relative('.', packagePath('docs/deploy.md'));
-    console.log(`How to deploy it with Terraform: ${page} (module "${relative('.', values.out)}")`);
+    const deployDocPath = relative('.', packagePath('docs/deploy.md'));
+    console.log(`How to deploy it with Terraform: ${deployDocPath} (module "${relative('.', values.out)}")`);
     return 0;
   });
 }

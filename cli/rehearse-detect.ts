@@ -4,7 +4,7 @@ import { LOSSES } from '../sandbox/watch/losses.ts';
 import { type BlipsPlayed, type Detection, playBlips, playLosses } from '../sandbox/watch/play.ts';
 import { loadArtifacts } from './artifacts.ts';
 import { chooseApplication, loadSimulatedConfig } from './simulated.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster rehearse detect [--config FILE] [--app NAME] [--seeds N] [--days N] [--json]
 
@@ -35,8 +35,8 @@ interface DetectionTimes {
   readonly worst_s: number | null;
 }
 
-export const rehearseDetect = (args: readonly string[]): Promise<number> =>
-  withUsage('rehearse detect', USAGE, async () => {
+export const rehearseDetectCommand = (args: readonly string[]): Promise<number> =>
+  withUsageErrors('rehearse detect', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {
@@ -58,15 +58,17 @@ export const rehearseDetect = (args: readonly string[]): Promise<number> =>
     const application = chooseApplication(config, values.app);
     const options = { config, application, artifacts: await loadArtifacts(config, 'direct') };
     const detections = await playLosses(options, seeds);
-    const quiet = await playBlips({ ...options, seed: '1' }, days);
+    const blipResults = await playBlips({ ...options, seed: '1' }, days);
     const report = {
       application,
       losses: [...new Set(detections.map(({ loss }) => loss))].map((loss) => summarizeDetections(loss, detections)),
       detections,
-      quiet,
+      quiet: blipResults,
     };
     console.log(values.json ? JSON.stringify(report) : formatDetectionReport(report));
-    return detections.every(({ told_s }) => told_s !== null) && quiet.falseAlarms.length + quiet.moves === 0 ? 0 : 1;
+    return detections.every(({ told_s }) => told_s !== null) && blipResults.falseAlarms.length + blipResults.moves === 0
+      ? 0
+      : 1;
   });
 
 function parseCount(name: string, input: string, max: number): number {
@@ -76,16 +78,16 @@ function parseCount(name: string, input: string, max: number): number {
 }
 
 function summarizeDetections(loss: string, detections: readonly Detection[]): DetectionTimes {
-  const times = detections
+  const detectionTimes_s = detections
     .filter((detection) => detection.loss === loss)
     .map(({ told_s }) => told_s ?? Number.POSITIVE_INFINITY);
-  const sorted = times.toSorted((a, b) => a - b);
+  const sortedTimes_s = detectionTimes_s.toSorted((a, b) => a - b);
   const finiteOrNull = (value_s: number | undefined): number | null =>
     Number.isFinite(value_s) ? (value_s ?? null) : null;
   return {
     loss,
-    p50_s: finiteOrNull(sorted[Math.floor((sorted.length - 1) / 2)]),
-    worst_s: finiteOrNull(sorted.at(-1)),
+    p50_s: finiteOrNull(sortedTimes_s[Math.floor((sortedTimes_s.length - 1) / 2)]),
+    worst_s: finiteOrNull(sortedTimes_s.at(-1)),
   };
 }
 
@@ -96,7 +98,7 @@ function formatDetectionReport({ application, losses, detections, quiet }: Detec
     const { says = '' } = LOSSES.find(({ name }) => name === loss) ?? {};
     return `  ${loss.padEnd(18)} ${formatSeconds(p50_s)} ${formatSeconds(worst_s)}   ${says}`;
   });
-  const alarms = quiet.falseAlarms.map(
+  const falseAlarmLines = quiet.falseAlarms.map(
     ({ at, blip, lasted_s, says }) => `  ${at}  ${blip} of ${lasted_s} s: ${says.split('\n')[0]}`,
   );
   return [
@@ -106,7 +108,7 @@ function formatDetectionReport({ application, losses, detections, quiet }: Detec
     ...lines,
     '',
     `${quiet.falseAlarms.length} false alarms in ${formatCount(quiet.days, 'day')} with ${quiet.blips} blips`,
-    ...alarms,
+    ...falseAlarmLines,
     ...(quiet.brokenPaths === undefined
       ? []
       : [

@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { formatNeeds, measureNeeds } from '../sandbox/needs/needs.ts';
 import { loadArtifacts } from './artifacts.ts';
 import { chooseApplication, loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { withUsage } from './usage.ts';
+import { withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster rehearse needs [--config FILE] [--app NAME] [--seed N] [--json]
 
@@ -22,8 +22,8 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h' },
 } as const;
 
-export const rehearseNeeds = (args: readonly string[]): Promise<number> =>
-  withUsage('rehearse needs', USAGE, async () => {
+export const rehearseNeedsCommand = (args: readonly string[]): Promise<number> =>
+  withUsageErrors('rehearse needs', USAGE, async () => {
     const { values } = parseArgs({ args: [...args], options: OPTIONS });
     if (values.help) {
       console.log(USAGE);

@@ -4,7 +4,7 @@ import { formatCount } from '../core/base/units.ts';
 import { playReminders, type RemindersPlayed } from '../sandbox/reminders/play.ts';
 import { loadArtifacts } from './artifacts.ts';
 import { loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster rehearse reminders [--config FILE] [--days N] [--seed N] [--json]
 
@@ -18,8 +18,8 @@ exit status: 0 every rule held, 1 anything else, 2 wrong usage`;
 
 const MAX_DAYS = 1_000;
 
-export const rehearseReminders = (args: readonly string[]): Promise<number> =>
-  withUsage('rehearse reminders', USAGE, async () => {
+export const rehearseRemindersCommand = (args: readonly string[]): Promise<number> =>
+  withUsageErrors('rehearse reminders', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {
@@ -40,9 +40,9 @@ export const rehearseReminders = (args: readonly string[]): Promise<number> =>
     const seed = parseSeed(values.seed);
     const config = await loadSimulatedConfig(values.config);
     const artifacts = await loadArtifacts(config, 'direct');
-    const played = withSlashCommand(await playReminders({ config, artifacts, seed, days }), config.slack.command);
-    console.log(values.json ? JSON.stringify(played) : formatReminders(played));
-    return played.violations.length === 0 ? 0 : 1;
+    const reminderRun = withSlashCommand(await playReminders({ config, artifacts, seed, days }), config.slack.command);
+    console.log(values.json ? JSON.stringify(reminderRun) : formatReminders(reminderRun));
+    return reminderRun.violations.length === 0 ? 0 : 1;
   });
 
 function formatReminders({ days, seed, timeZone, sent, acts, violations }: RemindersPlayed): string {

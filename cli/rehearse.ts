@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import type { Config } from '../core/base/config/schema.ts';
-import { findNearest } from '../core/base/nearest.ts';
+import { findNearestWord } from '../core/base/nearest.ts';
 import { withSlashCommand } from '../core/base/slash-command.ts';
 import { formatList } from '../core/engine/format/block-kit.ts';
 import { rehearse } from '../sandbox/rehearsal/rehearse.ts';
@@ -11,17 +11,17 @@ import { LIVE_DRILL_SCENARIOS } from '../sandbox/rehearsal/scenarios/live-drill.
 import { isExample, ownArmedScenarios, ownScenarios } from '../sandbox/rehearsal/scenarios/own.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../sandbox/rehearsal/scenarios.ts';
 import { asSimulated } from '../sandbox/simulated-words.ts';
-import { loadScenario } from './artifacts.ts';
+import { loadScenarioDeployment } from './artifacts.ts';
 import type { SdkTransport } from './built.ts';
-import { exploreCommand, isExploring } from './explore.ts';
+import { exploreCommand, hasExploreFlag } from './explore.ts';
 import { LiveView } from './live-view.ts';
-import { withOwnAnswers } from './own-answers.ts';
-import { rehearseDetect } from './rehearse-detect.ts';
-import { rehearseNeeds } from './rehearse-needs.ts';
-import { rehearseReminders } from './rehearse-reminders.ts';
+import { withOwnStepAnswers } from './own-answers.ts';
+import { rehearseDetectCommand } from './rehearse-detect.ts';
+import { rehearseNeedsCommand } from './rehearse-needs.ts';
+import { rehearseRemindersCommand } from './rehearse-reminders.ts';
 import { formatRehearsalReport } from './report-text.ts';
 import { chooseApplication, chooseGroup, loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario NAME] [--config FILE] [--app NAME | --all | --group NAME] [--seed N] [--json]
 
@@ -67,11 +67,11 @@ const OPTIONS = {
 
 /** `muster rehearse ...`: runs one scenario of the functions in the simulated world. */
 export async function rehearseCommand(args: readonly string[]): Promise<number> {
-  if (args[0] === 'reminders') return rehearseReminders(args.slice(1));
-  if (args[0] === 'needs') return rehearseNeeds(args.slice(1));
-  if (args[0] === 'detect') return rehearseDetect(args.slice(1));
-  if (isExploring(args)) return exploreCommand(args);
-  return withUsage('rehearse', USAGE, async () => {
+  if (args[0] === 'reminders') return rehearseRemindersCommand(args.slice(1));
+  if (args[0] === 'needs') return rehearseNeedsCommand(args.slice(1));
+  if (args[0] === 'detect') return rehearseDetectCommand(args.slice(1));
+  if (hasExploreFlag(args)) return exploreCommand(args);
+  return withUsageErrors('rehearse', USAGE, async () => {
     const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
     if (values.help === true) {
       console.log(USAGE);
@@ -83,35 +83,35 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const { group } = values;
     if (group !== undefined && (isAll || values.app !== undefined || (positionals.join() || 'promote') !== 'promote'))
       throw new UsageError('--group goes with promote, and without --app and --all');
-    const available =
+    const availableScenarios =
       group === undefined
         ? listScenarios(config, positionals, values.app)
         : [createGroupScenario(config, chooseGroup(config, group))];
     if (values.list === true) {
-      const width = Math.max(...available.map((s) => s.name.length));
-      console.log(available.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
+      const width = Math.max(...availableScenarios.map((s) => s.name.length));
+      console.log(availableScenarios.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
       return 0;
     }
     const json = values.json === true;
     const wantsPace = args.length === 0 || values.pace === true;
     const isPaced = !json && values['no-pace'] !== true && process.stdout.isTTY === true && wantsPace;
     const transport = values.wire === true ? 'wire' : 'direct';
-    const selected = isAll
+    const selectedScenarios = isAll
       ? listScenarioPerApplication(config, positionals, values.scenario)
-      : [requireScenario(values.scenario, available, positionals[0])];
-    const scenarios = selected.map((scenario) => withOwnAnswers(scenario, config, values));
+      : [requireScenario(values.scenario, availableScenarios, positionals[0])];
+    const scenarios = selectedScenarios.map((scenario) => withOwnStepAnswers(scenario, config, values));
     const seed = parseSeed(values.seed);
-    const failed: string[] = [];
+    const failedApplications: string[] = [];
     for (const scenario of scenarios)
       if ((await playScenario(config, scenario, seed, { transport, json, isPaced })) !== 0)
-        failed.push(scenario.application);
-    const played = scenarios.map(({ application }) => application);
+        failedApplications.push(scenario.application);
+    const playedApplications = scenarios.map(({ application }) => application);
     // A scenario of the example chooses its own application.
     const isApplicationNamed =
       (values.app ?? group) !== undefined || (!isAll && values.scenario !== undefined && isExample(config));
     if (!json && !isApplicationNamed && Object.keys(config.applications).length > 1)
-      console.log(`\n${formatPlayed(config, played, isAll ? failed : undefined)}`);
-    return failed.length === 0 ? 0 : 1;
+      console.log(`\n${formatPlayedApplications(config, playedApplications, isAll ? failedApplications : undefined)}`);
+    return failedApplications.length === 0 ? 0 : 1;
   });
 }
 
@@ -119,56 +119,64 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
 function listScenarioPerApplication(
   config: Config,
   positionals: readonly string[],
-  requested: string | undefined,
+  requestedName: string | undefined,
 ): readonly Scenario[] {
   const scenariosByApplication = Object.keys(config.applications).map((name) =>
     listScenarios(config, positionals, name),
   );
-  const { name } = requireScenario(requested, scenariosByApplication.flat(), positionals[0]);
+  const { name } = requireScenario(requestedName, scenariosByApplication.flat(), positionals[0]);
   return scenariosByApplication
-    .filter((available) =>
-      requested === undefined ? available.length > 0 : available.some((scenario) => scenario.name === name),
+    .filter((availableScenarios) =>
+      requestedName === undefined
+        ? availableScenarios.length > 0
+        : availableScenarios.some((scenario) => scenario.name === name),
     )
-    .map((available) => requireScenario(requested, available, positionals[0]));
+    .map((availableScenarios) => requireScenario(requestedName, availableScenarios, positionals[0]));
 }
 
-/** Says which applications were played, so that one run is not taken for a proof of all. `failed` is given with --all. */
-function formatPlayed(config: Config, played: readonly string[], failed: readonly string[] | undefined): string {
-  const unplayed = Object.keys(config.applications).filter((name) => !played.includes(name));
-  if (failed === undefined)
-    return `Only ${played.join(', ')} was played, not ${formatList(unplayed, 5)}. --all plays each application, and --app NAME one.`;
+/** Says which applications were played, so that one run is not taken for a proof of all. `failedApplications` is given with --all. */
+function formatPlayedApplications(
+  config: Config,
+  playedApplications: readonly string[],
+  failedApplications: readonly string[] | undefined,
+): string {
+  const unplayedApplications = Object.keys(config.applications).filter((name) => !playedApplications.includes(name));
+  if (failedApplications === undefined)
+    return `Only ${playedApplications.join(', ')} was played, not ${formatList(unplayedApplications, 5)}. --all plays each application, and --app NAME one.`;
   return [
-    `Played: ${played.join(', ')}.`,
-    failed.length === 0 ? 'All succeeded.' : `DID NOT SUCCEED: ${failed.join(', ')}.`,
-    ...(unplayed.length === 0 ? [] : [`The scenario does not apply to ${unplayed.join(', ')}.`]),
+    `Played: ${playedApplications.join(', ')}.`,
+    failedApplications.length === 0 ? 'All succeeded.' : `DID NOT SUCCEED: ${failedApplications.join(', ')}.`,
+    ...(unplayedApplications.length === 0
+      ? []
+      : [`The scenario does not apply to ${unplayedApplications.join(', ')}.`]),
   ].join(' ');
 }
 
 /** Released names of scenarios, and what they play today. */
-const FORMER_NAMES: ReadonlyMap<string, string> = new Map([['failover-pair-record', 'pair-home-lost']]);
+const RENAMED_SCENARIOS: ReadonlyMap<string, string> = new Map([['failover-pair-record', 'pair-home-lost']]);
 
 async function playScenario(
-  base: Config,
+  baseConfig: Config,
   scenario: Scenario,
   seed: string,
   { transport, json, isPaced }: { readonly transport: SdkTransport; readonly json: boolean; readonly isPaced: boolean },
 ): Promise<number> {
-  const { config, artifacts } = await loadScenario(base, scenario, transport);
-  const view = isPaced ? new LiveView(scenario, seed) : undefined;
-  const played = await rehearse({
+  const { config, artifacts } = await loadScenarioDeployment(baseConfig, scenario, transport);
+  const liveView = isPaced ? new LiveView(scenario, seed) : undefined;
+  const rehearsal = await rehearse({
     scenario,
     seed,
     config,
     artifacts,
-    ...(view === undefined
+    ...(liveView === undefined
       ? {}
       : {
-          onStart: (world, zero_ms) => view.start(world, zero_ms),
-          onAdvance: (from_ms, to_ms) => view.advance(from_ms, to_ms),
+          onStart: (world, zero_ms) => liveView.start(world, zero_ms),
+          onAdvance: (from_ms, to_ms) => liveView.advance(from_ms, to_ms),
         }),
   });
-  view?.finish();
-  const result = withSlashCommand(played.result, config.slack.command);
+  liveView?.finish();
+  const result = withSlashCommand(rehearsal.result, config.slack.command);
   console.log(json ? asSimulated(JSON.stringify(result)) : formatRehearsalReport(result, config.people));
   return result.outcome === 'succeeded' && result.violations.length === 0 ? 0 : 1;
 }
@@ -195,30 +203,36 @@ function listScenarios(config: Config, [kind, extra]: readonly string[], app: st
   const appScenarios = [...ownScenarios(config, application), ...ownArmedScenarios(config, application)].filter(
     (scenario) => kind === undefined || (scenario.kind ?? 'promote') === kind,
   );
-  const isolations = (kind ?? 'drill') === 'drill' ? listIsolationScenarios(application, config) : [];
-  if (app !== undefined || !isExample(config)) return [...appScenarios, ...isolations];
+  const isolationScenarios = (kind ?? 'drill') === 'drill' ? listIsolationScenarios(application, config) : [];
+  if (app !== undefined || !isExample(config)) return [...appScenarios, ...isolationScenarios];
   const kinds = kind === undefined ? Object.values(SCENARIOS_BY_KIND) : [SCENARIOS_BY_KIND[kind]];
   const examples = kinds.flatMap(({ scenarios }) => scenarios);
   // The example names no store, so a file that does is a team's own.
-  const preferred = config.applications[application]?.data === undefined ? [] : appScenarios;
+  const preferredScenarios = config.applications[application]?.data === undefined ? [] : appScenarios;
   return [
-    ...preferred,
-    ...examples.filter(({ name }) => !preferred.some((scenario) => scenario.name === name)),
-    ...isolations,
+    ...preferredScenarios,
+    ...examples.filter(({ name }) => !preferredScenarios.some((scenario) => scenario.name === name)),
+    ...isolationScenarios,
   ];
 }
 
-function requireScenario(requested: string | undefined, available: readonly Scenario[], kind = 'promote'): Scenario {
+function requireScenario(
+  requestedName: string | undefined,
+  availableScenarios: readonly Scenario[],
+  kind = 'promote',
+): Scenario {
   const defaultName = isRehearsableKind(kind) ? SCENARIOS_BY_KIND[kind].first : '';
   const name =
-    requested ??
-    (available.some((candidate) => candidate.name === defaultName) ? defaultName : available[0]?.name) ??
+    requestedName ??
+    (availableScenarios.some((candidate) => candidate.name === defaultName)
+      ? defaultName
+      : availableScenarios[0]?.name) ??
     '';
-  const scenario = available.find((candidate) => candidate.name === (FORMER_NAMES.get(name) ?? name));
+  const scenario = availableScenarios.find((candidate) => candidate.name === (RENAMED_SCENARIOS.get(name) ?? name));
   if (scenario !== undefined) return scenario;
-  const suggestion = findNearest(
+  const suggestion = findNearestWord(
     name,
-    available.map((candidate) => candidate.name),
+    availableScenarios.map((candidate) => candidate.name),
   );
   throw new UsageError(
     `there is no scenario '${name}' here${suggestion === undefined ? '' : `; did you mean '${suggestion}'?`}; --list names them`,

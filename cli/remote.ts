@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { createInterface, type Interface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambda';
-import { type Connection, RemoteCommandError } from '../client/connection.ts';
+import { type MusterConnection, RemoteCommandError } from '../client/connection.ts';
 import { runRemoteCommand } from '../client/run.ts';
 import type { Terminal } from '../client/terminal.ts';
 import { DEFAULT_PREFIX, functionName } from '../core/base/names.ts';
@@ -10,9 +10,9 @@ import { findCommand } from '../core/slack/commands.ts';
 import { isHelpRequest, isHelpWord } from '../core/slack/stray-arguments.ts';
 import { createCliClientConfig, describeAwsError } from './aws-account.ts';
 import { readConfig } from './config-file.ts';
-import { exists, writeNew } from './files.ts';
-import { chooseDocument, getDocumentHelp, type ReportDocument } from './report-document.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { exists, writeWholeFile } from './files.ts';
+import { chooseReportDocument, getReportOptionsHelp, type ReportDocument } from './report-document.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const OPTIONS_HELP = `  --json           print only JSON; while it watches, one line for each change
   --no-watch       do not watch the operation afterwards
@@ -26,9 +26,9 @@ exit status: 0 done, 1 refused, not answered, or the operation did not succeed, 
 
 /** `muster status shop`: what `/dr status shop` is in Slack. */
 export async function remoteCommand(name: string, args: readonly string[]): Promise<number> {
-  const form = findCommand(name)?.usage.replace('/dr', 'muster') ?? `muster ${name}`;
-  const usage = `usage: ${form} [options]\n\n${getDocumentHelp(name)}${OPTIONS_HELP}`;
-  return withUsage(name, usage, async () => {
+  const commandSyntax = findCommand(name)?.usage.replace('/dr', 'muster') ?? `muster ${name}`;
+  const usage = `usage: ${commandSyntax} [options]\n\n${getReportOptionsHelp(name)}${OPTIONS_HELP}`;
+  return withUsageErrors(name, usage, async () => {
     if (args.some((arg) => /^--dry-?run\b/.test(arg)))
       throw new UsageError(
         'there is no --dry-run',
@@ -54,7 +54,7 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
       console.log(usage);
       return 0;
     }
-    const document = await chooseDocument(name, values);
+    const document = await chooseReportDocument(name, values);
     const terminal = openTerminal(name);
     try {
       const options = {
@@ -62,13 +62,14 @@ export async function remoteCommand(name: string, args: readonly string[]): Prom
         json: values.json === true,
         watch: values['no-watch'] !== true,
       };
-      const connection = await connect(values);
+      const connection = await connectToMuster(values);
       return document === undefined
         ? await runRemoteCommand(connection, terminal, options)
-        : await writeDocument(
+        : await runAndWriteDocument(
             document,
             terminal,
-            (target) => runRemoteCommand(connection, target, { ...options, render: document.render }),
+            (outputTerminal) =>
+              runRemoteCommand(connection, outputTerminal, { ...options, renderDocument: document.render }),
             values,
           );
     } catch (error) {
@@ -91,23 +92,23 @@ async function wantsHelp(positionalArgs: readonly string[], file = 'muster.yaml'
 }
 
 /** Into the file that was named, if one was; nothing is written where there is no report. */
-async function writeDocument(
+async function runAndWriteDocument(
   { file }: ReportDocument,
   terminal: Terminal,
   runWith: (terminal: Terminal) => Promise<number>,
   { force = false }: { readonly force?: boolean | undefined },
 ): Promise<number> {
   if (file === undefined) return runWith(terminal);
-  const pages: string[] = [];
-  const status = await runWith({ ...terminal, print: (text) => void pages.push(text) });
+  const printedTexts: string[] = [];
+  const status = await runWith({ ...terminal, print: (text) => void printedTexts.push(text) });
   if (status !== 0) return status;
-  await writeNew(file, pages.join('\n'), force);
+  await writeWholeFile(file, printedTexts.join('\n'), force);
   terminal.show(`The report is in ${file}: open it in a browser.`);
   return status;
 }
 
 /** Prints answers to the standard output. Questions and notes for the person at the terminal go to the standard error. */
-export function openTerminal(name: string): Terminal & { close(): void } {
+export function openTerminal(commandName: string): Terminal & { close(): void } {
   let reader: Interface | undefined;
   let lines: AsyncIterator<string> | undefined;
   let isClosed = false;
@@ -116,7 +117,7 @@ export function openTerminal(name: string): Terminal & { close(): void } {
     isColored: process.stdout.isTTY === true && (process.env['NO_COLOR'] ?? '') === '',
     print: (text) => console.log(text),
     show: (text) => console.error(text),
-    printError: (text) => console.error(`muster ${name}: ${text}`),
+    printError: (text) => console.error(`muster ${commandName}: ${text}`),
     prompt: async (question) => {
       if (reader === undefined) {
         reader = createInterface({ input: process.stdin, output: process.stderr });
@@ -151,19 +152,19 @@ interface ConnectOptions {
 /** `command` may work for a minute. */
 const REQUEST_TIMEOUT_MS = 70_000;
 /** The header `Date` has whole seconds, and arrives late. */
-const TOLERATED_SKEW_MS = 10_000;
+const TOLERATED_CLOCK_SKEW_MS = 10_000;
 
-export async function connect({
+export async function connectToMuster({
   region: regionFlag,
   url,
   config,
   prefix = DEFAULT_PREFIX,
-}: ConnectOptions): Promise<Connection> {
+}: ConnectOptions): Promise<MusterConnection> {
   const region = regionFlag ?? parseUrlRegion(url) ?? (await readConfiguredRegion(config));
   const lambda = new LambdaClient(createCliClientConfig(region));
   let skew_ms = 0;
   return {
-    url: new URL(url ?? (await findUrl(lambda, region, functionName(prefix, 'api')))),
+    url: new URL(url ?? (await readFunctionUrl(lambda, region, functionName(prefix, 'api')))),
     region,
     credentials: async () => {
       try {
@@ -182,8 +183,9 @@ export async function connect({
     send: async ({ url: target, ...request }) => {
       const answer = await fetch(target, { ...request, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
       // Signatures follow the server's clock, as those of the AWS SDKs do. A fast sandbox is far ahead of this machine.
-      const ahead_ms = Date.parse(answer.headers.get('date') ?? '') - Date.now();
-      if (!Number.isNaN(ahead_ms)) skew_ms = Math.abs(ahead_ms) < TOLERATED_SKEW_MS ? 0 : ahead_ms;
+      const serverAhead_ms = Date.parse(answer.headers.get('date') ?? '') - Date.now();
+      if (!Number.isNaN(serverAhead_ms))
+        skew_ms = Math.abs(serverAhead_ms) < TOLERATED_CLOCK_SKEW_MS ? 0 : serverAhead_ms;
       return { status: answer.status, text: await answer.text() };
     },
   };
@@ -202,7 +204,7 @@ async function readConfiguredRegion(file = 'muster.yaml'): Promise<string> {
   return app.standby;
 }
 
-async function findUrl(lambda: LambdaClient, region: string, name: string): Promise<string> {
+async function readFunctionUrl(lambda: LambdaClient, region: string, name: string): Promise<string> {
   try {
     const { FunctionUrl = '' } = await lambda.send(new GetFunctionUrlConfigCommand({ FunctionName: name }));
     return FunctionUrl;

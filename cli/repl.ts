@@ -25,24 +25,25 @@ interface Button {
 /** Types, presses and fills in as one person after another, until the user quits. */
 export async function runRepl(world: World): Promise<void> {
   const terminal = openTerminal('sandbox');
-  const people = new Map(Object.entries(world.config.people).map(([id, { slack }]) => [id, slack[0] ?? '']));
-  let [[name, account] = ['', '']] = people;
-  const printed = new Map<string, string>();
+  const slackIdsByPerson = new Map(Object.entries(world.config.people).map(([id, { slack }]) => [id, slack[0] ?? '']));
+  let [[name, account] = ['', '']] = slackIdsByPerson;
+  const printedTextsByTs = new Map<string, string>();
   let buttons: readonly Button[] = [];
   console.log(withSlashCommand(HELP, world.config.slack.command));
   for (;;) {
     const person = world.person(account);
-    buttons = printNewMessages(person, printed, buttons);
+    buttons = printNewMessages(person, printedTextsByTs, buttons);
     const line = (await terminal.prompt(`\n${name}> `))?.trim();
     if (line === undefined || line === 'quit') return terminal.close();
     const [word = '', ...inputArgs] = line.split(' ');
-    const otherAccount = people.get(inputArgs[0] ?? '');
+    const otherAccount = slackIdsByPerson.get(inputArgs[0] ?? '');
     try {
       if (word === 'as' && otherAccount !== undefined) [name, account] = [inputArgs[0] ?? '', otherAccount];
-      else if (word === 'as') console.log(`There are ${[...people.keys()].join(', ')}.`);
+      else if (word === 'as') console.log(`There are ${[...slackIdsByPerson.keys()].join(', ')}.`);
       else if (word === 'lose') world.lose(inputArgs[0] ?? '');
       else if (word === 'wake') world.wake(inputArgs[0] ?? '');
-      else if (line !== '') await runInput(person, line, buttons, terminal, (message) => !printed.has(message.ts));
+      else if (line !== '')
+        await runInput(person, line, buttons, terminal, (message) => !printedTextsByTs.has(message.ts));
     } catch (error) {
       // The screen does not offer this action.
       console.log(error instanceof Error ? error.message : String(error));
@@ -55,7 +56,7 @@ async function runInput(
   line: string,
   buttons: readonly Button[],
   terminal: Terminal,
-  isNew: (message: Message) => boolean,
+  isUnprintedMessage: (message: Message) => boolean,
 ): Promise<void> {
   const button = buttons[Number(line) - 1];
   if (button === undefined && /^\d+$/.test(line))
@@ -70,11 +71,11 @@ async function runInput(
   if (response.kind !== 'nothing') return;
   // Muster checks a lost home for half a minute before it answers.
   console.log('...');
-  const lateModal = await Promise.race([
+  const delayedModal = await Promise.race([
     person.waitForModal('', { timeout_s: 60 }),
-    person.waitForMessage(isNew, { timeout_s: 60 }).then(() => undefined),
+    person.waitForMessage(isUnprintedMessage, { timeout_s: 60 }).then(() => undefined),
   ]).catch(() => undefined);
-  if (lateModal !== undefined) await answerModal(person, await waitForFilledModal(person, lateModal), terminal);
+  if (delayedModal !== undefined) await answerModal(person, await waitForFilledModal(person, delayedModal), terminal);
 }
 
 /** A dialog opens empty, and is filled within seconds; one that only tells has nothing to submit. */
@@ -106,15 +107,15 @@ async function answerModal(person: Person, view: View, terminal: Terminal): Prom
  */
 function printNewMessages(
   person: Person,
-  printed: Map<string, string>,
+  printedTextsByTs: Map<string, string>,
   previousButtons: readonly Button[],
 ): readonly Button[] {
   const messages = person.messages();
   for (const message of messages) {
     const text = asSimulated(person.read(message));
-    const printedText = printed.get(message.ts);
+    const printedText = printedTextsByTs.get(message.ts);
     if (printedText === text) continue;
-    printed.set(message.ts, text);
+    printedTextsByTs.set(message.ts, text);
     const indent = message.thread_ts === undefined ? '' : '  ';
     const visibleText = printedText === undefined ? text : (text.split('\n----')[0] ?? text);
     console.log(`\n${indent}${visibleText.replaceAll('\n', `\n${indent}`)}`);
@@ -128,8 +129,8 @@ function printNewMessages(
     }),
   );
   const newestButtons = buttons.slice(-9);
-  const formatButtons = (all: readonly Button[]): string =>
-    all.map(({ label }, index) => `${index + 1} ${label}`).join('   ');
+  const formatButtons = (buttonList: readonly Button[]): string =>
+    buttonList.map(({ label }, index) => `${index + 1} ${label}`).join('   ');
   if (newestButtons.length > 0 && formatButtons(newestButtons) !== formatButtons(previousButtons))
     console.log(`\nButtons: ${formatButtons(newestButtons)}`);
   return newestButtons;

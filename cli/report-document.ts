@@ -2,16 +2,15 @@ import { RemoteCommandError } from '../client/connection.ts';
 import { renderReportHtml } from '../core/features/report/html.ts';
 import { renderReportMarkdown } from '../core/features/report/markdown.ts';
 import type { OperationReport } from '../core/features/report/report.ts';
-import { requireNew } from './files.ts';
+import { requireWritableOutput } from './files.ts';
 import { UsageError } from './usage.ts';
 
-const DOCUMENT_OPTIONS = `  --html FILE      write the report as a page that needs nothing else: open it in a browser
+const DOCUMENT_OPTIONS_HELP = `  --html FILE      write the report as a page that needs nothing else: open it in a browser
   --markdown       print it as Markdown
   --force          overwrite FILE
 `;
 
-/** Lines of a command's help. */
-export const getDocumentHelp = (command: string): string => (command === 'report' ? DOCUMENT_OPTIONS : '');
+export const getReportOptionsHelp = (command: string): string => (command === 'report' ? DOCUMENT_OPTIONS_HELP : '');
 
 interface DocumentOptions {
   readonly html?: string | undefined;
@@ -28,7 +27,10 @@ export interface ReportDocument {
 }
 
 /** Returns the document that `muster report` is to write, or undefined if it writes none. Throws UsageError before any call. */
-export async function chooseDocument(command: string, values: DocumentOptions): Promise<ReportDocument | undefined> {
+export async function chooseReportDocument(
+  command: string,
+  values: DocumentOptions,
+): Promise<ReportDocument | undefined> {
   const { html, markdown = false, force = false, json = false } = values;
   if (command !== 'report' && (html !== undefined || markdown || force)) {
     throw new UsageError('--html, --markdown and --force are options of `muster report`');
@@ -41,15 +43,16 @@ export async function chooseDocument(command: string, values: DocumentOptions): 
     return markdown ? { render: (data) => renderReportMarkdown(requireReport(data)) } : undefined;
   }
   if (html === '') throw new UsageError('--html is empty: name a file, such as report.html');
-  await requireNew('--html', html, force);
+  await requireWritableOutput('--html', html, force);
   return { file: html, render: (data) => renderReportHtml(requireReport(data)) };
 }
 
-const VERSION: OperationReport['version'] = 1;
+const SUPPORTED_REPORT_VERSION: OperationReport['version'] = 1;
 
 /** As the deployed Muster sent it, which may be another one than this. */
 function requireReport(data: object | undefined): OperationReport {
-  if (data !== undefined && 'version' in data && data.version === VERSION) return data as OperationReport;
+  if (data !== undefined && 'version' in data && data.version === SUPPORTED_REPORT_VERSION)
+    return data as OperationReport;
   throw new RemoteCommandError(
     'this version cannot read the report of the deployed Muster: install the same one',
     'refused',

@@ -23,22 +23,22 @@ export const formatRehearsalHeadline = (
 export function formatRehearsalReport(result: RehearsalResult, people: Config['people'] = {}): string {
   const { world } = result;
   const bestEffortCalls = result.calls.filter((call) => call.bestEffort);
-  const unanswered = result.calls.filter((call) => call.outcome === 'NoAnswer');
-  const root = result.channel.find(({ ts }) => ts === result.message) ?? result.channel[0];
+  const unansweredCalls = result.calls.filter((call) => call.outcome === 'NoAnswer');
+  const operationMessage = result.channel.find(({ ts }) => ts === result.message) ?? result.channel[0];
   return [
     `${formatRehearsalHeadline(result)}: ${(result.verdict === 'incomplete' ? result.verdict : result.outcome).toUpperCase()}`,
     '',
-    ...formatPreventingKeys(result),
-    ...(root === undefined
+    ...formatBlockingConfigKeys(result),
+    ...(operationMessage === undefined
       ? []
-      : ['What the channel says', `  ${replaceMentions(asSimulated(root.text), people)}`, '']),
+      : ['What the channel says', `  ${replaceMentions(asSimulated(operationMessage.text), people)}`, '']),
     ...formatGroupFigures(result),
     'People',
     `  asked by ${result.requestedBy ?? 'no one'}`,
     ...(result.approvals.length > 0
       ? [`  approved by ${result.approvals.map((a) => `${a.by} at ${formatElapsedClock(a.at_s)}`).join(', ')}`]
       : ['  not approved']),
-    ...formatArmed(result),
+    ...formatArmedDecision(result),
     '',
     ...(result.steps.length === 0 ? [] : ['Steps (time from zero)', ...result.steps.map(formatStep), '']),
     'Measured',
@@ -56,7 +56,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     ...world.services.map((s) => `  ${s.region}  ${s.service}: ${s.running} of ${s.desired} running`),
     `  home's fence: ${world.fence ?? 'not part of it'}`,
     '',
-    `AWS calls: ${result.calls.length}, of these ${bestEffortCalls.length} best effort and ${unanswered.length} never answered`,
+    `AWS calls: ${result.calls.length}, of these ${bestEffortCalls.length} best effort and ${unansweredCalls.length} never answered`,
     ...formatViolations(result),
     `Ledger: ${formatCount(result.ledger.events, 'event')}, ${result.ledger.verified ? 'chain verified' : 'CHAIN BROKEN'}`,
     '',
@@ -64,10 +64,10 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
   ].join('\n');
 }
 
-function formatArmed({ armed }: RehearsalResult): readonly string[] {
+function formatArmedDecision({ armed }: RehearsalResult): readonly string[] {
   if (armed === undefined) return [];
-  const announced = armed.announced_s === null ? '' : `announced at ${formatElapsedClock(armed.announced_s)}, `;
-  return [`  armed: ${announced}Muster ${armed.does}s${armed.why === null ? '' : ` (${armed.why})`}`];
+  const announcementText = armed.announced_s === null ? '' : `announced at ${formatElapsedClock(armed.announced_s)}, `;
+  return [`  armed: ${announcementText}Muster ${armed.does}s${armed.why === null ? '' : ` (${armed.why})`}`];
 }
 
 function formatGroupFigures({ group, application }: RehearsalResult): readonly string[] {
@@ -76,19 +76,19 @@ function formatGroupFigures({ group, application }: RehearsalResult): readonly s
     ({ name, wave, outcome, servedAt_s }) =>
       `  wave ${wave}  ${name.padEnd(20)} ${outcome}${servedAt_s === null ? '' : `, serves from ${formatElapsedClock(servedAt_s)}`}`,
   );
-  const times = `  people: ${formatMeasured(group.people_s)}; from the approval until all serve: ${formatMeasured(group.servedAfter_s)}`;
-  return [`Group ${group.name} (the rest of this report is about ${application})`, ...lines, times, ''];
+  const timesLine = `  people: ${formatMeasuredDuration(group.people_s)}; from the approval until all serve: ${formatMeasuredDuration(group.servedAfter_s)}`;
+  return [`Group ${group.name} (the rest of this report is about ${application})`, ...lines, timesLine, ''];
 }
 
 /** Returns the changes of `muster.yaml` that the next run needs. */
-function formatPreventingKeys({ prevented = [] }: RehearsalResult): readonly string[] {
+function formatBlockingConfigKeys({ prevented = [] }: RehearsalResult): readonly string[] {
   if (prevented.length === 0) return [];
   return ['Keys of muster.yaml that prevent a success', ...prevented.map(({ key, says }) => `  ${key}: ${says}`), ''];
 }
 
 const formatPromoteFigures = (result: RehearsalResult): readonly string[] => [
-  `  truth      ${formatMeasured(result.rto_s)} from the disaster or the command to the first write that the standby served; writes lost: ${formatMeasured(result.trueLoss_s)}`,
-  `  overhead   ${formatMeasured(result.overhead_s)} beyond ${formatMeasured(result.lowerBound_s)}, the least that this scenario allows after approval`,
+  `  truth      ${formatMeasuredDuration(result.rto_s)} from the disaster or the command to the first write that the standby served; writes lost: ${formatMeasuredDuration(result.trueLoss_s)}`,
+  `  overhead   ${formatMeasuredDuration(result.overhead_s)} beyond ${formatMeasuredDuration(result.lowerBound_s)}, the least that this scenario allows after approval`,
 ];
 
 /** A store: what Muster reports, and what it lacks in truth. */
@@ -103,18 +103,18 @@ function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string
     ...(kind === 'promote'
       ? []
       : [
-          `  downtime   ${formatMeasured(home.downtime_s)} without a served write${formatIfMeasured('; the switchover itself took ', home.switchover_s)}`,
-          `  overhead   ${formatMeasured(home.overhead_s)} beyond ${formatMeasured(home.imposed_s)} that AWS and people imposed, from the request on`,
+          `  downtime   ${formatMeasuredDuration(home.downtime_s)} without a served write${formatIfMeasured('; the switchover itself took ', home.switchover_s)}`,
+          `  overhead   ${formatMeasuredDuration(home.overhead_s)} beyond ${formatMeasuredDuration(home.imposed_s)} that AWS and people imposed, from the request on`,
         ]),
     ...(rows === null
       ? []
       : [
-          `  rows       ${formatRows(rows.written)} written: ${formatRows(rows.kept)} kept, ${formatRows(rows.inSnapshots)} in snapshots only, ${formatRows(rows.lost)} lost; ${formatRows(rows.missingOfSurvivor)} of the surviving writer missing`,
+          `  rows       ${formatRowCount(rows.written)} written: ${formatRowCount(rows.kept)} kept, ${formatRowCount(rows.inSnapshots)} in snapshots only, ${formatRowCount(rows.lost)} lost; ${formatRowCount(rows.missingOfSurvivor)} of the surviving writer missing`,
         ]),
   ];
 }
 
-const formatRows = (rows: number): string => Math.round(rows).toLocaleString('en-US');
+const formatRowCount = (rows: number): string => Math.round(rows).toLocaleString('en-US');
 
 /** Returns the broken rules. Each is a defect of Muster, even if the run succeeded. */
 function formatViolations({ violations }: RehearsalResult): readonly string[] {
@@ -132,7 +132,7 @@ function formatStep(step: StepResultLine): string {
   return `  ${formatElapsedClock(step.startedAt_s)}  ${outcomeLabel.padEnd(13)} ${title} ${step.region}${durationText}${step.detail === '' ? '' : `: ${step.detail}`}`;
 }
 
-const formatMeasured = (value_s: number | null): string =>
+const formatMeasuredDuration = (value_s: number | null): string =>
   value_s === null ? 'not measured' : formatDuration(value_s);
 
 const formatIfMeasured = (prefix: string, value_s: number | null): string =>

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { withSlashCommand } from '../core/base/slash-command.ts';
 import { renderRunbook } from '../core/features/runbook/runbook.ts';
-import { findApplication, readConfig } from './config-file.ts';
-import { withUsage } from './usage.ts';
+import { readConfig, requireApplication } from './config-file.ts';
+import { withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster runbook [application] [--out DIR] [--config muster.yaml]
 
@@ -16,7 +16,7 @@ const USAGE = `usage: muster runbook [application] [--out DIR] [--config muster.
 exit status: 0 written, 2 wrong usage`;
 
 export function runbookCommand(args: readonly string[]): Promise<number> {
-  return withUsage('runbook', USAGE, async () => {
+  return withUsageErrors('runbook', USAGE, async () => {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
@@ -28,7 +28,7 @@ export function runbookCommand(args: readonly string[]): Promise<number> {
     }
     const config = await readConfig(values.config ?? 'muster.yaml');
     const allNames = Object.keys(config.applications);
-    for (const name of positionals) findApplication(config, name);
+    for (const name of positionals) requireApplication(config, name);
     for (const name of positionals.length === 0 ? allNames : positionals) {
       const folder = join(values.out ?? 'runbook', name);
       await mkdir(folder, { recursive: true });

@@ -4,10 +4,10 @@ import type { World } from '../sandbox/world/world.ts';
 /** Returns the text for the terminal once the ports are open: each port with a command to try. */
 export function formatSandboxHelp(world: World, ports: PortNumbers, speed: number): string {
   const { config, slack } = world;
-  const [firstName = ''] = Object.keys(config.applications);
-  const app = config.applications[firstName];
+  const [firstAppName = ''] = Object.keys(config.applications);
+  const app = config.applications[firstAppName];
   const localUrl = (port: number): string => `http://127.0.0.1:${port}`;
-  const control = localUrl(ports.control);
+  const controlUrl = localUrl(ports.control);
   return [
     `The sandbox is open on 127.0.0.1; its clock runs ${speed === 1 ? 'in real time' : `at ${speed} times real time`}. Ctrl-C ends it.`,
     '',
@@ -29,9 +29,9 @@ export function formatSandboxHelp(world: World, ports: PortNumbers, speed: numbe
       `  curl -X POST ${localUrl(standby)}/muster/check-write    ${name} in ${config.applications[name]?.standby}`,
     ]),
     '',
-    `By hand (curl ${control}/ lists all)`,
-    `  curl ${control}/state`,
-    `  curl ${control}/faults -d '{"lose": "${app?.home ?? ''}"}'`,
-    `  curl ${control}/people/${Object.values(config.people)[0]?.slack[0] ?? ''} -d '{"type": "/dr status ${firstName}"}'`,
+    `By hand (curl ${controlUrl}/ lists all)`,
+    `  curl ${controlUrl}/state`,
+    `  curl ${controlUrl}/faults -d '{"lose": "${app?.home ?? ''}"}'`,
+    `  curl ${controlUrl}/people/${Object.values(config.people)[0]?.slack[0] ?? ''} -d '{"type": "/dr status ${firstAppName}"}'`,
   ].join('\n');
 }

@@ -4,11 +4,11 @@ import { LiveClock } from '../sandbox/ports/clock.ts';
 import { type OpenPorts, openPorts, PortTaken } from '../sandbox/ports/ports.ts';
 import { createWorld, type World } from '../sandbox/world/world.ts';
 import { loadArtifacts } from './artifacts.ts';
-import { runBrowser } from './browser.ts';
+import { runBrowserSandbox } from './browser.ts';
 import { runRepl } from './repl.ts';
 import { formatSandboxHelp } from './sandbox-text.ts';
 import { loadSimulatedConfig, parseSeed } from './simulated.ts';
-import { UsageError, withUsage } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster sandbox [--config FILE] [--speed N] [--port-base PORT] [--seed N] [--talk] [--json]
        muster sandbox --browser [--port PORT] [--config FILE] [--seed N]
@@ -24,8 +24,8 @@ const USAGE = `usage: muster sandbox [--config FILE] [--speed N] [--port-base PO
 
 Ctrl-C ends it. exit status: 0 ended by you, 1 a port is taken, 2 wrong usage`;
 
-interface Options {
-  readonly config: string | undefined;
+interface SandboxOptions {
+  readonly configFile: string | undefined;
   readonly speed: number;
   readonly portBase: number;
   readonly seed: string;
@@ -38,15 +38,15 @@ const WARM_UP_MS = 6 * 60_000;
 
 /** `muster sandbox ...`: the simulated world on local ports, until a signal ends it. */
 export const runSandbox = (args: readonly string[]): Promise<number> =>
-  withUsage('sandbox', USAGE, async () => {
-    if (args.includes('--browser') && !args.includes('--help') && !args.includes('-h')) return runBrowser(args);
+  withUsageErrors('sandbox', USAGE, async () => {
+    if (args.includes('--browser') && !args.includes('--help') && !args.includes('-h')) return runBrowserSandbox(args);
     const options = parseSandboxArgs(args);
     if (options === undefined) {
       console.log(USAGE);
       return 0;
     }
     const { world, open } = await openSandbox(options).catch(exitIfPortTaken);
-    const ended = waitForSignal();
+    const stopSignal = waitForSignal();
     process.on('uncaughtException', reportDefect);
     const { speed, json, isInteractive } = options;
     console.log(
@@ -54,7 +54,7 @@ export const runSandbox = (args: readonly string[]): Promise<number> =>
         ? JSON.stringify(open.ports)
         : withSlashCommand(formatSandboxHelp(world, open.ports, speed), world.config.slack.command),
     );
-    await (isInteractive ? Promise.race([ended, runRepl(world)]) : ended);
+    await (isInteractive ? Promise.race([stopSignal, runRepl(world)]) : stopSignal);
     await open.close();
     if (!json) console.log('\nThe sandbox is closed.');
     // The world's own clock would keep the process alive.
@@ -62,17 +62,17 @@ export const runSandbox = (args: readonly string[]): Promise<number> =>
   });
 
 async function openSandbox({
-  config: file,
+  configFile: file,
   speed,
   portBase,
   seed,
-}: Options): Promise<{ world: World; open: OpenPorts }> {
+}: SandboxOptions): Promise<{ world: World; open: OpenPorts }> {
   const config = await loadSimulatedConfig(file);
   const artifacts = await loadArtifacts(config);
-  const open_ms = Date.now();
-  const clock = new LiveClock(open_ms - WARM_UP_MS, speed);
+  const openedAt_ms = Date.now();
+  const clock = new LiveClock(openedAt_ms - WARM_UP_MS, speed);
   const world = createWorld({ config, artifacts, clock, seed: `sandbox/${seed}`, isWatched: true });
-  await clock.goLive(open_ms);
+  await clock.goLive(openedAt_ms);
   return { world, open: await openPorts({ world, speed, portBase }) };
 }
 
@@ -98,7 +98,7 @@ function exitIfPortTaken(error: unknown): never {
 }
 
 /** Returns undefined if the user asks for help. Throws UsageError. */
-function parseSandboxArgs(args: readonly string[]): Options | undefined {
+function parseSandboxArgs(args: readonly string[]): SandboxOptions | undefined {
   const { values } = parseArgs({
     args: [...args],
     options: {
@@ -116,12 +116,12 @@ function parseSandboxArgs(args: readonly string[]): Options | undefined {
   const speed = Number(values.speed);
   if (!/^\d+(\.\d+)?$/.test(values.speed) || speed < 0.1 || speed > 100)
     throw new UsageError(`--speed takes a number from 0.1 to 100, not '${values.speed}'`);
-  const input = values['port-base'];
-  const portBase = Number(input);
-  if (!/^\d+$/.test(input) || (portBase !== 0 && (portBase < 1024 || portBase > 65_000)))
-    throw new UsageError(`--port-base takes a port from 1024 to 65000, or 0, not '${input}'`);
+  const portBaseText = values['port-base'];
+  const portBase = Number(portBaseText);
+  if (!/^\d+$/.test(portBaseText) || (portBase !== 0 && (portBase < 1024 || portBase > 65_000)))
+    throw new UsageError(`--port-base takes a port from 1024 to 65000, or 0, not '${portBaseText}'`);
   return {
-    config: values.config,
+    configFile: values.config,
     speed,
     portBase,
     seed: parseSeed(values.seed),

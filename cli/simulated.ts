@@ -1,6 +1,6 @@
 import type { Config } from '../core/base/config/schema.ts';
-import { findNearest } from '../core/base/nearest.ts';
-import { loadConfig } from './artifacts.ts';
+import { findNearestWord } from '../core/base/nearest.ts';
+import { loadConfigOrExample } from './artifacts.ts';
 import { readConfig } from './config-file.ts';
 import { exists } from './files.ts';
 import { UsageError } from './usage.ts';
@@ -11,7 +11,7 @@ import { UsageError } from './usage.ts';
  */
 export async function loadSimulatedConfig(file: string | undefined): Promise<Config> {
   if (file !== undefined) return readConfig(file);
-  return (await exists('muster.yaml')) ? readConfig('muster.yaml') : loadConfig();
+  return (await exists('muster.yaml')) ? readConfig('muster.yaml') : loadConfigOrExample();
 }
 
 /** The application that was named, else the first. Throws UsageError. */
@@ -19,7 +19,7 @@ export function chooseApplication(config: Config, input: string | undefined): st
   const names = Object.keys(config.applications);
   const name = input ?? names[0] ?? '';
   if (names.includes(name)) return name;
-  const suggestion = findNearest(name, names);
+  const suggestion = findNearestWord(name, names);
   const hint = suggestion === undefined ? `; it has ${names.join(', ')}` : `; did you mean '${suggestion}'?`;
   throw new UsageError(`muster.yaml has no application '${name}'${hint}`);
 }

@@ -36,32 +36,39 @@ export async function resolveSlackId(
   const id = parsePastedId(kind, text) ?? text;
   if (isSlackId(kind, id) || text === '') return id;
   if (call === undefined) {
-    const link = kind === 'channel' ? 'the channel\'s link (right-click it, "Copy link")' : 'the link to the profile';
+    const linkDescription =
+      kind === 'channel' ? 'the channel\'s link (right-click it, "Copy link")' : 'the link to the profile';
     throw new UsageError(
-      `'${text}' is no id: paste ${link}. Names are looked up with SLACK_BOT_TOKEN set, or later by muster setup`,
+      `'${text}' is no id: paste ${linkDescription}. Names are looked up with SLACK_BOT_TOKEN set, or later by muster setup`,
     );
   }
-  const found = findByName(await (kind === 'channel' ? listChannels : listPeople)(call, team), text);
-  const [namedId, ...others] = found;
+  const matches = findSlackEntriesByName(
+    await (kind === 'channel' ? listChannels : listWorkspaceMembers)(call, team),
+    text,
+  );
+  const [namedId, ...others] = matches;
   if (namedId !== undefined && others.length === 0) return namedId.id;
   if (namedId === undefined) throw new UsageError(`Slack shows Muster's token no ${kind} '${text}'`);
   throw new UsageError(
-    `'${text}' is the name of several: give one of the ids ${found.map((namedId) => namedId.id).join(', ')}`,
+    `'${text}' is the name of several: give one of the ids ${matches.map((namedId) => namedId.id).join(', ')}`,
   );
 }
 
 /** A channel or a person in Slack's lists. */
-export interface NamedId {
+export interface SlackDirectoryEntry {
   readonly id: string;
   /** `#incident`, `@ana`. */
   readonly label: string;
   readonly names: readonly unknown[];
-  readonly data: Item;
+  readonly data: SlackObject;
 }
-type Item = Readonly<Record<string, unknown>>;
+type SlackObject = Readonly<Record<string, unknown>>;
 
 /** Returns those whom the text names: by a name in any case, by an id or link, or with '@' by the handle first. */
-export function findByName(list: readonly NamedId[], text: string): readonly NamedId[] {
+export function findSlackEntriesByName(
+  list: readonly SlackDirectoryEntry[],
+  text: string,
+): readonly SlackDirectoryEntry[] {
   const normalizeName = (name: unknown): string =>
     String(name ?? '')
       .normalize()
@@ -69,27 +76,31 @@ export function findByName(list: readonly NamedId[], text: string): readonly Nam
       .replace(/\s+/g, ' ')
       .trim();
   const id = parsePastedId('channel', text) ?? parsePastedId('person', text) ?? text;
-  const exact = list.filter((namedId) => namedId.id === id || normalizeName(namedId.label) === normalizeName(text));
+  const exactMatches = list.filter(
+    (namedId) => namedId.id === id || normalizeName(namedId.label) === normalizeName(text),
+  );
   const name = normalizeName(text.replace(/^[#@]/, ''));
-  return exact.length > 0 || name === '' ? exact : list.filter(({ names }) => names.map(normalizeName).includes(name));
+  return exactMatches.length > 0 || name === ''
+    ? exactMatches
+    : list.filter(({ names }) => names.map(normalizeName).includes(name));
 }
 
-export async function listChannels(call: SlackCall, team: string): Promise<readonly NamedId[]> {
+export async function listChannels(call: SlackCall, team: string): Promise<readonly SlackDirectoryEntry[]> {
   const types = 'public_channel,private_channel';
-  const found = await listAll(call, 'conversations.list', 'channels', {
+  const channels = await listAll(call, 'conversations.list', 'channels', {
     types,
     exclude_archived: 'true',
     ...toTeamArgument(team),
   });
-  return found.map((data) => ({ id: String(data['id']), label: `#${data['name']}`, names: [data['name']], data }));
+  return channels.map((data) => ({ id: String(data['id']), label: `#${data['name']}`, names: [data['name']], data }));
 }
 
-export async function listPeople(call: SlackCall, team: string): Promise<readonly NamedId[]> {
-  const found = await listAll(call, 'users.list', 'members', toTeamArgument(team));
-  return found
+export async function listWorkspaceMembers(call: SlackCall, team: string): Promise<readonly SlackDirectoryEntry[]> {
+  const members = await listAll(call, 'users.list', 'members', toTeamArgument(team));
+  return members
     .filter((data) => data['deleted'] !== true && data['is_bot'] !== true)
     .map((data) => {
-      const { real_name, display_name } = (data['profile'] ?? {}) as Item;
+      const { real_name, display_name } = (data['profile'] ?? {}) as SlackObject;
       return {
         id: String(data['id']),
         label: `@${data['name']}`,
@@ -103,14 +114,14 @@ export async function listPeople(call: SlackCall, team: string): Promise<readonl
 const toTeamArgument = (team: string): Readonly<Record<string, string>> =>
   isPlaceholder(team) ? {} : { team_id: team };
 
-function listAll(call: SlackCall, method: string, key: string, args: Readonly<Record<string, string>>) {
-  return readAllPages<Item>(async (cursor) => {
+function listAll(call: SlackCall, method: string, itemsKey: string, args: Readonly<Record<string, string>>) {
+  return readAllPages<SlackObject>(async (cursor) => {
     const input = { ...args, limit: '200', ...(cursor === undefined ? {} : { cursor }) };
     const { ok, error, body } = await call(method, input).catch((cause: unknown) => {
       throw cause instanceof SlackUnavailableError ? new UsageError(cause.message) : cause;
     });
     if (!ok) throw new UsageError(`Slack refuses ${method} to the bot token: ${error}`);
-    const next = (body['response_metadata'] as Item | undefined)?.['next_cursor'];
-    return { items: body[key] as readonly Item[], next: typeof next === 'string' ? next : undefined };
+    const next = (body['response_metadata'] as SlackObject | undefined)?.['next_cursor'];
+    return { items: body[itemsKey] as readonly SlackObject[], next: typeof next === 'string' ? next : undefined };
   });
 }

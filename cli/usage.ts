@@ -4,7 +4,7 @@ import {
   REGION_PATTERN,
   REGIONS,
 } from '../core/base/config/regions.ts';
-import { findNearest } from '../core/base/nearest.ts';
+import { findNearestWord } from '../core/base/nearest.ts';
 import { TemplateLimitError } from '../infra/limits.ts';
 
 /** A problem that the person can fix, in one sentence. `todo` says how, if the command's options do not. */
@@ -18,7 +18,7 @@ export class UsageError extends Error {
 }
 
 /** Runs a command. Exit status 2: wrong usage. */
-export async function withUsage(command: string, usage: string, run: () => Promise<number>): Promise<number> {
+export async function withUsageErrors(command: string, usage: string, run: () => Promise<number>): Promise<number> {
   try {
     return await run();
   } catch (error) {
@@ -31,7 +31,7 @@ export async function withUsage(command: string, usage: string, run: () => Promi
 /** Prints what is wrong and what to do, one line each, so that a typing error needs no manual. Returns the exit status. */
 function printUsageError(command: string, usage: string, why: string, todo: string | undefined): number {
   const [, flag] = /^Unknown option '(--[^']+)'/.exec(why) ?? [];
-  const suggestion = flag && findNearest(flag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
+  const suggestion = flag && findNearestWord(flag, [...new Set(usage.match(/--[a-z][a-z-]*/g))]);
   // Node adds how to write an argument that begins with '-', which no command takes.
   const shortReason = why.replace(/(Unknown option '[^']+')\. To specify .*/s, '$1');
   console.error(`muster ${command}: ${shortReason}${suggestion ? `; did you mean '${suggestion}'?` : ''}`);
@@ -100,7 +100,7 @@ export function requireKnownRegion(
     throw new UsageError(`--${flag} is missing: name a region, such as 'us-west-2'`);
   const isWellFormed = REGION_PATTERN.test(name);
   if (REGIONS.includes(name) || (allowsAnyRegion && isWellFormed)) return name;
-  const suggestion = findNearest(name, REGIONS);
+  const suggestion = findNearestWord(name, REGIONS);
   const hint = suggestion === undefined ? '' : `; did you mean '${suggestion}'?`;
   const anyRegionHint = isWellFormed ? ' If AWS has it by now, add --any-region.' : '';
   throw new UsageError(`--${flag} '${name}' is no AWS region that Muster knows${hint}${anyRegionHint}`);

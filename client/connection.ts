@@ -19,7 +19,7 @@ interface HttpRequest {
 }
 
 /** How Muster's function URL is reached, and by whom. Time and network are arguments: the sandbox has its own. */
-export interface Connection {
+export interface MusterConnection {
   readonly url: URL;
   /** Muster's region. */
   readonly region: string;
@@ -50,7 +50,7 @@ export class RemoteCommandError extends Error {
 }
 
 /** Sends a form (lambdas/slack/slack-forms.ts) and returns what Slack would show. Throws RemoteCommandError, in one sentence. */
-export async function sendForm(connection: Connection, form: string): Promise<CliResponse> {
+export async function sendForm(connection: MusterConnection, form: string): Promise<CliResponse> {
   const firstResponse = await postSigned(connection, form);
   const { status, text } =
     firstResponse.status !== 200 && CLOCK_SKEW_PATTERN.test(firstResponse.text)
@@ -62,11 +62,11 @@ export async function sendForm(connection: Connection, form: string): Promise<Cl
 /** How AWS and Muster refuse a signature for its time. Nothing was done then, so the request may be sent again. */
 const CLOCK_SKEW_PATTERN = /Signature (expired|not yet current)|signed more than \d+ minutes ago/;
 
-async function postSigned(connection: Connection, form: string): ReturnType<Connection['send']> {
+async function postSigned(connection: MusterConnection, form: string): ReturnType<MusterConnection['send']> {
   const { url, region, now_ms } = connection;
   const credentials = await connection.credentials();
-  const at_ms = now_ms();
-  const body = JSON.stringify(await signAsCaller(form, region, credentials, Math.floor(at_ms / 1000)));
+  const signedAt_ms = now_ms();
+  const body = JSON.stringify(await signAsCaller(form, region, credentials, Math.floor(signedAt_ms / 1000)));
   const signer = new SignatureV4({ service: 'lambda', region, credentials, sha256: Sha256, applyChecksum: false });
   const { headers } = await signer.sign(
     {
@@ -77,7 +77,7 @@ async function postSigned(connection: Connection, form: string): ReturnType<Conn
       headers: { host: url.host, 'content-type': 'application/json' },
       body,
     },
-    { signingDate: new Date(at_ms) },
+    { signingDate: new Date(signedAt_ms) },
   );
   try {
     return await connection.send({ method: 'POST', url, headers, body });
@@ -100,16 +100,16 @@ interface ErrorBody {
 }
 
 function parseResponse(status: number, text: string): CliResponse {
-  let errorBody: ErrorBody = {};
+  let body: ErrorBody = {};
   try {
-    errorBody = JSON.parse(text) as ErrorBody;
+    body = JSON.parse(text) as ErrorBody;
   } catch {
     // A proxy's page: the status says enough.
   }
-  if (status === 200) return errorBody as CliResponse;
-  if (errorBody.refusal !== undefined)
-    throw new RemoteCommandError(toTerminalText(formatRefusal(errorBody.refusal), false), 'refused');
-  const reason = errorBody.error ?? errorBody.Message ?? errorBody.message ?? `status ${status}`;
+  if (status === 200) return body as CliResponse;
+  if (body.refusal !== undefined)
+    throw new RemoteCommandError(toTerminalText(formatRefusal(body.refusal), false), 'refused');
+  const reason = body.error ?? body.Message ?? body.message ?? `status ${status}`;
   if (status === 403) throw createForbiddenError(reason);
   const kind = status === 400 ? 'refused' : 'unanswered';
   throw new RemoteCommandError(`Muster failed (${reason}): look at \`npx muster status\` before you try again`, kind);

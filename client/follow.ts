@@ -1,6 +1,6 @@
 import type { WatchData } from '../core/features/watch/watch.ts';
 import { encodeCommandForm } from '../lambdas/slack/slack-forms.ts';
-import { type Connection, RemoteCommandError, sendForm } from './connection.ts';
+import { type MusterConnection, RemoteCommandError, sendForm } from './connection.ts';
 import { toTerminalText } from './markup.ts';
 import type { RemoteCommandOptions, Terminal } from './terminal.ts';
 
@@ -15,7 +15,7 @@ export const isWatchData = (data: object | undefined): data is WatchData => data
  * request names the last event that it has printed.
  */
 export async function followOperation(
-  connection: Connection,
+  connection: MusterConnection,
   terminal: Terminal,
   { json, watch }: RemoteCommandOptions,
   initialProgress: WatchData,
@@ -38,15 +38,22 @@ export async function followOperation(
 }
 
 /** Asks until there is an answer, and complains once. What is refused once would be refused again. */
-async function pollWithRetry(connection: Connection, terminal: Terminal, text: string): Promise<WatchData> {
-  const until_ms = connection.now_ms() + RECONNECT_TIMEOUT_MS;
+async function pollWithRetry(
+  connection: MusterConnection,
+  terminal: Terminal,
+  commandText: string,
+): Promise<WatchData> {
+  const deadline_ms = connection.now_ms() + RECONNECT_TIMEOUT_MS;
   for (let attempt = 1; ; attempt += 1) {
     try {
-      const { data } = await sendForm(connection, encodeCommandForm({ text, triggerId: connection.newId() }));
+      const { data } = await sendForm(
+        connection,
+        encodeCommandForm({ text: commandText, triggerId: connection.newId() }),
+      );
       if (isWatchData(data)) return data;
       throw new RemoteCommandError('Muster answered what this version cannot read', 'refused');
     } catch (error) {
-      if (!(error instanceof RemoteCommandError) || error.kind === 'refused' || connection.now_ms() > until_ms)
+      if (!(error instanceof RemoteCommandError) || error.kind === 'refused' || connection.now_ms() > deadline_ms)
         throw error;
       if (attempt === 1)
         terminal.printError(`${error.message}. The operation goes on, and so does this as soon as it can`);

@@ -41,11 +41,11 @@ export async function promptForModal(
   for (const block of view.blocks) {
     if (block.type !== 'input' || block.block_id in values) continue;
     const { element } = block;
-    const prefilled = element.type === 'plain_text_input' ? element.initial_value : undefined;
-    const answer = prefilled ?? (await promptForInput(block, element, prompter));
+    const prefilledValue = element.type === 'plain_text_input' ? element.initial_value : undefined;
+    const answer = prefilledValue ?? (await promptForInput(block, element, prompter));
     if (answer === undefined) return undefined;
     values[block.block_id] = answer;
-    hasTypedText ||= prefilled === undefined && answer !== '' && element.type === 'plain_text_input';
+    hasTypedText ||= prefilledValue === undefined && answer !== '' && element.type === 'plain_text_input';
   }
   if (hasTypedText) return values;
   const confirmation = await prompter.prompt(`${view.submit?.text}? Type yes: `);
@@ -70,7 +70,7 @@ async function promptForInput(
   for (;;) {
     const input = await prompter.prompt(`Number [${defaultNumber}]: `);
     if (input === undefined) return undefined;
-    const chosen = options[Number(input.trim() || defaultNumber) - 1];
-    if (chosen !== undefined) return chosen.value;
+    const chosenOption = options[Number(input.trim() || defaultNumber) - 1];
+    if (chosenOption !== undefined) return chosenOption.value;
   }
 }

@@ -3,18 +3,18 @@ import type { CliResponse } from '../core/slack/inbound.ts';
 import { REFUSAL_MODAL } from '../core/slack/messages/view.ts';
 import { isNegativeAnswer } from '../core/slack/query-result.ts';
 import { encodeCommandForm, encodeSubmissionForm } from '../lambdas/slack/slack-forms.ts';
-import { type Connection, RemoteCommandError, sendForm } from './connection.ts';
+import { type MusterConnection, RemoteCommandError, sendForm } from './connection.ts';
 import { followOperation, isWatchData } from './follow.ts';
 import { toTerminalText } from './markup.ts';
 import { formatModal, type ModalValues, promptForModal } from './modal.ts';
 import type { RemoteCommandOptions, Terminal } from './terminal.ts';
 
 /** The answer is no; whatever went wrong has another status, so that no pipeline takes one for the other. */
-const EXIT_NO = 3;
+const ANSWER_IS_NO_EXIT_STATUS = 3;
 
 /** Exit status: 0 done, 1 refused, not answered, or the operation that was watched did not succeed, 3 the answer is no. */
 export async function runRemoteCommand(
-  connection: Connection,
+  connection: MusterConnection,
   terminal: Terminal,
   options: RemoteCommandOptions,
 ): Promise<number> {
@@ -27,7 +27,7 @@ export async function runRemoteCommand(
     const { view } = response;
     if (view?.submit !== undefined) return await completeModal(connection, terminal, options, view);
     printResponse(terminal, response, options);
-    return isNegativeAnswer(response.data) ? EXIT_NO : 0;
+    return isNegativeAnswer(response.data) ? ANSWER_IS_NO_EXIT_STATUS : 0;
   } catch (error) {
     if (!(error instanceof RemoteCommandError)) throw error;
     terminal.printError(error.message);
@@ -39,14 +39,14 @@ export async function runRemoteCommand(
 function printResponse(
   terminal: Terminal,
   { view, said, data }: CliResponse,
-  { json, render }: RemoteCommandOptions,
+  { json, renderDocument }: RemoteCommandOptions,
 ): void {
   if (view?.callback_id === REFUSAL_MODAL)
     throw new RemoteCommandError(formatModal(view, false).replaceAll('\n', ' '), 'refused');
   // A reading that found nothing to read says so in its data.
   if (data !== undefined && 'refused' in data)
     throw new RemoteCommandError(toTerminalText(said.join(' '), false), 'refused');
-  if (render !== undefined) terminal.print(render(data));
+  if (renderDocument !== undefined) terminal.print(renderDocument(data));
   else if (json) terminal.print(JSON.stringify(data ?? { says: toTerminalText(said.join('\n'), false) }));
   else for (const text of said) terminal.print(toTerminalText(text, terminal.isColored));
 }
@@ -57,7 +57,7 @@ const NOT_CONFIRMED_MESSAGE =
 
 /** A dialog is read, filled in and sent, again where something in it was wrong, as often as the person likes. */
 async function completeModal(
-  connection: Connection,
+  connection: MusterConnection,
   terminal: Terminal,
   options: RemoteCommandOptions,
   initialView: ModalView,
@@ -92,7 +92,7 @@ async function completeModal(
     } else {
       const { errors } = answer;
       for (const text of Object.values(errors)) terminal.printError(toTerminalText(text, false));
-      validValues = Object.fromEntries(Object.entries(values).filter(([block]) => !(block in errors)));
+      validValues = Object.fromEntries(Object.entries(values).filter(([blockId]) => !(blockId in errors)));
     }
   }
 }

@@ -21,7 +21,7 @@ export interface RemoteCommandOptions {
   /** Data instead of words. */
   readonly json: boolean;
   /** The data as a document instead. */
-  readonly render?: (data: object | undefined) => string;
+  readonly renderDocument?: (data: object | undefined) => string;
   /** Go on until the operation that was asked for, or decided, has ended. */
   readonly watch: boolean;
 }

@@ -1,6 +1,6 @@
 import type { Stack, Stage } from 'aws-cdk-lib';
 import { loadConfigFile } from './config-file.ts';
-import { addStacks, listStacks } from './muster-app.ts';
+import { addMusterStacks, listMusterStacks } from './muster-app.ts';
 
 export interface MusterOptions {
   /** Relative to the folder where CDK runs. Default: `muster.yaml`. */
@@ -12,5 +12,5 @@ export interface MusterOptions {
  * these stacks alone. Returns them, the stack `Muster` first. Throws an error that names every problem of the configuration.
  */
 export function addMuster(app: Stage, options: MusterOptions = {}): readonly Stack[] {
-  return listStacks(addStacks(app, loadConfigFile(options.config ?? 'muster.yaml')));
+  return listMusterStacks(addMusterStacks(app, loadConfigFile(options.config ?? 'muster.yaml')));
 }

@@ -3,9 +3,9 @@ import type { Config } from '../core/base/config/schema.ts';
 import { packagePath } from './package-path.ts';
 
 /** The bundle of a function as scripts/build.ts made it, without a configuration. */
-export function readBuiltBundle(bundle: string): string {
-  const file = packagePath(`dist/lambdas/${bundle}.cjs`);
-  if (!existsSync(file)) throw new Error(`the bundle ${bundle} is not built: run \`npm run build\` first`);
+export function readBuiltBundle(bundleName: string): string {
+  const file = packagePath(`dist/lambdas/${bundleName}.cjs`);
+  if (!existsSync(file)) throw new Error(`the bundle ${bundleName} is not built: run \`npm run build\` first`);
   return readFileSync(file, 'utf8');
 }
 
@@ -13,8 +13,8 @@ export function readBuiltBundle(bundle: string): string {
  * The bundle as it is deployed: it begins with the constant that lambdas/base/config.ts declares. A bundle that does not use
  * the configuration stays as it is, so that a change of muster.yaml does not deploy it again.
  */
-export function withConfig(bundle: string, config: Config): string {
-  if (!bundle.includes('MUSTER_CONFIG')) return bundle;
+export function embedConfigInBundle(bundleSource: string, config: Config): string {
+  if (!bundleSource.includes('MUSTER_CONFIG')) return bundleSource;
   const constant = `const MUSTER_CONFIG=${JSON.stringify(config)};`;
-  return bundle.replace(/^("use strict";)?/, (strict) => strict + constant);
+  return bundleSource.replace(/^("use strict";)?/, (useStrictDirective) => useStrictDirective + constant);
 }

@@ -1,10 +1,10 @@
-import { TOO_LARGE_PROBLEM } from '../core/base/config/decode.ts';
+import { CONFIG_TOO_LARGE_PROBLEM } from '../core/base/config/decode.ts';
 import { formatConfigProblem } from '../core/base/config/problem.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { FILE_LIMITS } from '../core/base/file-limits.ts';
 import { err } from '../core/base/result.ts';
 import { type ConfigResult, parseConfig } from '../core/config/parse.ts';
-import { readLimited } from './read-limited.ts';
+import { readFileWithinLimit } from './read-limited.ts';
 
 /** `muster.yaml` did not pass; each line says what to fix. */
 export class InvalidConfigError extends Error {
@@ -13,19 +13,19 @@ export class InvalidConfigError extends Error {
 
 /** The one place that reads `muster.yaml`, for the CDK app, the scripts and every command. */
 export function checkConfigFile(file: string): ConfigResult {
-  const bytes = readLimited(file, FILE_LIMITS.config_bytes);
-  return bytes === undefined ? err([TOO_LARGE_PROBLEM]) : parseConfig(bytes);
+  const bytes = readFileWithinLimit(file, FILE_LIMITS.config_bytes);
+  return bytes === undefined ? err([CONFIG_TOO_LARGE_PROBLEM]) : parseConfig(bytes);
 }
 
 /** `muster.yaml`, valid, after its warnings were written to the standard error. Throws InvalidConfigError. */
 export function loadConfigFile(file: string): Config {
   const result = checkConfigFile(file);
-  printWarnings(result, file);
+  printConfigWarnings(result, file);
   return requireValidConfig(result, file);
 }
 
 /** A warning changes no exit status. */
-export function printWarnings(result: ConfigResult, file: string): void {
+export function printConfigWarnings(result: ConfigResult, file: string): void {
   if (!result.ok) return;
   for (const warning of result.value.warnings) console.error(`warning: ${formatConfigProblem(warning, file)}`);
 }

@@ -7,7 +7,7 @@ import { InvalidConfigError } from './config-file.ts';
 type DeploymentConfig = Config['deployment'];
 
 /** The flags `-c NAME=VALUE` of the first release, each with the key of `deployment` that came after it. */
-const FLAGS = {
+const DEPLOYMENT_CONTEXT_FLAGS = {
   email: { key: 'alarmEmail', accepted: Deployment.entries.alarmEmail },
   // Any text that leads people to it, as it always was.
   runbook: { key: 'runbookUrl', accepted: v.string() },
@@ -31,7 +31,7 @@ export function getContextFlag(app: Stage, name: string): string | undefined {
  * a flag has a value that its key cannot have.
  */
 export function applyContextFlags(app: Stage, deployment: DeploymentConfig): DeploymentConfig {
-  const overrides = Object.entries(FLAGS).flatMap(([name, { key, accepted }]) => {
+  const overrides = Object.entries(DEPLOYMENT_CONTEXT_FLAGS).flatMap(([name, { key, accepted }]) => {
     const input = getContextFlag(app, name);
     if (input === undefined) return [];
     const parsed = v.safeParse(accepted, input);

@@ -1,5 +1,5 @@
 import { Aws } from 'aws-cdk-lib';
-import { filterConfigByAccount, roleName } from '../core/base/access.ts';
+import { filterConfigByAccount, getFunctionRoleName } from '../core/base/access.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import * as names from '../core/base/names.ts';
 
@@ -13,7 +13,7 @@ export interface DeploymentTarget {
   readonly region: string;
   readonly config: Config;
   /** With the applications of every account: what the functions carry. */
-  readonly fullConfig: Config;
+  readonly allAccountsConfig: Config;
 }
 
 /** The templates fit any partition and account: CloudFormation fills both in. */
@@ -23,7 +23,7 @@ export function createDeploymentTarget(config: Config, prefix: string): Deployme
   const region = Object.values(config.applications)[0]?.standby;
   if (region === undefined)
     throw new Error('muster.yaml describes no application: there is no standby region to deploy to');
-  return { prefix, region, config, fullConfig: config };
+  return { prefix, region, config, allAccountsConfig: config };
 }
 
 /** The same deployment with the applications of one account only; `undefined`: of Muster's own. */
@@ -36,13 +36,14 @@ export const functionName = (deployment: DeploymentTarget, name: string): string
   names.functionName(deployment.prefix, name);
 /** Returns the name of a function's role, the same in every account. */
 export const functionRoleName = (deployment: DeploymentTarget, name: string): string =>
-  roleName(functionName(deployment, name), deployment.region);
+  getFunctionRoleName(functionName(deployment, name), deployment.region);
 /** The name contains the region, because IAM has none. */
-export const policyName = ({ prefix, region }: DeploymentTarget): string => `${prefix}-command-line-${region}`;
-export const tableName = (deployment: DeploymentTarget): string => names.tableName(deployment.prefix);
+export const commandLinePolicyName = ({ prefix, region }: DeploymentTarget): string =>
+  `${prefix}-command-line-${region}`;
+export const tableName = (deployment: DeploymentTarget): string => names.ledgerTableName(deployment.prefix);
 export const machineName = (deployment: DeploymentTarget, name: string): string =>
   names.stateMachineName(deployment.prefix, name);
-export const topicName = (deployment: DeploymentTarget): string => names.topicName(deployment.prefix);
+export const topicName = (deployment: DeploymentTarget): string => names.pagingTopicName(deployment.prefix);
 export const logGroupName = (deployment: DeploymentTarget, name: string): string =>
   names.logGroupName(deployment.prefix, name);
 

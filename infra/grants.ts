@@ -1,11 +1,11 @@
-import { listOtherAccounts, roleArn } from '../core/base/access.ts';
+import { formatRoleArn, listOtherAccounts } from '../core/base/access.ts';
 import { SIDES } from '../core/base/side.ts';
 import { STREAM_KINDS, type StreamKind } from '../core/base/streams.ts';
 import { hasArmedApplication } from '../core/engine/armed.ts';
 import { isStepId, type StepId } from '../core/engine/steps.ts';
 import { needsLease } from '../core/operations/concurrency.ts';
-import { AWAIT_CHECK, FUNCTIONS, type FunctionSpec } from '../core/operations/functions.ts';
-import { isHeldBySwitch } from '../core/plan/promoted.ts';
+import { AWAIT_CHECK_FUNCTION, type FunctionSpec, MAIN_FUNCTIONS } from '../core/operations/functions.ts';
+import { isMoveShownOnlyByRouting } from '../core/plan/promoted.ts';
 import { type DeploymentTarget, functionRoleName, PARTITION, scopeToAccount } from './deployment-target.ts';
 import {
   allowComputeChecks,
@@ -15,8 +15,8 @@ import {
   allowSetCapacity,
   allowSuspendScaling,
 } from './grants/compute-kinds.ts';
-import { allowDatabases, allowReadDatabase, allowReadLag } from './grants/database-kinds.ts';
-import { type Grant, grantIfAny } from './grants/grant.ts';
+import { allowDatabases, allowReadDatabase, allowReadReplicationLag } from './grants/database-kinds.ts';
+import { type Grant, grantIfAnyResource } from './grants/grant.ts';
 import { allowIsolationCheck } from './grants/isolation.ts';
 import {
   allowDescribeExecutions,
@@ -26,24 +26,29 @@ import {
   allowLease,
   allowLedger,
   allowListExecutions,
-  allowPage,
+  allowPagePeople,
   allowReadSecrets,
   allowReadStream,
-  allowRelayPages,
-  allowSendDropped,
+  allowRelayAuroraEvents,
   allowSendTaskSuccess,
+  allowSendToDroppedQueue,
   allowStartExecutions,
   allowVerifyVotes,
   allowWriteArchive,
   allowWriteLogs,
-  type OwnArns,
+  type MusterResourceArns,
 } from './grants/muster.ts';
 import { allowFindOwnFunctions, allowUndoOwnCapacity } from './grants/own-steps.ts';
-import { getStepApplicationGrants, getStepOwnGrants, listExtraStreams, verifiesVotes } from './grants/permissions.ts';
-import { allowReadPlacement, allowReadRegions } from './grants/placement.ts';
+import {
+  createStepAppGrantBuilder,
+  getStepMusterGrants,
+  listStepExtraStreams,
+  needsVoteVerification,
+} from './grants/permissions.ts';
+import { allowReadNonDatabasePlacement, allowReadPlacement } from './grants/placement.ts';
 import { allowReadinessChecks } from './grants/readiness.ts';
 import { allowAwaitHealthChecks, allowReadFlag } from './grants/stop.ts';
-import { allowReadReplication, allowReadStoreLags, allowReadTables } from './grants/stores.ts';
+import { allowReadBucketReplication, allowReadStoreLags, allowReadTables } from './grants/stores.ts';
 import {
   allowCreateBlockRules,
   allowDeleteBlockRules,
@@ -60,20 +65,20 @@ import { allowRestoreWorkers, allowStopWorkers } from './grants/workers.ts';
  * The rights of each function. Only this table grants rights. Synth refuses a function of core/operations/functions.ts
  * without a line here. test/infra/privilege.slow.test.ts checks that each right is needed.
  */
-type GrantBuilder = (deployment: DeploymentTarget, ownArns: OwnArns) => readonly Grant[];
+type GrantBuilder = (deployment: DeploymentTarget, ownArns: MusterResourceArns) => readonly Grant[];
 
 type ApplicationGrantBuilder = (deployment: DeploymentTarget) => readonly Grant[];
 /** The rights to check an application from outside, in both regions. */
-const allowObserve: ApplicationGrantBuilder = (deployment) => [
+const allowObserveApplications: ApplicationGrantBuilder = (deployment) => [
   ...allowReadCapacity(deployment, SIDES),
   ...allowReadSchedules(deployment, SIDES),
   ...allowReadRecords(deployment),
   ...allowReadListeners(deployment),
   ...allowTraffic(['readPin', 'readStatus'])(deployment),
-  ...allowTraffic(['readSwitch'], isHeldBySwitch)(deployment),
+  ...allowTraffic(['readSwitch'], isMoveShownOnlyByRouting)(deployment),
   ...allowReadDatabase(deployment, SIDES),
   ...allowReadTables(deployment, SIDES),
-  ...allowReadReplication(deployment, SIDES),
+  ...allowReadBucketReplication(deployment, SIDES),
   ...allowDatabases('list')(deployment),
 ];
 
@@ -89,11 +94,11 @@ const listArmedStreams = ({ config }: DeploymentTarget): readonly StreamKind[] =
  * that it names.
  */
 const createStepGrantBuilder = (id: StepId): GrantBuilder => {
-  const reads = [...OPERATION_STREAMS, ...listExtraStreams(id)];
+  const readableStreams = [...OPERATION_STREAMS, ...listStepExtraStreams(id)];
   return (deployment, ownArns) => [
-    ...allowLedger(deployment, ownArns, reads, ['op', 'abort']),
-    ...(verifiesVotes(id) ? allowVerifyVotes(ownArns) : []),
-    ...getStepOwnGrants(id, deployment, ownArns),
+    ...allowLedger(deployment, ownArns, readableStreams, ['op', 'abort']),
+    ...(needsVoteVerification(id) ? allowVerifyVotes(ownArns) : []),
+    ...getStepMusterGrants(id, deployment, ownArns),
   ];
 };
 
@@ -105,13 +110,13 @@ const allowRollback: ApplicationGrantBuilder = (deployment) => [
 ];
 
 const APPLICATION_GRANTS: Readonly<Record<string, ApplicationGrantBuilder>> = {
-  command: allowObserve,
+  command: allowObserveApplications,
   watch: (deployment) => [
-    ...allowReadRegions(deployment),
+    ...allowReadNonDatabasePlacement(deployment),
     ...allowDatabases('list', 'readInstances')(deployment),
-    ...allowReadLag(deployment),
+    ...allowReadReplicationLag(deployment),
     ...allowReadTables(deployment, ['standby']),
-    ...allowReadReplication(deployment, ['standby']),
+    ...allowReadBucketReplication(deployment, ['standby']),
   ],
   readiness: (deployment) => [
     ...allowReadinessChecks(deployment),
@@ -191,7 +196,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowReadSecrets(ownArns, 'botToken'),
     // A report compares with earlier runs, and has the findings; what a drill showed by itself is written down with it.
     ...allowLedger(deployment, ownArns, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
-    ...(hasArmedApplication(deployment.config) ? allowPage(deployment) : []),
+    ...(hasArmedApplication(deployment.config) ? allowPagePeople(deployment) : []),
     ...allowReadStream(ownArns),
   ],
   reminders: (deployment, ownArns) => [
@@ -218,7 +223,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowReadSecrets(ownArns, 'botToken'),
     ...allowLedger(deployment, ownArns, ['app', 'watch', 'placement', ...OPERATION_STREAMS], ['watch', 'placement']),
     ...allowInvokeIfArmed(deployment, 'command'),
-    ...allowPage(deployment),
+    ...allowPagePeople(deployment),
   ],
   // Readiness checks everything that an application needs, records the result, and notifies people of changes.
   readiness: (deployment, ownArns) => [
@@ -229,7 +234,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
   released: (deployment, ownArns) => allowLedger(deployment, ownArns, ['app', ...OPERATION_STREAMS], ['op']),
   // It compares the ends of all streams with what it kept of them.
   archive: (deployment, ownArns) => [
-    ...allowLedger(deployment, ownArns, STREAM_KINDS, [], { follows: false }),
+    ...allowLedger(deployment, ownArns, STREAM_KINDS, [], { canReadByKey: false }),
     ...allowReadStream(ownArns),
     ...allowWriteArchive(ownArns),
     ...allowExportRunbooks(deployment),
@@ -239,7 +244,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     ...allowLedger(deployment, ownArns, ['app', ...OPERATION_STREAMS], ['op']),
     ...allowListExecutions(deployment),
   ],
-  relay: allowRelayPages,
+  relay: allowRelayAuroraEvents,
 };
 
 /** The stream's readers: what Lambda gives up of it, it keeps in a queue. */
@@ -249,10 +254,16 @@ export const STREAM_READERS = ['notify', 'archive'] as const;
  * Events that Lambda gave up on go to a function that notifies people, or to a queue with an alarm. The function's own
  * role sends them.
  */
-function allowFailureDestination(spec: FunctionSpec, deployment: DeploymentTarget, ownArns: OwnArns): readonly Grant[] {
+function allowFailureDestination(
+  spec: FunctionSpec,
+  deployment: DeploymentTarget,
+  ownArns: MusterResourceArns,
+): readonly Grant[] {
   if (spec.onFailure !== undefined)
-    return [{ ...requireSingle(allowInvoke(deployment, spec.onFailure)), sid: 'GivenUp' }];
-  return isAsynchronous(spec) || STREAM_READERS.some((name) => name === spec.name) ? allowSendDropped(ownArns) : [];
+    return [{ ...requireSingleGrant(allowInvoke(deployment, spec.onFailure)), sid: 'GivenUp' }];
+  return isAsynchronous(spec) || STREAM_READERS.some((name) => name === spec.name)
+    ? allowSendToDroppedQueue(ownArns)
+    : [];
 }
 
 /**
@@ -262,8 +273,8 @@ function allowFailureDestination(spec: FunctionSpec, deployment: DeploymentTarge
 export const isAsynchronous = (spec: FunctionSpec): boolean =>
   spec.onFailure !== undefined ||
   spec.schedule !== undefined ||
-  spec.onExecution !== undefined ||
-  FUNCTIONS.some((other) => other.onFailure === spec.name) ||
+  spec.onExecutionStatuses !== undefined ||
+  MAIN_FUNCTIONS.some((other) => other.onFailure === spec.name) ||
   // The reconciler asks the one to draw once more; a topic calls the other.
   ['notify', 'relay'].includes(spec.name);
 
@@ -271,15 +282,15 @@ export const isAsynchronous = (spec: FunctionSpec): boolean =>
 export function getFunctionGrants(
   spec: FunctionSpec,
   deployment: DeploymentTarget,
-  ownArns: OwnArns,
+  ownArns: MusterResourceArns,
 ): readonly Grant[] {
   const { name } = spec;
-  const step = parseStepId(name);
-  const grants = step !== undefined ? createStepGrantBuilder(step) : FUNCTION_GRANTS[name];
-  if (grants === undefined) throw new Error(`infra/grants.ts says nothing of the function ${name}`);
+  const step = parseStepFunctionName(name);
+  const buildGrants = step !== undefined ? createStepGrantBuilder(step) : FUNCTION_GRANTS[name];
+  if (buildGrants === undefined) throw new Error(`infra/grants.ts says nothing of the function ${name}`);
   return [
     ...allowWriteLogs(deployment, name),
-    ...grants(deployment, ownArns),
+    ...buildGrants(deployment, ownArns),
     ...getApplicationGrants(name, scopeToAccount(deployment, undefined)),
     ...allowAssumeRoles(name, deployment),
     ...allowFailureDestination(spec, deployment, ownArns),
@@ -288,9 +299,9 @@ export function getFunctionGrants(
 }
 
 function getApplicationGrants(name: string, deployment: DeploymentTarget): readonly Grant[] {
-  const step = parseStepId(name);
-  const grants = step !== undefined ? getStepApplicationGrants(step) : APPLICATION_GRANTS[name];
-  return grants?.(deployment) ?? [];
+  const step = parseStepFunctionName(name);
+  const buildGrants = step !== undefined ? createStepAppGrantBuilder(step) : APPLICATION_GRANTS[name];
+  return buildGrants?.(deployment) ?? [];
 }
 
 /**
@@ -305,20 +316,20 @@ function allowAssumeRoles(name: string, deployment: DeploymentTarget): readonly 
   const accounts = listOtherAccounts(deployment.config).filter(
     ({ id }) => getCrossAccountGrants(name, deployment, id).length > 0,
   );
-  return grantIfAny({
+  return grantIfAnyResource({
     sid: 'Accounts',
     actions: ['sts:AssumeRole'],
-    resources: accounts.map(({ id }) => roleArn(PARTITION, id, functionRoleName(deployment, name))),
+    resources: accounts.map(({ id }) => formatRoleArn(PARTITION, id, functionRoleName(deployment, name))),
   });
 }
 
-function requireSingle(grants: readonly Grant[]): Grant {
+function requireSingleGrant(grants: readonly Grant[]): Grant {
   const [grant, ...extraGrants] = grants;
   if (grant === undefined || extraGrants.length > 0) throw new Error('one grant is expected here');
   return grant;
 }
 
-function parseStepId(name: string): StepId | undefined {
+function parseStepFunctionName(name: string): StepId | undefined {
   const id = /^step-(.+)$/.exec(name)?.[1];
   return id !== undefined && isStepId(id) ? id : undefined;
 }
@@ -340,7 +351,7 @@ export function getMachineGrants(deployment: DeploymentTarget, functions: readon
         'logs:DescribeLogGroups',
       ],
       resources: ['*'],
-      pattern: 'log deliveries have no resource-level permissions (Step Functions, "Logging", "IAM policies")',
+      wildcardReason: 'log deliveries have no resource-level permissions (Step Functions, "Logging", "IAM policies")',
     },
   ];
 }
@@ -359,6 +370,6 @@ export function getFlagEndpointGrants(
 }
 
 export const getAwaitCheckGrants = (deployment: DeploymentTarget): readonly Grant[] => [
-  ...allowWriteLogs(deployment, AWAIT_CHECK.name),
+  ...allowWriteLogs(deployment, AWAIT_CHECK_FUNCTION.name),
   ...allowAwaitHealthChecks(),
 ];

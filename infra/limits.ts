@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 
 /** CloudFormation user guide, "Understand CloudFormation quotas". */
 const MAX_RESOURCES = 500;
-const MAX_BYTES = 1_000_000;
+const MAX_TEMPLATE_BYTES = 1_000_000;
 /** IAM user guide, "IAM and AWS STS quotas": the default for one role. */
 const MAX_MANAGED_POLICIES = 10;
 
@@ -28,37 +28,38 @@ interface SynthesizedStack {
   readonly templateFullPath: string;
 }
 
-export const listLimitProblems = (stacks: readonly SynthesizedStack[]): readonly string[] =>
+export const listTemplateLimitProblems = (stacks: readonly SynthesizedStack[]): readonly string[] =>
   stacks.flatMap(
     ({ stackName, templateFullPath }) =>
       findTemplateLimitProblem(stackName, readFileSync(templateFullPath, 'utf8')) ?? [],
   );
 
 /** Throws TemplateLimitError. */
-export function requireWithinLimits(stacks: readonly SynthesizedStack[]): void {
-  const problems = listLimitProblems(stacks);
+export function requireWithinTemplateLimits(stacks: readonly SynthesizedStack[]): void {
+  const problems = listTemplateLimitProblems(stacks);
   if (problems.length > 0) throw new TemplateLimitError(problems.join('\n'));
 }
 
 /** Returns why CloudFormation or IAM would refuse a stack, or undefined if the stack is within the limits. */
-export function findTemplateLimitProblem(stack: string, template: string): string | undefined {
+export function findTemplateLimitProblem(stackName: string, template: string): string | undefined {
   const why = findExceededLimit(
     (JSON.parse(template) as { Resources: Resources }).Resources,
     Buffer.byteLength(template),
   );
   return why === undefined
     ? undefined
-    : `the stack ${stack} ${why}: describe fewer applications in this muster.yaml, and deploy another Muster for the others from another account`;
+    : `the stack ${stackName} ${why}: describe fewer applications in this muster.yaml, and deploy another Muster for the others from another account`;
 }
 
-function findExceededLimit(resources: Resources, bytes: number): string | undefined {
+function findExceededLimit(resources: Resources, template_bytes: number): string | undefined {
   const ids = Object.keys(resources);
   if (ids.length > MAX_RESOURCES) return `has ${ids.length} resources, and CloudFormation takes ${MAX_RESOURCES}`;
-  if (bytes > MAX_BYTES) return `is ${bytes} bytes long, and CloudFormation takes ${MAX_BYTES}`;
-  const role = ids.find((id) => countManagedPolicies(resources, id) > MAX_MANAGED_POLICIES);
-  return role === undefined
+  if (template_bytes > MAX_TEMPLATE_BYTES)
+    return `is ${template_bytes} bytes long, and CloudFormation takes ${MAX_TEMPLATE_BYTES}`;
+  const overfullRoleId = ids.find((id) => countManagedPolicies(resources, id) > MAX_MANAGED_POLICIES);
+  return overfullRoleId === undefined
     ? undefined
-    : `gives the role ${role} ${countManagedPolicies(resources, role)} managed policies, and IAM takes ${MAX_MANAGED_POLICIES}`;
+    : `gives the role ${overfullRoleId} ${countManagedPolicies(resources, overfullRoleId)} managed policies, and IAM takes ${MAX_MANAGED_POLICIES}`;
 }
 
 /**
@@ -67,7 +68,7 @@ function findExceededLimit(resources: Resources, bytes: number): string | undefi
  */
 export function shortenTemplate(template: object): object {
   const text = JSON.stringify(template);
-  if (Buffer.byteLength(text) <= MAX_BYTES) return template;
+  if (Buffer.byteLength(text) <= MAX_TEMPLATE_BYTES) return template;
   return JSON.parse(text, (_, value) => {
     const [separator, parts] = value?.['Fn::Join'] ?? [];
     const texts = separator === '' && Array.isArray(parts) ? parts.map(toSubstitution) : [undefined];
@@ -83,8 +84,8 @@ function toSubstitution(part: string | { readonly Ref?: string }): string | unde
 /** Counts the policies that a role names, and those that name the role. */
 function countManagedPolicies(resources: Resources, role: string): number {
   if (resources[role]?.Type !== 'AWS::IAM::Role') return 0;
-  const attached = Object.values(resources).filter(
+  const attachedPolicies = Object.values(resources).filter(
     ({ Type, Properties }) => Type === 'AWS::IAM::ManagedPolicy' && Properties?.Roles?.some(({ Ref }) => Ref === role),
   );
-  return attached.length + (resources[role].Properties?.ManagedPolicyArns?.length ?? 0);
+  return attachedPolicies.length + (resources[role].Properties?.ManagedPolicyArns?.length ?? 0);
 }

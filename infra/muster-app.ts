@@ -1,9 +1,9 @@
 import { App, type AppProps, type Environment, type Stack, type Stage, Tags } from 'aws-cdk-lib';
-import { accessStackName, listOtherAccounts } from '../core/base/access.ts';
+import { getAccessStackName, listOtherAccounts } from '../core/base/access.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../core/base/names.ts';
 import { listStopApplications } from '../core/traffic/stop/rules.ts';
-import { listClusters } from './constructs/topic.ts';
+import { listAuroraClustersIn } from './constructs/topic.ts';
 import { applyContextFlags, getContextFlag } from './context-flags.ts';
 import { createDeploymentTarget, type DeploymentTarget, listHomeRegions, scopeToAccount } from './deployment-target.ts';
 import { AccessStack } from './stacks/access-stack.ts';
@@ -18,7 +18,7 @@ export interface MusterStacks {
   /** One a home region that has an Aurora cluster. */
   readonly homes: readonly HomeStack[];
   /** The stacks in other accounts, where applications live. */
-  readonly others: readonly { readonly access: AccessStack; readonly stop: StopStack | undefined }[];
+  readonly otherAccounts: readonly { readonly access: AccessStack; readonly stop: StopStack | undefined }[];
 }
 
 export interface MusterApp extends MusterStacks {
@@ -28,19 +28,19 @@ export interface MusterApp extends MusterStacks {
 /** A CDK app that is Muster alone. */
 export function createMusterApp(config: Config, props: AppProps = {}): MusterApp {
   const app = new App(props);
-  return { app, ...addStacks(app, config) };
+  return { app, ...addMusterStacks(app, config) };
 }
 
 /**
  * The whole deployment of a configuration. The account is whatever account deploys it, where `muster.yaml` does not say;
  * the region is not a choice. The ids of the stacks must stay: CloudFormation names resources by them.
  */
-export function addStacks(app: Stage, config: Config): MusterStacks {
+export function addMusterStacks(app: Stage, config: Config): MusterStacks {
   const deployment = createDeploymentTarget(config, DEFAULT_PREFIX);
   const {
     alarmEmail,
-    runbookUrl: runbook = 'docs/operate.md',
-    warmReceiver: warm,
+    runbookUrl = 'docs/operate.md',
+    warmReceiver: isReceiverWarm,
     tags,
     ...otherSettings
   } = applyContextFlags(app, config.deployment);
@@ -51,17 +51,17 @@ export function addStacks(app: Stage, config: Config): MusterStacks {
   const terminationProtection = otherSettings.protected;
   // Deployed with another account's credentials, the app still describes Muster's stacks in its own.
   const account = config.account ?? process.env['CDK_DEFAULT_ACCOUNT'];
-  const inOwnAccount = scopeToAccount(deployment, undefined);
+  const musterAccountDeployment = scopeToAccount(deployment, undefined);
   const env = { region: deployment.region, ...(account === undefined ? {} : { account }) };
   const muster = new MusterStack(app, 'Muster', {
     stackName: deployment.prefix,
     description: 'Muster: moves applications out of a lost region and back, from Slack',
     env,
     deployment,
-    runbook,
-    warm,
+    runbookUrl,
+    isReceiverWarm,
     terminationProtection,
-    ...(alarmEmail === undefined ? {} : { email: alarmEmail }),
+    ...(alarmEmail === undefined ? {} : { alarmEmail }),
     ...(deployDuringOperation === undefined ? {} : { deployDuringOperation }),
   });
   const addStopStack = (
@@ -74,52 +74,55 @@ export function addStacks(app: Stage, config: Config): MusterStacks {
           stackName: `${deployment.prefix}-stop`,
           description: 'Muster: the flag, its endpoint, the inverted health check and the failover records of `stop`',
           ...target,
-          runbook,
-          ownTopic: id !== 'Stop',
+          runbookUrl,
+          shouldCreateAlarmTopic: id !== 'Stop',
           terminationProtection,
         });
-  const stop = addStopStack('Stop', { deployment: inOwnAccount, env });
-  const homes = listAuroraHomes(inOwnAccount).map(
+  const stop = addStopStack('Stop', { deployment: musterAccountDeployment, env });
+  const homes = listAuroraHomes(musterAccountDeployment).map(
     (home) =>
       new HomeStack(app, `Home-${home}`, {
         stackName: `${deployment.prefix}-home`,
         description: 'Muster: forwards events of Aurora from the home region to the standby region. Optional',
         env: { ...env, region: home },
-        deployment: inOwnAccount,
+        deployment: musterAccountDeployment,
         home,
       }),
   );
-  const otherAccounts = listOtherAccounts(config).map((other) => {
-    const otherAccount = { region: deployment.region, account: other.id };
+  const otherAccounts = listOtherAccounts(config).map((accountConfig) => {
+    const otherAccountEnv = { region: deployment.region, account: accountConfig.id };
     return {
-      access: new AccessStack(app, accessStackName(other.id), {
+      access: new AccessStack(app, getAccessStackName(accountConfig.id), {
         stackName: `${deployment.prefix}-access`,
         description: 'Muster: the roles through which its functions work on the applications of this account',
-        env: otherAccount,
+        env: otherAccountEnv,
         deployment,
-        account: other,
+        account: accountConfig,
         terminationProtection,
       }),
-      stop: addStopStack(`Stop-${other.id}`, { deployment: scopeToAccount(deployment, other.id), env: otherAccount }),
+      stop: addStopStack(`Stop-${accountConfig.id}`, {
+        deployment: scopeToAccount(deployment, accountConfig.id),
+        env: otherAccountEnv,
+      }),
     };
   });
-  const stacks: MusterStacks = { muster, stop, homes, others: otherAccounts };
+  const stacks: MusterStacks = { muster, stop, homes, otherAccounts };
   const allTags = { application: 'muster', 'muster-prefix': deployment.prefix, ...tags };
-  for (const stack of listStacks(stacks))
+  for (const stack of listMusterStacks(stacks))
     for (const [key, value] of Object.entries(allTags)) Tags.of(stack).add(key, value);
   return stacks;
 }
 
 /** Every stack, Muster's own first. */
-export const listStacks = ({ muster, stop, homes, others }: MusterStacks): readonly Stack[] =>
+export const listMusterStacks = ({ muster, stop, homes, otherAccounts }: MusterStacks): readonly Stack[] =>
   [
     muster,
     stop,
-    ...others.map((otherAccount) => otherAccount.stop),
+    ...otherAccounts.map((otherAccount) => otherAccount.stop),
     ...homes,
-    ...others.map(({ access }) => access),
+    ...otherAccounts.map(({ access }) => access),
   ].filter((stack) => stack !== undefined);
 
 /** Home regions with an Aurora cluster: where there is none, there is nothing to hear. */
 const listAuroraHomes = (deployment: DeploymentTarget): readonly string[] =>
-  listHomeRegions(deployment).filter((region) => listClusters(deployment, region).length > 0);
+  listHomeRegions(deployment).filter((region) => listAuroraClustersIn(deployment, region).length > 0);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { build, type BuildOptions as EsbuildOptions, type Metafile, type Plugin } from 'esbuild';
 import type { Config } from '../core/base/config/schema.ts';
 import { BUNDLES } from '../core/operations/functions.ts';
-import { withConfig } from '../infra/bundles.ts';
+import { embedConfigInBundle } from '../infra/bundles.ts';
 import { directAws } from '../simulator/lambda/direct/plugin.ts';
 import { absentModules } from './absent-modules.ts';
 import { entryPoints, formatEntryPoint } from './entry-points.ts';
@@ -81,7 +81,7 @@ export async function buildConfigured(config: Config, outdir: string): Promise<r
   await mkdir(outdir, { recursive: true });
   return Promise.all(
     bundles.map(async (each) => {
-      const text = withConfig(await readFile(each.file, 'utf8'), config);
+      const text = embedConfigInBundle(await readFile(each.file, 'utf8'), config);
       const file = join(outdir, `${each.bundle}.cjs`);
       await writeWhole(file, text);
       return { ...each, file, bytes: Buffer.byteLength(text) };

@@ -1,19 +1,19 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isStepId } from '../core/engine/steps.ts';
-import { FUNCTIONS } from '../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
 import { getStepDefinition } from '../core/operations/registry.ts';
 import { loadConfigFile } from '../infra/config-file.ts';
 import { createDeploymentTarget } from '../infra/deployment-target.ts';
 import type { Grant } from '../infra/grants/grant.ts';
-import type { OwnArns } from '../infra/grants/muster.ts';
+import type { MusterResourceArns } from '../infra/grants/muster.ts';
 import { getFunctionGrants } from '../infra/grants.ts';
 
 const file = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 export const RIGHTS_PAGE = file('docs/rights.md');
 
 /** Names in place of the ARNs that only CloudFormation knows. */
-const OWN: OwnArns = {
+const OWN: MusterResourceArns = {
   secretArns: { signing: '<secret: signing>', botToken: '<secret: bot token>', selfTest: '<secret: self-test key>' },
   macKeyArn: '<key: MAC>',
   dataKeyArn: '<key: data>',
@@ -28,9 +28,9 @@ const plain = (text: string): string =>
     .replace(/\$\{Token\[AWS\.Partition[^\]]*\]\}/g, 'aws')
     .replace(/\$\{Token\[AWS\.AccountId[^\]]*\]\}/g, '<account>');
 
-function line({ sid, actions, resources, conditions, pattern }: Grant): string {
+function line({ sid, actions, resources, conditions, wildcardReason }: Grant): string {
   const when = conditions === undefined ? '' : `; when ${JSON.stringify(conditions)}`;
-  const why = pattern === undefined ? '' : `; ${pattern}`;
+  const why = wildcardReason === undefined ? '' : `; ${wildcardReason}`;
   return plain(`- \`${sid}\` ${actions.join(', ')} on ${resources.join(', ')}${when}${why}`);
 }
 
@@ -62,7 +62,7 @@ const sidIn = (text: string): string => /`\w+`/.exec(text)?.[0] ?? '';
 /** Returns the rights of each function for the example `muster.yaml`, as one page that a review can read. */
 export function rightsPage(): string {
   const deployment = createDeploymentTarget(loadConfigFile(file('muster.yaml')), 'muster');
-  const sections = FUNCTIONS.map((spec): Section => {
+  const sections = MAIN_FUNCTIONS.map((spec): Section => {
     const name = `muster-${spec.name}`;
     const id = spec.name.replace(/^step-/, '');
     const isStep = spec.name.startsWith('step-') && isStepId(id);

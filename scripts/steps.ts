@@ -1,12 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { MOVING_KINDS } from '../core/base/kinds.ts';
+import { APPLICATION_CHANGING_KINDS } from '../core/base/kinds.ts';
 import type { StepDefinition } from '../core/engine/step-definition.ts';
 import { listSteps } from '../core/operations/registry.ts';
 import { packagePath } from '../infra/package-path.ts';
 
 const STEPS_PAGE = packagePath('docs/steps.md');
 
-const DOCUMENTED = [...new Map(MOVING_KINDS.flatMap(listSteps).map((step) => [step.id, step])).values()];
+const DOCUMENTED = [...new Map(APPLICATION_CHANGING_KINDS.flatMap(listSteps).map((step) => [step.id, step])).values()];
 
 /** Returns the page with the definitions of today: a section for each step, in the order of the flows. People write the rest. */
 export function stepsPage(page: string): string {
@@ -22,7 +22,7 @@ export function stepsPage(page: string): string {
 }
 
 function factsOf(step: StepDefinition): string {
-  const kinds = MOVING_KINDS.filter((kind) => listSteps(kind).some(({ id }) => id === step.id));
+  const kinds = APPLICATION_CHANGING_KINDS.filter((kind) => listSteps(kind).some(({ id }) => id === step.id));
   const facts = [
     `**${step.title}** (${kinds.join(', ')}).`,
     skipOf(step),

@@ -2,8 +2,8 @@ import { KIND_TRAITS } from '../core/base/kinds.ts';
 import type { StepDefinition } from '../core/engine/step-definition.ts';
 import type { OperationDefinition } from '../core/operations/definition.ts';
 import { type FlowNode, flattenSteps } from '../core/operations/flow.ts';
-import { FUNCTIONS } from '../core/operations/functions.ts';
-import { callbackTask, invokeTask, type State, type States, warmTask } from './tasks.ts';
+import { MAIN_FUNCTIONS } from '../core/operations/functions.ts';
+import { createCallbackTask, createInvokeTask, createWarmUpTask, type State, type States } from './tasks.ts';
 
 export interface StateMachineDefinition {
   readonly Comment: string;
@@ -16,7 +16,7 @@ export interface StateMachineDefinition {
  * The states that follow a part. `ask` is undefined in a machine that never asks people. Its answer `ask` is then
  * unknown.
  */
-interface Exits {
+interface NextStates {
   readonly done: string;
   readonly stop: string;
   readonly ask: string | undefined;
@@ -36,16 +36,16 @@ export function compileStateMachine({
 }: OperationDefinition): StateMachineDefinition {
   const first = flow[0];
   if (first === undefined) throw new Error('a flow needs at least one part');
-  const ask = flow.find(hasApproval);
-  const done = KIND_TRAITS[kind].changes === 'rolled-back' ? close.id : 'ended';
-  const exits = { done, stop: close.id, ask: ask && getEntryState(ask) };
+  const approvalPart = flow.find(hasApproval);
+  const stateAfterFlow = KIND_TRAITS[kind].changes === 'rolled-back' ? close.id : 'ended';
+  const exits = { done: stateAfterFlow, stop: close.id, ask: approvalPart && getEntryState(approvalPart) };
   return {
     Comment: comment,
     StartAt: getEntryState(first),
     TimeoutSeconds: timeout_s,
     States: mergeStates([
-      chainStates(flow, exits),
-      stepStates(close, { done: 'ended', stop: 'ended', ask: undefined }),
+      compileChain(flow, exits),
+      compileStep(close, { done: 'ended', stop: 'ended', ask: undefined }),
       { ended: { Type: 'Succeed', Comment: 'The execution is over; how the operation ended is in the ledger.' } },
     ]),
   };
@@ -68,25 +68,25 @@ function getEntryState(part: FlowNode): string {
   }
 }
 
-function chainStates(parts: readonly FlowNode[], exits: Exits): States {
+function compileChain(parts: readonly FlowNode[], exits: NextStates): States {
   return mergeStates(
     parts.map((part, index) => {
       const next = parts[index + 1];
-      return partStates(part, { ...exits, done: next === undefined ? exits.done : getEntryState(next) });
+      return compilePart(part, { ...exits, done: next === undefined ? exits.done : getEntryState(next) });
     }),
   );
 }
 
-function partStates(part: FlowNode, exits: Exits): States {
+function compilePart(part: FlowNode, exits: NextStates): States {
   switch (part.kind) {
     case 'step':
-      return stepStates(part.step, exits);
+      return compileStep(part.step, exits);
     case 'approval':
-      return approvalStates(part, exits);
+      return compileApproval(part, exits);
     case 'together':
-      return parallelStates(part, exits);
+      return compileParallel(part, exits);
     case 'warm':
-      return warmStates(part, exits);
+      return compileWarmUp(part, exits);
   }
 }
 
@@ -94,20 +94,24 @@ function partStates(part: FlowNode, exits: Exits): States {
  * `again` waits as long as the step asked for and calls it once more, unless `sleeper` does the waiting and comes before it.
  * Where it crashed, `crashed` says how long to wait, and a sleeper that wakes at once does not count.
  */
-function stepStates({ id, comment }: StepDefinition, exits: Exits, waitingState?: string): States {
-  const wait = `${id}-wait`;
-  const again = waitingState ?? wait;
+function compileStep({ id, comment }: StepDefinition, exits: NextStates, waitingState?: string): States {
+  const waitStateName = `${id}-wait`;
+  const againStateName = waitingState ?? waitStateName;
   return {
-    [id]: invokeTask({
+    [id]: createInvokeTask({
       comment,
       function: `step-${id}`,
-      timeout_s: functionTimeout_s(`step-${id}`),
+      timeout_s: getFunctionTimeout_s(`step-${id}`),
       step: id,
       next: `${id}-next`,
-      caught: `${id}-crashed`,
+      stateOnError: `${id}-crashed`,
     }),
-    [`${id}-next`]: choiceState(`Goes where ${id} says.`, { ...exits, again, unknown: `${id}-unknown` }),
-    [wait]: waitState(id, again === wait ? id : again),
+    [`${id}-next`]: createChoiceState(`Goes where ${id} says.`, {
+      ...exits,
+      again: againStateName,
+      unknown: `${id}-unknown`,
+    }),
+    [waitStateName]: createWaitState(id, againStateName === waitStateName ? id : againStateName),
     [`${id}-unknown`]: {
       Type: 'Pass',
       Comment: `${id} answered something that no state machine knows: a defect, treated as a crash.`,
@@ -115,7 +119,7 @@ function stepStates({ id, comment }: StepDefinition, exits: Exits, waitingState?
       ResultPath: '$.error',
       Next: `${id}-crashed`,
     },
-    ...crashStates(id, id, { ...exits, again: wait }),
+    ...compileCrashHandling(id, id, { ...exits, again: waitStateName }),
   };
 }
 
@@ -123,18 +127,22 @@ function stepStates({ id, comment }: StepDefinition, exits: Exits, waitingState?
  * The states behind a part that failed for good: the function `crashed` writes it to the ledger, where people decide.
  * Whatever is broken there, too, the operation goes on trying: it never ends because something crashed.
  */
-function crashStates(name: string, blamedStep: string, exits: Exits & { readonly again: string }): States {
+function compileCrashHandling(
+  name: string,
+  blamedStep: string,
+  exits: NextStates & { readonly again: string },
+): States {
   return {
-    [`${name}-crashed`]: invokeTask({
+    [`${name}-crashed`]: createInvokeTask({
       comment: `Writes to the ledger that ${name} failed for good, and asks people.`,
       function: 'crashed',
-      timeout_s: functionTimeout_s('crashed'),
+      timeout_s: getFunctionTimeout_s('crashed'),
       step: blamedStep,
-      error: '$.error',
+      errorPath: '$.error',
       next: `${name}-crashed-next`,
-      caught: `${name}-crashed-wait`,
+      stateOnError: `${name}-crashed-wait`,
     }),
-    [`${name}-crashed-next`]: choiceState(`Goes where people said after ${name} failed.`, {
+    [`${name}-crashed-next`]: createChoiceState(`Goes where people said after ${name} failed.`, {
       ...exits,
       unknown: `${name}-crashed-wait`,
     }),
@@ -147,27 +155,27 @@ function crashStates(name: string, blamedStep: string, exits: Exits & { readonly
   };
 }
 
-function approvalStates(part: Extract<FlowNode, { kind: 'approval' }>, exits: Exits): States {
+function compileApproval(part: Extract<FlowNode, { kind: 'approval' }>, exits: NextStates): States {
   const { request, read } = part;
-  const [ask, next] = [request.id, read.id];
+  const [requestStateName, readStateName] = [request.id, read.id];
   return {
-    [ask]: callbackTask({
+    [requestStateName]: createCallbackTask({
       comment: request.comment,
-      function: `step-${ask}`,
+      function: `step-${requestStateName}`,
       timeout_s: 30,
-      step: ask,
-      next,
-      failed: `${ask}-failed`,
+      step: requestStateName,
+      next: readStateName,
+      stateOnError: `${requestStateName}-failed`,
     }),
     // Without it, a request that fails at once would be posted in a tight loop until the history is full.
-    [`${ask}-failed`]: {
+    [`${requestStateName}-failed`]: {
       Type: 'Wait',
-      Comment: `${ask} failed; waits a moment, then reads the ledger.`,
+      Comment: `${requestStateName} failed; waits a moment, then reads the ledger.`,
       Seconds: 30,
-      Next: next,
+      Next: readStateName,
     },
     // Not decided yet: the request itself sleeps up to 30 s on its token, so no wait of our own.
-    ...stepStates(read, { ...exits, ask }, ask),
+    ...compileStep(read, { ...exits, ask: requestStateName }, requestStateName),
   };
 }
 
@@ -175,7 +183,7 @@ function approvalStates(part: Extract<FlowNode, { kind: 'approval' }>, exits: Ex
  * In a branch `stop` and `ask` end the branch without an error, so that the other branch is not cancelled half way
  * through a change; the step after it reads the ledger itself and stops or asks.
  */
-function parallelStates(part: Extract<FlowNode, { kind: 'together' }>, exits: Exits): States {
+function compileParallel(part: Extract<FlowNode, { kind: 'together' }>, exits: NextStates): States {
   const { name, branches } = part;
   const [blamedStep] = flattenSteps(branches[0] ?? []);
   if (blamedStep === undefined) throw new Error(`${name}: its first branch has no step`);
@@ -188,15 +196,15 @@ function parallelStates(part: Extract<FlowNode, { kind: 'together' }>, exits: Ex
       Catch: [{ ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: `${name}-crashed` }],
       Next: exits.done,
     },
-    [`${name}-wait`]: waitState(name, name),
-    ...crashStates(name, blamedStep.id, { ...exits, again: `${name}-wait` }),
+    [`${name}-wait`]: createWaitState(name, name),
+    ...compileCrashHandling(name, blamedStep.id, { ...exits, again: `${name}-wait` }),
   };
 }
 
 const WARM_STATE = 'warm';
 
 /** One call each, at once; a function that does not start is called again when its step is due. */
-function warmStates({ steps }: Extract<FlowNode, { kind: 'warm' }>, exits: Exits): States {
+function compileWarmUp({ steps }: Extract<FlowNode, { kind: 'warm' }>, exits: NextStates): States {
   return {
     [WARM_STATE]: {
       Type: 'Parallel',
@@ -204,7 +212,7 @@ function warmStates({ steps }: Extract<FlowNode, { kind: 'warm' }>, exits: Exits
       Branches: steps.map(({ id }) => ({
         StartAt: `warm-${id}`,
         States: {
-          [`warm-${id}`]: warmTask(`step-${id}`, id, functionTimeout_s(`step-${id}`), `warm-${id}-ended`),
+          [`warm-${id}`]: createWarmUpTask(`step-${id}`, id, getFunctionTimeout_s(`step-${id}`), `warm-${id}-ended`),
           [`warm-${id}-ended`]: {
             Type: 'Succeed',
             Comment: `The function of ${id} has started, or will when it is due.`,
@@ -221,17 +229,17 @@ function warmStates({ steps }: Extract<FlowNode, { kind: 'warm' }>, exits: Exits
 function compileBranch(parts: readonly FlowNode[]): { StartAt: string; States: States } {
   const first = parts[0];
   if (first === undefined) throw new Error('a branch needs at least one part');
-  const end = `${getEntryState(first)}-branch-ended`;
+  const endStateName = `${getEntryState(first)}-branch-ended`;
   return {
     StartAt: getEntryState(first),
     States: mergeStates([
-      chainStates(parts, { done: end, stop: end, ask: end }),
-      { [end]: { Type: 'Succeed', Comment: 'This branch is over; the next step reads the ledger.' } },
+      compileChain(parts, { done: endStateName, stop: endStateName, ask: endStateName }),
+      { [endStateName]: { Type: 'Succeed', Comment: 'This branch is over; the next step reads the ledger.' } },
     ]),
   };
 }
 
-function waitState(name: string, next: string): State {
+function createWaitState(name: string, next: string): State {
   return {
     Type: 'Wait',
     Comment: `As long as the answer asked for, then ${name} again.`,
@@ -244,40 +252,43 @@ function waitState(name: string, next: string): State {
  * A path that is missing ends an execution with States.Runtime, which nothing can catch
  * (https://docs.aws.amazon.com/step-functions/latest/dg/concepts-error-handling.html): so presence is asked first.
  */
-function choiceState(comment: string, targets: Exits & { readonly again: string; readonly unknown: string }): State {
-  const status = '$.result.answer.status';
-  const wait_s = '$.result.answer.wait_s';
+function createChoiceState(
+  comment: string,
+  targets: NextStates & { readonly again: string; readonly unknown: string },
+): State {
+  const statusPath = '$.result.answer.status';
+  const waitSecondsPath = '$.result.answer.wait_s';
   return {
     Type: 'Choice',
     Comment: comment,
     Choices: [
-      { Not: { Variable: status, IsPresent: true }, Next: targets.unknown },
-      { Variable: status, StringEquals: 'done', Next: targets.done },
+      { Not: { Variable: statusPath, IsPresent: true }, Next: targets.unknown },
+      { Variable: statusPath, StringEquals: 'done', Next: targets.done },
       {
         And: [
-          { Variable: status, StringEquals: 'again' },
-          { Variable: wait_s, IsPresent: true },
-          { Variable: wait_s, NumericGreaterThanEquals: 1 },
-          { Variable: wait_s, NumericLessThanEquals: 3600 },
+          { Variable: statusPath, StringEquals: 'again' },
+          { Variable: waitSecondsPath, IsPresent: true },
+          { Variable: waitSecondsPath, NumericGreaterThanEquals: 1 },
+          { Variable: waitSecondsPath, NumericLessThanEquals: 3600 },
         ],
         Next: targets.again,
       },
-      ...(targets.ask === undefined ? [] : [{ Variable: status, StringEquals: 'ask', Next: targets.ask }]),
-      { Variable: status, StringEquals: 'stop', Next: targets.stop },
+      ...(targets.ask === undefined ? [] : [{ Variable: statusPath, StringEquals: 'ask', Next: targets.ask }]),
+      { Variable: statusPath, StringEquals: 'stop', Next: targets.stop },
     ],
     Default: targets.unknown,
   };
 }
 
-function functionTimeout_s(name: string): number {
-  const spec = FUNCTIONS.find((candidate) => candidate.name === name);
+function getFunctionTimeout_s(name: string): number {
+  const spec = MAIN_FUNCTIONS.find((candidate) => candidate.name === name);
   if (spec === undefined) throw new Error(`core/operations/functions.ts has no function ${name}`);
   return spec.timeout_s;
 }
 
 function mergeStates(groups: readonly States[]): States {
-  const all = groups.flatMap((group) => Object.entries(group));
-  const names = new Set(all.map(([name]) => name));
-  if (names.size !== all.length) throw new Error('two states have the same name');
-  return Object.fromEntries(all);
+  const entries = groups.flatMap((group) => Object.entries(group));
+  const names = new Set(entries.map(([name]) => name));
+  if (names.size !== entries.length) throw new Error('two states have the same name');
+  return Object.fromEntries(entries);
 }

@@ -11,13 +11,13 @@ export type States = Readonly<Record<string, State>>;
  * How much longer than the function's own time limit the state waits, so that Lambda reports the timeout, with its
  * cause.
  */
-const GRACE_S = 10;
+const TASK_TIMEOUT_MARGIN_S = 10;
 
 /**
  * Errors of the Lambda service, not of our code; the invocation had no effect or is safe to repeat
  * (https://docs.aws.amazon.com/step-functions/latest/dg/bp-lambda-serviceexception.html).
  */
-const LAMBDA_ERRORS = [
+const LAMBDA_SERVICE_ERRORS = [
   'Lambda.ServiceException',
   'Lambda.AWSLambdaException',
   'Lambda.SdkClientException',
@@ -26,8 +26,8 @@ const LAMBDA_ERRORS = [
   'Lambda.Unknown',
 ];
 
-const transientRetrier = (attempts: number) => ({
-  ErrorEquals: LAMBDA_ERRORS,
+const createTransientRetrier = (attempts: number) => ({
+  ErrorEquals: LAMBDA_SERVICE_ERRORS,
   IntervalSeconds: 1,
   BackoffRate: 2,
   MaxDelaySeconds: 10,
@@ -39,7 +39,7 @@ const transientRetrier = (attempts: number) => ({
  * Everything else (a thrown error, a killed process) twice, then people are asked.
  */
 const STEP_RETRY = [
-  transientRetrier(5),
+  createTransientRetrier(5),
   { ErrorEquals: ['States.Timeout', 'Sandbox.Timedout'], IntervalSeconds: 1, BackoffRate: 2, MaxAttempts: 1 },
   { ErrorEquals: ['States.ALL'], IntervalSeconds: 1, BackoffRate: 2, MaxDelaySeconds: 10, MaxAttempts: 2 },
 ];
@@ -72,41 +72,43 @@ interface TaskOptions {
 }
 
 /** Calls a function and keeps its answer (a StepResult) in `$.result.answer`; nothing else travels through the machine. */
-export function invokeTask(options: TaskOptions & { readonly error?: string; readonly caught: string }): State {
+export function createInvokeTask(
+  options: TaskOptions & { readonly errorPath?: string; readonly stateOnError: string },
+): State {
   return {
     Type: 'Task',
     Comment: options.comment,
     Resource: 'arn:aws:states:::lambda:invoke',
-    Parameters: taskParameters(options, options.error === undefined ? {} : { 'error.$': options.error }),
+    Parameters: createTaskParameters(options, options.errorPath === undefined ? {} : { 'error.$': options.errorPath }),
     ResultSelector: { 'answer.$': '$.Payload' },
     ResultPath: '$.result',
-    TimeoutSeconds: options.timeout_s + GRACE_S,
-    Retry: options.error === undefined ? STEP_RETRY : CRASH_HANDLER_RETRY,
-    Catch: [{ ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: options.caught }],
+    TimeoutSeconds: options.timeout_s + TASK_TIMEOUT_MARGIN_S,
+    Retry: options.errorPath === undefined ? STEP_RETRY : CRASH_HANDLER_RETRY,
+    Catch: [{ ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: options.stateOnError }],
     Next: options.next,
   };
 }
 
 /** Calls a function with the task's token and sleeps until the token comes back or the time is over: both are normal. */
-export function callbackTask(options: TaskOptions & { readonly failed: string }): State {
+export function createCallbackTask(options: TaskOptions & { readonly stateOnError: string }): State {
   return {
     Type: 'Task',
     Comment: options.comment,
     Resource: 'arn:aws:states:::lambda:invoke.waitForTaskToken',
-    Parameters: taskParameters(options, { 'token.$': '$$.Task.Token' }),
+    Parameters: createTaskParameters(options, { 'token.$': '$$.Task.Token' }),
     ResultPath: null,
     TimeoutSeconds: options.timeout_s,
     Retry: APPROVAL_RETRY,
     Catch: [
       { ErrorEquals: ['States.Timeout'], ResultPath: null, Next: options.next },
-      { ErrorEquals: ['States.ALL'], ResultPath: null, Next: options.failed },
+      { ErrorEquals: ['States.ALL'], ResultPath: null, Next: options.stateOnError },
     ],
     Next: options.next,
   };
 }
 
 /** `${Prefix}` is filled in at deployment; the context object is the same inside a Parallel's branches. */
-function taskParameters(options: TaskOptions, extraPayload: Readonly<Record<string, string>>): object {
+function createTaskParameters(options: TaskOptions, extraPayload: Readonly<Record<string, string>>): object {
   return {
     FunctionName: `\${Prefix}-${options.function}`,
     Payload: { 'operation.$': '$$.Execution.Input.operation', step: options.step, ...extraPayload },
@@ -114,18 +116,18 @@ function taskParameters(options: TaskOptions, extraPayload: Readonly<Record<stri
 }
 
 /** Calls a function only so that it starts; whatever comes of it, its branch ends. */
-export function warmTask(name: string, step: string, timeout_s: number, next: string): State {
+export function createWarmUpTask(functionName: string, step: string, timeout_s: number, next: string): State {
   return {
     Type: 'Task',
     Comment: `Starts the function of ${step}.`,
     Resource: 'arn:aws:states:::lambda:invoke',
     Parameters: {
-      FunctionName: `\${Prefix}-${name}`,
+      FunctionName: `\${Prefix}-${functionName}`,
       Payload: { 'operation.$': '$$.Execution.Input.operation', step, warm: true },
     },
     ResultPath: null,
-    TimeoutSeconds: timeout_s + GRACE_S,
-    Retry: [transientRetrier(1)],
+    TimeoutSeconds: timeout_s + TASK_TIMEOUT_MARGIN_S,
+    Retry: [createTransientRetrier(1)],
     Catch: [{ ErrorEquals: ['States.ALL'], ResultPath: null, Next: next }],
     Next: next,
   };

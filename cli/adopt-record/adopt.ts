@@ -3,9 +3,9 @@ import { listRecordNames } from '../../core/aws/alias.ts';
 import { formatRecordSet, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import { shellQuote } from '../../core/base/shell.ts';
 import {
+  buildFailoverPairSets,
   diffRecordSets,
-  findPairBlockers,
-  listPairSets,
+  listFailoverPairBlockers,
   type RecordChange,
   routesHome,
   type StopTraffic,
@@ -15,9 +15,9 @@ import { tryCall } from '../../lambdas/base/errors.ts';
 import {
   type AdoptDependencies,
   AdoptionError,
-  findPrimaryCheck,
-  requireFlagCheck,
-  requireHomeCheck,
+  requireHealthyFlagCheck,
+  requireHealthyIfReadable,
+  requirePrimaryCheckId,
 } from './checks.ts';
 
 /**
@@ -32,16 +32,16 @@ export async function adoptRecord(
   const { terminal } = dependencies;
   const names = listRecordNames(traffic).join(', ');
   const oldSets = await readSets(dependencies, traffic);
-  const pair = listPairSets(traffic, await findPrimaryCheck(dependencies, traffic));
-  const changes = diffRecordSets(oldSets, pair);
+  const pairSets = buildFailoverPairSets(traffic, await requirePrimaryCheckId(dependencies, traffic));
+  const changes = diffRecordSets(oldSets, pairSets);
   if (changes.length === 0) {
     terminal.print(`The failover pair of ${names} is there already. Nothing was changed.`);
     return 0;
   }
-  const blockers = findPairBlockers(oldSets, traffic);
+  const blockers = listFailoverPairBlockers(oldSets, traffic);
   if (blockers.length > 0) throw new AdoptionError(blockers.join('.\n'));
-  await requireFlagCheck(dependencies, traffic, { isNew: true });
-  const unreadCheckIds = await requireHomeChecks(dependencies, traffic, oldSets, pair);
+  await requireHealthyFlagCheck(dependencies, traffic, { shouldAwaitStableStatus: true });
+  const unreadCheckIds = await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
   terminal.print(`One change batch for the hosted zone ${traffic.hostedZoneId}:\n${formatChanges(changes)}`);
   for (const id of unreadCheckIds)
     terminal.print(`Route 53's API does not show whether ${id} is healthy: check it in the console.`);
@@ -49,14 +49,14 @@ export async function adoptRecord(
     const answer = await terminal.prompt('Send it? Type yes: ');
     if (answer?.trim().toLowerCase() !== 'yes') throw new AdoptionError('you did not answer yes');
     // The question may have been open for long.
-    await requireFlagCheck(dependencies, traffic, { isNew: false });
-    await requireHomeChecks(dependencies, traffic, oldSets, pair);
+    await requireHealthyFlagCheck(dependencies, traffic, { shouldAwaitStableStatus: false });
+    await requireHealthyHomeChecks(dependencies, traffic, oldSets, pairSets);
   }
   // Printed first, because the answer to the change may be lost.
   terminal.print(
-    `Keep this command. It undoes the change:\n${formatUndoCommand(traffic, diffRecordSets(pair, oldSets))}`,
+    `Keep this command. It undoes the change:\n${formatUndoCommand(traffic, diffRecordSets(pairSets, oldSets))}`,
   );
-  return sendChanges(dependencies, traffic, changes, pair);
+  return sendChanges(dependencies, traffic, changes, pairSets);
 }
 
 async function readSets({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<readonly RecordSet[]> {
@@ -68,17 +68,17 @@ async function readSets({ route53 }: AdoptDependencies, traffic: StopTraffic): P
 }
 
 /** The checks of home, today's and the pair's, must be healthy. Returns those whose status could not be read. */
-async function requireHomeChecks(
+async function requireHealthyHomeChecks(
   dependencies: AdoptDependencies,
   traffic: StopTraffic,
   oldSets: readonly RecordSet[],
-  pair: readonly RecordSet[],
+  pairSets: readonly RecordSet[],
 ): Promise<readonly string[]> {
-  const exemptCheckIds = [traffic.healthCheckId, ...pair.map(({ HealthCheckId }) => HealthCheckId)];
+  const exemptCheckIds = [traffic.healthCheckId, ...pairSets.map(({ HealthCheckId }) => HealthCheckId)];
   const currentCheckIds = oldSets.filter((set) => routesHome(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
   const unreadCheckIds: string[] = [];
   for (const id of new Set([traffic.homeCheckId, ...currentCheckIds])) {
-    if (id !== undefined && !exemptCheckIds.includes(id) && !(await requireHomeCheck(dependencies, id)))
+    if (id !== undefined && !exemptCheckIds.includes(id) && !(await requireHealthyIfReadable(dependencies, id)))
       unreadCheckIds.push(id);
   }
   return unreadCheckIds;
@@ -88,25 +88,25 @@ async function sendChanges(
   dependencies: AdoptDependencies,
   traffic: StopTraffic,
   changes: readonly RecordChange[],
-  pair: readonly RecordSet[],
+  pairSets: readonly RecordSet[],
 ): Promise<number> {
   const { route53, terminal } = dependencies;
   const ChangeBatch = { Comment: 'muster adopt-record', Changes: changes as Change[] };
-  const sent = await tryCall(
+  const sendResult = await tryCall(
     route53.send(new ChangeResourceRecordSetsCommand({ HostedZoneId: traffic.hostedZoneId, ChangeBatch })),
   );
-  if (!sent.ok) {
+  if (!sendResult.ok) {
     // The SDK repeats a call whose answer was lost, and Route 53 then refuses it. So only the zone tells.
     const currentSets = await tryCall(readSets(dependencies, traffic));
-    if (!currentSets.ok || diffRecordSets(currentSets.value, pair).length > 0) {
-      if (currentSets.ok && sent.failure.kind === 'refused') {
-        throw new AdoptionError(`Route 53 refused the batch (${sent.failure.text})`);
+    if (!currentSets.ok || diffRecordSets(currentSets.value, pairSets).length > 0) {
+      if (currentSets.ok && sendResult.failure.kind === 'refused') {
+        throw new AdoptionError(`Route 53 refused the batch (${sendResult.failure.text})`);
       }
-      terminal.printError(`Route 53 did not confirm the change (${sent.failure.text}). Run this command again.`);
+      terminal.printError(`Route 53 did not confirm the change (${sendResult.failure.text}). Run this command again.`);
       return 1;
     }
   }
-  const isInSync = sent.ok && (await waitForInSync(dependencies, sent.value.ChangeInfo?.Id));
+  const isInSync = sendResult.ok && (await waitForInSync(dependencies, sendResult.value.ChangeInfo?.Id));
   terminal.print(
     [
       isInSync
@@ -122,8 +122,8 @@ async function sendChanges(
 const IN_SYNC_TIMEOUT_MS = 180_000;
 
 async function waitForInSync({ route53, timer }: AdoptDependencies, Id: string | undefined): Promise<boolean> {
-  const until_ms = timer.now_ms() + IN_SYNC_TIMEOUT_MS;
-  while (timer.now_ms() < until_ms) {
+  const deadline_ms = timer.now_ms() + IN_SYNC_TIMEOUT_MS;
+  while (timer.now_ms() < deadline_ms) {
     const change = await tryCall(route53.send(new GetChangeCommand({ Id })));
     if (change.ok && change.value.ChangeInfo?.Status === 'INSYNC') return true;
     if (!change.ok && change.failure.kind === 'refused') return false;

@@ -1,13 +1,13 @@
 import { paginateListHealthChecks, type Route53Client } from '@aws-sdk/client-route-53';
 import type { Terminal } from '../../client/terminal.ts';
-import { isMostlyNotFound, isPassing } from '../../core/aws/checkers.ts';
+import { isEndpointPassing, isMostlyNotFound } from '../../core/aws/checkers.ts';
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
 import {
-  readCheckers,
+  readCheckerReports,
   readHealthCheck,
   SETTLE_TIMEOUT_MINUTES,
   type Timer,
-  waitForStableStatus,
+  waitForSettledHealthCheck,
 } from '../../lambdas/aws/health-check.ts';
 import { isNotFoundError } from '../../lambdas/base/errors.ts';
 
@@ -31,11 +31,11 @@ const findHealthCheck = ({ route53 }: AdoptDependencies, id: string) =>
 
 const PROMOTED_HINT = 'The pair would send all users to the standby. After a promote, run `/dr failback` first';
 
-/** Returns once the flag's check is healthy, and throws AdoptionError if it will not be. `isNew` waits for its first data. */
-export async function requireFlagCheck(
+/** Returns once the flag's check is healthy, and throws AdoptionError if it will not be. `shouldAwaitStableStatus` waits for its first data. */
+export async function requireHealthyFlagCheck(
   dependencies: AdoptDependencies,
   { healthCheckId: id, flag }: StopTraffic,
-  { isNew }: { readonly isNew: boolean },
+  { shouldAwaitStableStatus }: { readonly shouldAwaitStableStatus: boolean },
 ): Promise<void> {
   const { route53, timer, terminal } = dependencies;
   const config = await findHealthCheck(dependencies, id);
@@ -48,14 +48,18 @@ export async function requireFlagCheck(
     throw new AdoptionError(`the health check ${id} is not inverted. Correct traffic.healthCheckId, or the check`);
   }
   if (config.Disabled === true) throw new AdoptionError(`the health check ${id} is pinned. ${PROMOTED_HINT}`);
-  if (isNew) terminal.show(`Waiting until the health check ${id} is healthy. This takes a minute or more.`);
-  const reports = await (isNew ? waitForStableStatus(route53, id, config, timer) : readCheckers(route53, id));
+  if (shouldAwaitStableStatus)
+    terminal.show(`Waiting until the health check ${id} is healthy. This takes a minute or more.`);
+  const reports = await (shouldAwaitStableStatus
+    ? waitForSettledHealthCheck(route53, id, config, timer)
+    : readCheckerReports(route53, id));
   if (reports === undefined || reports.length === 0) {
     throw new AdoptionError(
       `the checkers of ${id} gave no steady result within ${SETTLE_TIMEOUT_MINUTES} minutes. Read their reports in the Route 53 console`,
     );
   }
-  if (isPassing(reports)) throw new AdoptionError(`the flag s3://${flag.bucket}/${flag.key} exists. ${PROMOTED_HINT}`);
+  if (isEndpointPassing(reports))
+    throw new AdoptionError(`the flag s3://${flag.bucket}/${flag.key} exists. ${PROMOTED_HINT}`);
   if (!isMostlyNotFound(reports)) {
     const status = reports.find((report) => !isMostlyNotFound([report]))?.status;
     throw new AdoptionError(
@@ -68,17 +72,17 @@ export async function requireFlagCheck(
 const CHECKER_TYPE_PATTERN = /^(HTTP|TCP)/;
 
 /** Throws AdoptionError if one of the team's own checks keeps users away from home. Returns false if no API tells. */
-export async function requireHomeCheck(dependencies: AdoptDependencies, id: string): Promise<boolean> {
+export async function requireHealthyIfReadable(dependencies: AdoptDependencies, id: string): Promise<boolean> {
   const config = await findHealthCheck(dependencies, id);
   if (config === undefined || !CHECKER_TYPE_PATTERN.test(config.Type ?? '')) return false;
-  const reports = config.Disabled === true ? undefined : await readCheckers(dependencies.route53, id);
+  const reports = config.Disabled === true ? undefined : await readCheckerReports(dependencies.route53, id);
   if (reports?.length === 0) return false;
-  if ((reports === undefined || isPassing(reports)) !== (config.Inverted === true)) return true;
+  if ((reports === undefined || isEndpointPassing(reports)) !== (config.Inverted === true)) return true;
   throw new AdoptionError(`the health check ${id} of home is unhealthy. Run this command again when home serves users`);
 }
 
 /** Returns the id of PRIMARY's check: the flag's, or with `homeCheckId` the one that needs both to be healthy. */
-export async function findPrimaryCheck({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<string> {
+export async function requirePrimaryCheckId({ route53 }: AdoptDependencies, traffic: StopTraffic): Promise<string> {
   const { healthCheckId, homeCheckId } = traffic;
   if (homeCheckId === undefined) return healthCheckId;
   const childIdsKey = [healthCheckId, homeCheckId].toSorted().join();

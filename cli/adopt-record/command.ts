@@ -4,9 +4,9 @@ import { Route53Client } from '@aws-sdk/client-route-53';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { createCliClientConfig, describeAwsError, NoCredentials, readCallerIdentity } from '../aws-account.ts';
-import { findApplication, readConfig } from '../config-file.ts';
+import { readConfig, requireApplication } from '../config-file.ts';
 import { openTerminal } from '../remote.ts';
-import { UsageError, withUsage } from '../usage.ts';
+import { UsageError, withUsageErrors } from '../usage.ts';
 import { adoptRecord } from './adopt.ts';
 import { AdoptionError } from './checks.ts';
 
@@ -30,7 +30,7 @@ const REQUIRED_ACTIONS = [
 ];
 
 export function adoptRecordCommand(args: readonly string[]): Promise<number> {
-  return withUsage('adopt-record', USAGE, async () => {
+  return withUsageErrors('adopt-record', USAGE, async () => {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
@@ -42,7 +42,7 @@ export function adoptRecordCommand(args: readonly string[]): Promise<number> {
     }
     const [name, ...extraArgs] = positionals;
     if (name === undefined || extraArgs.length > 0) throw new UsageError('name one application of muster.yaml');
-    const app = findApplication(await readConfig(values.config ?? 'muster.yaml'), name);
+    const app = requireApplication(await readConfig(values.config ?? 'muster.yaml'), name);
     const { traffic } = app;
     if (traffic.strategy !== 'stop') {
       throw new UsageError(
@@ -70,9 +70,9 @@ function formatFailure(error: unknown, { account, traffic }: ApplicationConfig):
   if (error instanceof AdoptionError) return error.message;
   if (error instanceof NoCredentials) return `${error.message}: ${error.todo}`;
   const { denied, text } = describeAwsError(error);
-  const owner = account === undefined ? "the application's account" : `the account ${account.id}`;
+  const accountText = account === undefined ? "the application's account" : `the account ${account.id}`;
   const todo = denied
-    ? `Sign in to ${owner}, with the rights ${REQUIRED_ACTIONS.map((action) => `route53:${action}`).join(', ')}`
-    : `Check that you are signed in to ${owner}, and that it has the hosted zone ${traffic.hostedZoneId}`;
+    ? `Sign in to ${accountText}, with the rights ${REQUIRED_ACTIONS.map((action) => `route53:${action}`).join(', ')}`
+    : `Check that you are signed in to ${accountText}, and that it has the hosted zone ${traffic.hostedZoneId}`;
   return `a call to AWS failed: ${text}. ${todo}`;
 }

@@ -1,8 +1,8 @@
 /** Reads attributes of Terraform state, whose types nothing guarantees. */
-export type Attributes = Readonly<Record<string, unknown>>;
+export type TerraformAttributes = Readonly<Record<string, unknown>>;
 
 export const asString = (value: unknown): string => (typeof value === 'string' ? value : '');
-export const getResourceArn = (attributes: Attributes): string =>
+export const getResourceArn = (attributes: TerraformAttributes): string =>
   asString(attributes['arn']) || (asString(attributes['id']).startsWith('arn:') ? asString(attributes['id']) : '');
 
 /** Older providers store numbers as text. */
@@ -10,15 +10,15 @@ export const asNumber = (value: unknown): number => (typeof value === 'number' ?
 const asArray = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 export const asStrings = (value: unknown): readonly string[] =>
   asArray(value).filter((each) => typeof each === 'string');
-export const asBlocks = (value: unknown): readonly Attributes[] =>
-  asArray(value).filter((each): each is Attributes => typeof each === 'object' && each !== null);
+export const asBlocks = (value: unknown): readonly TerraformAttributes[] =>
+  asArray(value).filter((each): each is TerraformAttributes => typeof each === 'object' && each !== null);
 export const lastArnSegment = (arn: string): string => arn.slice(arn.lastIndexOf('/') + 1);
 export const distinctNonEmpty = (names: readonly string[]): readonly string[] => [
   ...new Set(names.filter((name) => name !== '')),
 ];
 
 /** Returns the resources of a type. */
-export type ResourcesByType = (type: string) => readonly Attributes[];
+export type ResourcesByType = (type: string) => readonly TerraformAttributes[];
 
 /** `...:listener/app/shop/<balancer>/<listener>` -> `...:loadbalancer/app/shop/<balancer>` */
 export const getBalancerArn = (listenerArn: string): string =>

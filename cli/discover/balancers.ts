@@ -3,40 +3,39 @@ import { createLookup, memoize } from './lookup.ts';
 import { findCounterpart, searchCounterpart } from './names.ts';
 import { type SearchResult, toKnownResult, toSearchResult } from './search-result.ts';
 
-export const findTargetGroups = createLookup<TargetGroup>((group) => group.arn);
+export const findTargetGroupsByArn = createLookup<TargetGroup>((group) => group.arn);
 export const findServicesBehind = createLookup<EcsService>((service) => service.targetGroupArns);
 export const findScalingGroupsBehind = createLookup<ScalingGroup>((group) => group.targetGroupArns);
-const findByBalancer = createLookup<TargetGroup>((group) => group.loadBalancerArns);
-const findByArn = createLookup<LoadBalancer>((balancer) => balancer.arn);
+const findGroupsByBalancer = createLookup<TargetGroup>((group) => group.loadBalancerArns);
+const findBalancersByArn = createLookup<LoadBalancer>((balancer) => balancer.arn);
 const findByHost = createLookup<LoadBalancer>((balancer) => balancer.host);
 
 export const getName = ({ name }: { readonly name: string }): string => name;
-export const getServiceName = ({ cluster, name }: EcsService): string => `${cluster}/${name}`;
+export const getQualifiedServiceName = ({ cluster, name }: EcsService): string => `${cluster}/${name}`;
 
 export const findBalancersByHost = ({ loadBalancers }: RegionInventory, host: string): readonly LoadBalancer[] =>
   findByHost(loadBalancers.items, host);
 
-/** Returns the target groups that a load balancer routes to. */
-export const listGroupsBehind = (balancerArn: string, { targetGroups }: RegionInventory): readonly string[] =>
-  findByBalancer(targetGroups.items, balancerArn).map((group) => group.arn);
+export const listTargetGroupArnsBehind = (balancerArn: string, { targetGroups }: RegionInventory): readonly string[] =>
+  findGroupsByBalancer(targetGroups.items, balancerArn).map((group) => group.arn);
 
 /** Returns the load balancers that route to one of these target groups. */
 export function findBalancersForGroups(
   targetGroupArns: readonly string[],
   { targetGroups, loadBalancers }: RegionInventory,
 ): readonly LoadBalancer[] {
-  const arns = findTargetGroups(targetGroups.items, targetGroupArns).flatMap((group) => group.loadBalancerArns);
-  return findByArn(loadBalancers.items, arns);
+  const arns = findTargetGroupsByArn(targetGroups.items, targetGroupArns).flatMap((group) => group.loadBalancerArns);
+  return findBalancersByArn(loadBalancers.items, arns);
 }
 
 /** Sorts target groups so that the users' comes first: behind their load balancer, a public one, port 443, port 80. */
-export function sortPublicFirst(
+export function sortTargetGroupsPublicFirst(
   arns: readonly string[],
   inventory: RegionInventory,
   preferredArns: readonly string[],
 ): readonly string[] {
   const rank = (arn: string): number => {
-    const ports = findTargetGroups(inventory.targetGroups.items, arn)[0]?.ports ?? [];
+    const ports = findTargetGroupsByArn(inventory.targetGroups.items, arn)[0]?.ports ?? [];
     const isPublic = findBalancersForGroups([arn], inventory).some((balancer) => !balancer.isInternal);
     return [preferredArns.includes(arn), isPublic, ports.includes(443), ports.includes(80)].reduce(
       (sum, isMet) => 2 * sum + Number(isMet),
@@ -60,10 +59,10 @@ export function findCounterpartBalancer(
   otherRegion: RegionInventory,
 ): SearchResult<LoadBalancer> {
   const regions = [sourceRegion.region, otherRegion.region];
-  const targetGroupsBehind = listGroupsBehind(balancer.arn, sourceRegion);
+  const targetGroupsBehind = listTargetGroupArnsBehind(balancer.arn, sourceRegion);
   const counterparts = [
     ...findServicesBehind(sourceRegion.services.items, targetGroupsBehind).map((service) =>
-      findCounterpart(service, otherRegion.services.items, getServiceName, regions),
+      findCounterpart(service, otherRegion.services.items, getQualifiedServiceName, regions),
     ),
     ...findScalingGroupsBehind(sourceRegion.scalingGroups.items, targetGroupsBehind).map((group) =>
       findCounterpart(group, otherRegion.scalingGroups.items, getName, regions),

@@ -8,7 +8,7 @@ import { type AccountReader, readAllPages, withMarker } from './reader.ts';
 import type { Listing } from './search-result.ts';
 import type { TerraformResource } from './state-file.ts';
 
-interface Member {
+interface DatastoreMember {
   readonly globalDatastore: string;
   readonly region: string | undefined;
   readonly id: string;
@@ -53,7 +53,7 @@ export function listTerraformCaches(resources: readonly TerraformResource[], pai
   return pairMembers(members, pair);
 }
 
-function pairMembers(members: readonly Member[], { home, standby }: RegionPair): readonly CacheConfig[] {
+function pairMembers(members: readonly DatastoreMember[], { home, standby }: RegionPair): readonly CacheConfig[] {
   const findMembers = indexBy(members, (member) => member.globalDatastore);
   return [...new Set(members.map((member) => member.globalDatastore))].flatMap((globalDatastore) => {
     const idIn = (region: string) => findMembers(globalDatastore).find((member) => member.region === region)?.id;

@@ -6,7 +6,7 @@ import type { AliasRecord, Inventory } from './inventory.ts';
 import { createLookup, indexBy, memoize } from './lookup.ts';
 
 /** Where a chain of names ends in one of the two regions: at a load balancer, or at a domain of API Gateway. */
-export interface ChainEnd {
+export interface DnsChainEnd {
   readonly side: Side;
   readonly host: string;
 }
@@ -20,15 +20,14 @@ export const listPublicRecords = memoize(({ records, zones }: Inventory): readon
 const findByName = createLookup<AliasRecord>((record) => record.name);
 const findByTarget = createLookup<AliasRecord>((record) => record.target);
 
-/** Returns the record sets of exactly this name. */
-export const findSets = (inventory: Inventory, name: string): readonly AliasRecord[] =>
+export const findRecordSetsByExactName = (inventory: Inventory, name: string): readonly AliasRecord[] =>
   findByName(listPublicRecords(inventory), name);
 
 /** Returns the record sets that answer for a host: its own, or those of the nearest wildcard. */
-export function resolveSets(inventory: Inventory, host: string): readonly AliasRecord[] {
+export function findAnsweringRecordSets(inventory: Inventory, host: string): readonly AliasRecord[] {
   const labels = host.split('.');
   const names = [host, ...labels.slice(1).map((_, index) => ['*', ...labels.slice(index + 1)].join('.'))];
-  return names.map((name) => findSets(inventory, name)).find((sets) => sets.length > 0) ?? [];
+  return names.map((name) => findRecordSetsByExactName(inventory, name)).find((sets) => sets.length > 0) ?? [];
 }
 
 /** Returns the names that lead to a host, directly or through other names. */
@@ -51,23 +50,22 @@ function findSide(inventory: Inventory, host: string): Side | undefined {
 }
 
 /** Follows aliases and CNAMEs from a host. It stops at CloudFront and Global Accelerator, where no record decides. */
-const listEnds = memoize(
-  (inventory: Inventory, start: string): readonly ChainEnd[] => {
-    const hosts = new Set([start]);
-    const ends: ChainEnd[] = [];
+const listDnsChainEnds = memoize(
+  (inventory: Inventory, startHost: string): readonly DnsChainEnd[] => {
+    const hosts = new Set([startHost]);
+    const ends: DnsChainEnd[] = [];
     for (const host of hosts) {
       const side = findSide(inventory, host);
       if (side !== undefined) ends.push({ side, host });
-      else for (const set of resolveSets(inventory, host)) hosts.add(set.target);
+      else for (const set of findAnsweringRecordSets(inventory, host)) hosts.add(set.target);
     }
     return ends;
   },
-  (start) => start,
+  (startHost) => startHost,
 );
 
-/** Returns where a host leads, if that is in one region only. */
-export function findOnlyEnd(inventory: Inventory, host: string): ChainEnd | undefined {
-  const [first, ...others] = listEnds(inventory, host);
+export function findSingleRegionChainEnd(inventory: Inventory, host: string): DnsChainEnd | undefined {
+  const [first, ...others] = listDnsChainEnds(inventory, host);
   return others.every(({ side }) => side === first?.side) ? first : undefined;
 }
 
@@ -78,10 +76,10 @@ export function findOnlyEnd(inventory: Inventory, host: string): ChainEnd | unde
 export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<string> => {
   const records = listPublicRecords(inventory);
   const names = [...new Set(records.map((record) => record.name))];
-  const sideOf = (name: string): Side | undefined => findOnlyEnd(inventory, name)?.side;
+  const sideOf = (name: string): Side | undefined => findSingleRegionChainEnd(inventory, name)?.side;
   const findSameBaseNames = indexBy(names, removeLocationLabels);
   const isNamedAfterRegion = (name: string): boolean => {
-    const end = findOnlyEnd(inventory, name);
+    const end = findSingleRegionChainEnd(inventory, name);
     if (end === undefined) return false;
     if (hasRegionCode(name, inventory.standby.region)) return true;
     const hasOtherName = (): boolean => listNamesLeadingTo(inventory, end.host).length > 1;
@@ -93,23 +91,24 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
     const labelCount = name.split(/[.-]/).length;
     return otherSideNames.length > 0 && labelCount > removeLocationLabels(name).split(/[.-]/).filter(Boolean).length;
   };
-  const origins = (inventory.edges ?? [])
+  const twoRegionEdgeOrigins = (inventory.edges ?? [])
     .filter((edge) => new Set(edge.origins.flatMap((host) => sideOf(host) ?? [])).size > 1)
     .flatMap((edge) => edge.origins);
   const routedTargets = records.filter((record) => record.setIdentifier !== undefined).map((record) => record.target);
   const isSingleRegionName = (name: string): boolean =>
-    resolveSets(inventory, name).length > 0 && sideOf(name) !== undefined;
-  const regional = new Set([
-    ...[...routedTargets, ...origins].filter(isSingleRegionName),
+    findAnsweringRecordSets(inventory, name).length > 0 && sideOf(name) !== undefined;
+  const regionalNames = new Set([
+    ...[...routedTargets, ...twoRegionEdgeOrigins].filter(isSingleRegionName),
     ...names.filter(isNamedAfterRegion),
   ]);
-  for (const name of regional)
-    for (const { target } of findSets(inventory, name)) if (isSingleRegionName(target)) regional.add(target);
-  return regional;
+  for (const name of regionalNames)
+    for (const { target } of findRecordSetsByExactName(inventory, name))
+      if (isSingleRegionName(target)) regionalNames.add(target);
+  return regionalNames;
 });
 
 /** Returns where a record set leads, if a move must change the set itself and no name behind it. */
-export function findDecidedEnd(inventory: Inventory, { target }: AliasRecord): ChainEnd | undefined {
+export function findChainEndDecidedBySet(inventory: Inventory, { target }: AliasRecord): DnsChainEnd | undefined {
   const isRegionalTarget = findSide(inventory, target) !== undefined || listRegionalNames(inventory).has(target);
-  return isRegionalTarget ? findOnlyEnd(inventory, target) : undefined;
+  return isRegionalTarget ? findSingleRegionChainEnd(inventory, target) : undefined;
 }

@@ -7,8 +7,8 @@ import {
   partialListing,
   type SearchResult,
   toKnownResult,
+  toNotSeenResult,
   toSearchResult,
-  undetermined,
 } from './search-result.ts';
 
 /** An Aurora global cluster, whose members may be known or not, or an instance with its read replica. */
@@ -24,24 +24,24 @@ export interface DatabaseDraft {
 
 interface DatabaseHints {
   /** The words in the names of the application and its ECS clusters. */
-  readonly nameWords: readonly string[];
+  readonly nameStems: readonly string[];
   /** There is no other application that the database could belong to. */
   readonly isOnlyApplication: boolean;
 }
 
 export function findDatabase(
   inventory: Inventory,
-  { nameWords, isOnlyApplication }: DatabaseHints,
+  { nameStems, isOnlyApplication }: DatabaseHints,
 ): SearchResult<DatabaseDraft> {
-  const globals = listGlobalClusters(inventory);
-  const usable = listUsableDatabases(inventory);
-  const nameMatches = findDatabasesNamedAfter(nameWords, inventory);
-  const [draft, ...others] = nameMatches.length === 0 && isOnlyApplication ? usable : nameMatches;
+  const globalClusters = listGlobalClusters(inventory);
+  const usableDatabases = listUsableDatabases(inventory);
+  const nameMatches = findDatabasesNamedAfter(nameStems, inventory);
+  const [draft, ...others] = nameMatches.length === 0 && isOnlyApplication ? usableDatabases : nameMatches;
   if (draft !== undefined && others.length === 0) {
     const homeCluster = findCluster(draft.home, inventory.home);
     return toKnownResult(homeCluster?.instances === undefined ? draft : { ...draft, instances: homeCluster.instances });
   }
-  return toSearchResult<DatabaseDraft>(undefined, globals, listUsableNames(inventory));
+  return toSearchResult<DatabaseDraft>(undefined, globalClusters, listUsableNames(inventory));
 }
 
 const listUsableNames = memoize((inventory: Inventory) => listUsableDatabases(inventory).map(formatDatabaseName));
@@ -50,11 +50,11 @@ export const REPLICA_LABEL = ' (rds-replica)';
 export const formatDatabaseName = ({ globalCluster, isReplica }: DatabaseDraft): string =>
   isReplica ? `${globalCluster}${REPLICA_LABEL}` : globalCluster;
 
-const findById = createLookup<DatabaseCluster>((cluster) => cluster.id);
-const findByGlobal = createLookup<DatabaseCluster>((cluster) => cluster.globalCluster ?? []);
-const findGlobals = createLookup<GlobalCluster>((cluster) => cluster.id);
+const findClustersById = createLookup<DatabaseCluster>((cluster) => cluster.id);
+const findClustersByGlobalId = createLookup<DatabaseCluster>((cluster) => cluster.globalCluster ?? []);
+const findGlobalClustersById = createLookup<GlobalCluster>((cluster) => cluster.id);
 const findCluster = (id: SearchResult<string>, { clusters }: RegionInventory): DatabaseCluster | undefined =>
-  id.kind === 'known' ? findById(clusters.items, id.value)[0] : undefined;
+  id.kind === 'known' ? findClustersById(clusters.items, id.value)[0] : undefined;
 
 export const listUsableDatabases = memoize((inventory: Inventory): readonly DatabaseDraft[] => [
   ...listUsableGlobalClusters(inventory),
@@ -64,15 +64,22 @@ export const listUsableDatabases = memoize((inventory: Inventory): readonly Data
 /** The standby's read replicas of an instance at home that is no replica itself. A source in another region is an ARN. */
 function listReplicaPairs({ home, standby }: Inventory): readonly DatabaseDraft[] {
   return standby.unmoved.items.flatMap(({ name, source = '', engine = '' }) => {
-    const id = getArnClusterId(source);
-    const homeCluster = home.unmoved.items.find(
-      (item) => item.kind === 'aws_db_instance' && item.name.toLowerCase() === id,
+    const sourceId = getArnResourceId(source);
+    const homeInstance = home.unmoved.items.find(
+      (item) => item.kind === 'aws_db_instance' && item.name.toLowerCase() === sourceId,
     );
-    const isSupported = [engine, homeCluster?.engine].every((named) => !named || REPLICA_ENGINES.includes(named));
-    if (getArnRegion(source) !== home.region || !source.includes(':db:') || homeCluster?.source || !isSupported)
+    const isSupported = [engine, homeInstance?.engine].every(
+      (engineName) => !engineName || REPLICA_ENGINES.includes(engineName),
+    );
+    if (getArnRegion(source) !== home.region || !source.includes(':db:') || homeInstance?.source || !isSupported)
       return [];
     return [
-      { isReplica: true, globalCluster: id, home: toKnownResult(id), standby: toKnownResult(name.toLowerCase()) },
+      {
+        isReplica: true,
+        globalCluster: sourceId,
+        home: toKnownResult(sourceId),
+        standby: toKnownResult(name.toLowerCase()),
+      },
     ];
   });
 }
@@ -88,7 +95,7 @@ const listUsableGlobalClusters = memoize((inventory: Inventory): readonly Databa
     }),
 );
 
-const indexUsable = memoize((inventory: Inventory) => {
+const indexUsableDatabases = memoize((inventory: Inventory) => {
   const stemOf = ({ globalCluster }: DatabaseDraft): string =>
     toNameStem(globalCluster, [inventory.home.region, inventory.standby.region]);
   return {
@@ -100,12 +107,12 @@ const indexUsable = memoize((inventory: Inventory) => {
 
 /** Those whose names are, begin with, or have in them an application's words. Its own name comes first among the words. */
 export function findDatabasesNamedAfter(nameStems: readonly string[], inventory: Inventory): readonly DatabaseDraft[] {
-  const { byStem, byBeginning, byRun } = indexUsable(inventory);
+  const { byStem, byBeginning: byPrefix, byRun: byWordRun } = indexUsableDatabases(inventory);
   const [name = ''] = nameStems;
   const nameMatches = byStem(nameStems);
   if (nameMatches.length > 0) return nameMatches;
-  const prefixMatches = byBeginning(nameStems);
-  const substringMatches = byRun(toNameStem(name, []));
+  const prefixMatches = byPrefix(nameStems);
+  const substringMatches = byWordRun(toNameStem(name, []));
   return prefixMatches.length === 0 || (prefixMatches.length > 1 && substringMatches.length === 1)
     ? substringMatches
     : prefixMatches;
@@ -118,17 +125,21 @@ export function findDatabasesNamedAfter(nameStems: readonly string[], inventory:
 const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory): Listing<GlobalCluster> => {
   const clusters = [...home.clusters.items, ...standby.clusters.items];
   const listedIds = new Set(globalClusters.items.map((item) => item.id));
-  const unlisted = [...new Map(clusters.map((cluster) => [cluster.globalCluster, cluster])).values()].flatMap(
-    ({ globalCluster: id, engine, version }) =>
-      id === undefined || listedIds.has(id)
-        ? []
-        : [{ id, engine, version, members: partialListing([]), writer: undefined }],
+  const unlistedGlobalClusters = [
+    ...new Map(clusters.map((cluster) => [cluster.globalCluster, cluster])).values(),
+  ].flatMap(({ globalCluster: id, engine, version }) =>
+    id === undefined || listedIds.has(id)
+      ? []
+      : [{ id, engine, version, memberArns: partialListing([]), writerArn: undefined }],
   );
-  const items = [...globalClusters.items, ...unlisted].map((global) => {
-    const memberArns = findByGlobal(clusters, global.id).map((cluster) => cluster.arn);
-    return { ...global, members: { ...global.members, items: [...new Set([...global.members.items, ...memberArns])] } };
+  const items = [...globalClusters.items, ...unlistedGlobalClusters].map((global) => {
+    const memberArns = findClustersByGlobalId(clusters, global.id).map((cluster) => cluster.arn);
+    return {
+      ...global,
+      memberArns: { ...global.memberArns, items: [...new Set([...global.memberArns.items, ...memberArns])] },
+    };
   });
-  return { items, isComplete: globalClusters.isComplete && unlisted.length === 0 };
+  return { items, isComplete: globalClusters.isComplete && unlistedGlobalClusters.length === 0 };
 });
 
 /** DocumentDB and Neptune have global clusters too, which RDS lists with its own (API reference, DescribeGlobalClusters). */
@@ -139,16 +150,16 @@ function findMember(
   regionInventory: RegionInventory,
   inventory: Inventory,
 ): SearchResult<string> {
-  const member = cluster.members.items.find((arn) => getArnRegion(arn) === regionInventory.region);
-  if (member !== undefined) return toKnownResult(getArnClusterId(member));
-  if (cluster.members.isComplete) return { kind: 'absent' };
-  return undetermined(listUnattachedClusters(inventory, regionInventory));
+  const member = cluster.memberArns.items.find((arn) => getArnRegion(arn) === regionInventory.region);
+  if (member !== undefined) return toKnownResult(getArnResourceId(member));
+  if (cluster.memberArns.isComplete) return { kind: 'absent' };
+  return toNotSeenResult(listUnattachedClusters(inventory, regionInventory));
 }
 
 const listUnattachedClusters = memoize(
   (inventory: Inventory, { clusters }: RegionInventory): readonly string[] => {
     const memberIds = new Set(
-      listGlobalClusters(inventory).items.flatMap((item) => item.members.items.map(getArnClusterId)),
+      listGlobalClusters(inventory).items.flatMap((item) => item.memberArns.items.map(getArnResourceId)),
     );
     return clusters.items.map((item) => item.id).filter((id) => !memberIds.has(id));
   },
@@ -157,12 +168,12 @@ const listUnattachedClusters = memoize(
 
 /** `arn:aws:rds:us-east-1:111122223333:cluster:shop-use1` */
 const getArnRegion = (arn: string): string | undefined => arn.split(':')[3];
-const getArnClusterId = (arn: string): string => (arn.split(':')[6] ?? '').toLowerCase();
+const getArnResourceId = (arn: string): string => (arn.split(':')[6] ?? '').toLowerCase();
 
 export function listDatabaseNotes(database: SearchResult<DatabaseDraft>, inventory: Inventory): readonly string[] {
   const { home, globalClusters } = inventory;
   if (database.kind !== 'known' || database.value.isReplica) return [];
-  const writer = findGlobals(globalClusters.items, database.value.globalCluster)[0]?.writer;
+  const writer = findGlobalClustersById(globalClusters.items, database.value.globalCluster)[0]?.writerArn;
   return [
     ...(writer === undefined || getArnRegion(writer) === home.region
       ? []
@@ -173,9 +184,10 @@ export function listDatabaseNotes(database: SearchResult<DatabaseDraft>, invento
 }
 
 /** State that has no instance of either cluster keeps its instances elsewhere. */
-function listHeadlessNotes(pair: DatabaseDraft, { home, standby }: Inventory): readonly string[] {
-  const cluster = findCluster(pair.standby, standby);
-  const areInstancesKnown = standby.clusters.isComplete || (findCluster(pair.home, home)?.instances ?? []).length > 0;
+function listHeadlessNotes(database: DatabaseDraft, { home, standby }: Inventory): readonly string[] {
+  const cluster = findCluster(database.standby, standby);
+  const areInstancesKnown =
+    standby.clusters.isComplete || (findCluster(database.home, home)?.instances ?? []).length > 0;
   if (cluster?.instances?.length !== 0 || !areInstancesKnown) return [];
   return [
     `the standby's cluster ${cluster.id} has no instance, so a promote is refused: add one in ${standby.region}, or set database.addInstance`,
@@ -183,11 +195,11 @@ function listHeadlessNotes(pair: DatabaseDraft, { home, standby }: Inventory): r
 }
 
 /** Managed failover needs the same version in all members (Aurora User Guide, "Recovering from an unplanned outage"). */
-function listVersionNotes(pair: DatabaseDraft, inventory: Inventory): readonly string[] {
+function listVersionNotes(database: DatabaseDraft, inventory: Inventory): readonly string[] {
   const versionOf = (id: SearchResult<string>, regionInventory: RegionInventory): string | undefined =>
     findCluster(id, regionInventory)?.version || undefined;
-  const home = versionOf(pair.home, inventory.home);
-  const standby = versionOf(pair.standby, inventory.standby);
-  if (home === undefined || standby === undefined || home === standby) return [];
-  return [`the engine versions differ (${home}, ${standby}): only a detach is possible until they agree`];
+  const homeVersion = versionOf(database.home, inventory.home);
+  const standbyVersion = versionOf(database.standby, inventory.standby);
+  if (homeVersion === undefined || standbyVersion === undefined || homeVersion === standbyVersion) return [];
+  return [`the engine versions differ (${homeVersion}, ${standbyVersion}): only a detach is possible until they agree`];
 }

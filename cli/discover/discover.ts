@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { NoCredentials, readCallerIdentity } from '../aws-account.ts';
-import { requireNew } from '../files.ts';
-import { type RegionPair, requireRegionPair, UsageError, withUsage } from '../usage.ts';
+import { requireWritableOutput } from '../files.ts';
+import { type RegionPair, requireRegionPair, UsageError, withUsageErrors } from '../usage.ts';
 import { draftApplications } from './draft.ts';
 import { createEmptyInventory, type Inventory, mergeInventories } from './inventory.ts';
 import { readAccount } from './read-account.ts';
@@ -24,7 +24,7 @@ const USAGE = `usage: muster discover --home REGION --standby REGION [--tfstate 
 exit status: 0 complete, 1 something is left to fill in or could not be read, 2 wrong usage`;
 
 export function discoverCommand(args: readonly string[]): Promise<number> {
-  return withUsage('discover', USAGE, () => discover(args));
+  return withUsageErrors('discover', USAGE, () => discover(args));
 }
 
 async function discover(args: readonly string[]): Promise<number> {
@@ -47,15 +47,15 @@ async function discover(args: readonly string[]): Promise<number> {
     return 0;
   }
   const pair = requireRegionPair(values.home, values.standby, values['any-region']);
-  const out = values.out ?? 'muster.yaml';
+  const outPath = values.out ?? 'muster.yaml';
   // Checked before minutes of reading, not after.
-  if (out !== '-') await requireNew('--out', out, values.force === true);
+  if (outPath !== '-') await requireWritableOutput('--out', outPath, values.force === true);
   const scope = { pair, files: listStateFiles(values.tfstate, positionals), offline: values.offline === true };
   const result = await runDiscovery(scope, NO_ANSWERS);
   if (typeof result === 'number') return result;
-  if (out === '-') process.stdout.write(result.text);
-  else await writeDraftFile(out, result.text, values.force === true);
-  console.error(formatDiscoverySummary(result, out));
+  if (outPath === '-') process.stdout.write(result.text);
+  else await writeDraftFile(outPath, result.text, values.force === true);
+  console.error(formatDiscoverySummary(result, outPath));
   return result.problems.length === 0 && result.failedReadCount === 0 ? 0 : 1;
 }
 
@@ -86,16 +86,17 @@ export interface DiscoveryResult extends RenderedConfig {
 export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers): Promise<DiscoveryResult | number> {
   const { pair, files, offline } = scope;
   if (offline && files.length === 0) throw new UsageError('--offline needs at least one --tfstate');
-  const state = files.length === 0 ? undefined : await readTerraform(files, pair);
+  const stateInventory = files.length === 0 ? undefined : await readTerraform(files, pair);
   const reader = new AccountReader();
   try {
-    const { account, callerArn } = offline
+    const { account: accountInventory, callerArn } = offline
       ? { account: createEmptyInventory(pair), callerArn: undefined }
       : await readSignedInAccount(pair, reader);
-    const inventory = state === undefined ? account : mergeInventories(account, state);
+    const inventory =
+      stateInventory === undefined ? accountInventory : mergeInventories(accountInventory, stateInventory);
     const rendered = renderConfig(draftApplications(inventory), answers, {
       pair,
-      account: account.account,
+      account: accountInventory.account,
       callerArn,
       inventory,
       failedReads: listDistinctFailures(reader),
@@ -125,10 +126,10 @@ function listDistinctFailures({ failedReads }: AccountReader): AccountReader['fa
 
 export function formatDiscoverySummary(
   { problems, warnings, noteCount, failedReadCount }: DiscoveryResult,
-  out: string,
+  outPath: string,
   nextCommand = 'doctor',
 ): string {
-  const file = out === '-' ? 'The text' : out;
+  const file = outPath === '-' ? 'The text' : outPath;
   const lines = [
     problems.length === 0
       ? `${file} is complete. Read it, then: npx muster ${nextCommand}`

@@ -1,11 +1,11 @@
 import type { CacheConfig } from '../../core/base/config/cache.ts';
 import type { StoreConfig } from '../../core/base/config/data.ts';
-import { storeName } from '../../core/base/config/data-rules.ts';
+import { getStoreName } from '../../core/base/config/data-rules.ts';
 import { groupBy } from '../../core/base/group-by.ts';
-import { findTargetGroups, sortPublicFirst } from './balancers.ts';
+import { findTargetGroupsByArn, sortTargetGroupsPublicFirst } from './balancers.ts';
 import { type DatabaseDraft, findDatabase, listDatabaseNotes } from './database.ts';
-import { type Front, findFrontsNamedIn, type TrafficDraft } from './front.ts';
-import { findFronts } from './fronts.ts';
+import { type DiscoveredApp, findAppsNamedIn, type TrafficDraft } from './front.ts';
+import { discoverApps } from './fronts.ts';
 import type { Inventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 import { claimUniqueName, listPrefixes, toConfigKey, toNameStem } from './names.ts';
@@ -37,63 +37,63 @@ export interface WorkerDraft extends WorkerPair {
 
 interface DraftContext {
   readonly regions: readonly string[];
-  readonly names: Set<string>;
+  readonly takenApplicationNames: Set<string>;
   /** Home's services and workers that an application has already. */
-  readonly claimed: Set<string>;
-  readonly stores: ReadonlyMap<Front | undefined, readonly StoreConfig[]>;
-  readonly caches: ReadonlyMap<Front | undefined, readonly CacheConfig[]>;
+  readonly claimedResources: Set<string>;
+  readonly storesByApp: ReadonlyMap<DiscoveredApp | undefined, readonly StoreConfig[]>;
+  readonly cachesByApp: ReadonlyMap<DiscoveredApp | undefined, readonly CacheConfig[]>;
   /** Returns the workers whose names begin with one of the words. */
   readonly findWorkers: (nameStems: readonly string[]) => readonly WorkerPair[];
-  readonly fronts: readonly Front[];
+  readonly apps: readonly DiscoveredApp[];
   readonly isOnlyApplication: boolean;
 }
 
 export function draftApplications(inventory: Inventory): readonly ApplicationDraft[] {
-  const fronts = findFronts(inventory);
+  const apps = discoverApps(inventory);
   const regions = [inventory.home.region, inventory.standby.region];
-  const findOwner = (name: string): Front | undefined =>
-    (fronts.length === 1 ? fronts : findFrontsNamedIn(fronts, name))[0];
+  const findOwner = (name: string): DiscoveredApp | undefined =>
+    (apps.length === 1 ? apps : findAppsNamedIn(apps, name))[0];
   const context: DraftContext = {
     regions,
-    stores: groupBy(inventory.stores.items, (each) => findOwner(storeName(each))),
-    caches: groupBy(inventory.caches.items, (each) => findOwner(each.globalDatastore)),
+    storesByApp: groupBy(inventory.stores.items, (each) => findOwner(getStoreName(each))),
+    cachesByApp: groupBy(inventory.caches.items, (each) => findOwner(each.globalDatastore)),
     findWorkers: indexBy(pairWorkers(inventory).pairs, ({ home }) => listPrefixes(toNameStem(home.name, regions))),
-    names: new Set(),
-    claimed: new Set(),
-    fronts,
-    isOnlyApplication: fronts.length === 1,
+    takenApplicationNames: new Set(),
+    claimedResources: new Set(),
+    apps,
+    isOnlyApplication: apps.length === 1,
   };
-  const drafts = fronts.map((front) => draftApplication(front, inventory, context));
+  const drafts = apps.map((app) => draftApplication(app, inventory, context));
   const unclaimedServices = inventory.home.services.items
     .map((item) => `${item.cluster}/${item.name}`)
-    .filter((name) => !context.claimed.has(name));
+    .filter((name) => !context.claimedResources.has(name));
   return drafts.map((draft) => ({ ...draft, unclaimedServices }));
 }
 
 function draftApplication(
-  front: Front,
+  app: DiscoveredApp,
   inventory: Inventory,
   context: DraftContext,
 ): Omit<ApplicationDraft, 'unclaimedServices'> {
-  const ownServices = claimServices(front, inventory.home, context);
-  const { services, notes } = draftServices(front, ownServices, inventory);
-  const name = claimUniqueName(toConfigKey(front.title), context.names);
+  const ownServices = claimServices(app, inventory.home, context);
+  const { services, notes } = draftServices(app, ownServices, inventory);
+  const name = claimUniqueName(toConfigKey(app.title), context.takenApplicationNames);
   const nameStems = [name, ...ownServices.map((service) => toNameStem(service.cluster, context.regions))];
-  const database = findDatabase(inventory, { nameWords: nameStems, isOnlyApplication: context.isOnlyApplication });
+  const database = findDatabase(inventory, { nameStems, isOnlyApplication: context.isOnlyApplication });
   const { targetGroups } = inventory.home;
-  const frontGroups = services.items.flatMap((service) => service.at.home.targetGroupArns);
-  const [publicGroupArn = []] = sortPublicFirst(frontGroups, inventory.home, front.targetGroupArns);
-  const healthPath = findTargetGroups(targetGroups.items, publicGroupArn)[0]?.healthPath;
+  const targetGroupArns = services.items.flatMap((service) => service.at.home.targetGroupArns);
+  const [publicGroupArn = []] = sortTargetGroupsPublicFirst(targetGroupArns, inventory.home, app.targetGroupArns);
+  const healthPath = findTargetGroupsByArn(targetGroups.items, publicGroupArn)[0]?.healthPath;
   return {
     name,
     database,
     services,
     workers: draftWorkers(nameStems, inventory, context),
-    stores: context.stores.get(front) ?? [],
-    caches: context.caches.get(front) ?? [],
-    traffic: front.traffic,
+    stores: context.storesByApp.get(app) ?? [],
+    caches: context.cachesByApp.get(app) ?? [],
+    traffic: app.traffic,
     healthPath: toSearchResult(healthPath, { isComplete: services.isComplete && targetGroups.isComplete }),
-    notes: [...front.notes, ...notes, ...listDatabaseNotes(database, inventory)],
+    notes: [...app.notes, ...notes, ...listDatabaseNotes(database, inventory)],
   };
 }
 
@@ -103,13 +103,13 @@ function draftWorkers(
   inventory: Inventory,
   context: DraftContext,
 ): readonly WorkerDraft[] {
-  const names = new Set<string>();
+  const takenWorkerNames = new Set<string>();
   const keyOf = ({ home }: WorkerPair): string => `${home.kind} ${formatWorker(home)}`;
   return (context.isOnlyApplication ? pairWorkers(inventory).pairs : context.findWorkers(nameStems))
-    .filter((pair) => !context.claimed.has(keyOf(pair)))
+    .filter((pair) => !context.claimedResources.has(keyOf(pair)))
     .map((pair) => {
-      context.claimed.add(keyOf(pair));
+      context.claimedResources.add(keyOf(pair));
       const shortName = toConfigKey(toNameStem(pair.home.name, context.regions) || pair.home.name);
-      return { ...pair, name: claimUniqueName(shortName, names) };
+      return { ...pair, name: claimUniqueName(shortName, takenWorkerNames) };
     });
 }

@@ -1,24 +1,26 @@
 import { distinctNonEmpty } from './attributes.ts';
-import { listNamesLeadingTo, listPublicRecords, resolveSets } from './chains.ts';
-import type { Edge, Inventory } from './inventory.ts';
+import { findAnsweringRecordSets, listNamesLeadingTo, listPublicRecords } from './chains.ts';
+import type { EdgeService, Inventory } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { formatNameList } from './yaml.ts';
 
 /** Returns the distributions and accelerators that were read, and those that only a record shows. */
-const listEdges = memoize((inventory: Inventory): readonly Edge[] => {
-  const readEdges = inventory.edges ?? [];
-  const hosts = new Set(readEdges.map((edge) => edge.host));
+const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
+  const listedEdges = inventory.edges ?? [];
+  const hosts = new Set(listedEdges.map((edge) => edge.host));
   const inferredEdges = distinctNonEmpty(listPublicRecords(inventory).map((record) => record.target)).flatMap(
-    (host): Edge[] => {
+    (host): EdgeService[] => {
       const isAccelerator = host.endsWith('.awsglobalaccelerator.com');
       if (hosts.has(host) || !(isAccelerator || host.endsWith('.cloudfront.net'))) return [];
-      return [{ kind: isAccelerator ? 'accelerator' : 'cloudfront', host, aliases: [], origins: [], hasGroup: false }];
+      return [
+        { kind: isAccelerator ? 'accelerator' : 'cloudfront', host, aliases: [], origins: [], hasOriginGroup: false },
+      ];
     },
   );
-  return [...readEdges, ...inferredEdges];
+  return [...listedEdges, ...inferredEdges];
 });
 
-const listNames = (inventory: Inventory, { host, aliases }: Edge): readonly string[] =>
+const listNames = (inventory: Inventory, { host, aliases }: EdgeService): readonly string[] =>
   distinctNonEmpty([...listNamesLeadingTo(inventory, host), ...aliases]);
 
 /** The names that lead to CloudFront or Global Accelerator. A move of one would take it away from there. */
@@ -27,16 +29,16 @@ export const listEdgeNames = memoize(
     new Set(listEdges(inventory).flatMap((edge) => listNames(inventory, edge))),
 );
 
-const findByOrigin = createLookup<Edge>((edge) => edge.origins);
+const findByOrigin = createLookup<EdgeService>((edge) => edge.origins);
 
 /** Returns the names of the sites that CloudFront serves from a record. */
-export const listSites = (inventory: Inventory, record: string): readonly string[] =>
+export const listCloudFrontSiteNames = (inventory: Inventory, record: string): readonly string[] =>
   findByOrigin(listEdges(inventory), [record, ...listNamesLeadingTo(inventory, record)]).flatMap((edge) =>
     listNames(inventory, edge),
   );
 
-/** Returns a note for each distribution and accelerator. `moved` has the drafted names and those that follow them. */
-export function listEdgeNotes(inventory: Inventory, moved: ReadonlySet<string>): readonly string[] {
+/** Returns a note for each distribution and accelerator. `movedNames` has the drafted names and those that follow them. */
+export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<string>): readonly string[] {
   return listEdges(inventory).map((edge) => {
     const names = listNames(inventory, edge);
     const service = edge.kind === 'accelerator' ? 'Global Accelerator' : 'CloudFront';
@@ -46,24 +48,24 @@ export function listEdgeNotes(inventory: Inventory, moved: ReadonlySet<string>):
         : `${formatNameList(names)} ${names.length === 1 ? 'leads' : 'lead'} to ${service} (${edge.host})`;
     if (edge.kind === 'accelerator')
       return `${subject}, which Muster does not support: it fails over by itself and ignores a traffic dial of 0, so Muster cannot hold users back. As traffic.record, a promote would replace the accelerator's alias by a load balancer. Lead the name to the load balancers first (docs/configuration.md#what-is-not-supported)`;
-    return `${subject}${formatOrigins(edge, (host) => moved.has(resolveSets(inventory, host)[0]?.name ?? host))}`;
+    return `${subject}${formatOrigins(edge, (host) => movedNames.has(findAnsweringRecordSets(inventory, host)[0]?.name ?? host))}`;
   });
 }
 
-function formatOrigins({ origins, hasGroup }: Edge, isMoved: (host: string) => boolean): string {
+function formatOrigins({ origins, hasOriginGroup }: EdgeService, isMoved: (host: string) => boolean): string {
   const todo =
     'give the application one origin whose name is a Route 53 record, such as origin.example.com, and write that name in traffic.record';
   if (origins.length === 0)
     return `, which Muster does not change. Its origins were not read. To move its users, ${todo}`;
-  const [moved, unmovedOrigins] = [origins.filter(isMoved), origins.filter((host) => !isMoved(host))];
+  const [movedOrigins, unmovedOrigins] = [origins.filter(isMoved), origins.filter((host) => !isMoved(host))];
   return [
-    moved.length === 0
+    movedOrigins.length === 0
       ? ''
-      : `. Muster moves its origin ${formatNameList(moved)}, and leaves the distribution as it is`,
+      : `. Muster moves its origin ${formatNameList(movedOrigins)}, and leaves the distribution as it is`,
     unmovedOrigins.length === 0
       ? ''
       : `. No record that Muster moves decides its origins ${formatNameList(unmovedOrigins)}: a promote does NOT move these users`,
-    hasGroup ? '. Its origin group fails over by itself, and only for GET, HEAD and OPTIONS' : '',
-    moved.length === 0 ? `. To move them, ${todo}` : '',
+    hasOriginGroup ? '. Its origin group fails over by itself, and only for GET, HEAD and OPTIONS' : '',
+    movedOrigins.length === 0 ? `. To move them, ${todo}` : '',
   ].join('');
 }

@@ -9,7 +9,7 @@ import type { StrategyDraft } from './strategy.ts';
 export interface TrafficDraft {
   readonly record: SearchResult<string>;
   /** No record was seen: its name is on the load balancer's certificate. */
-  readonly isCertified: boolean;
+  readonly isRecordFromCertificate: boolean;
   /** Further names that move with it. */
   readonly names: readonly string[];
   /** Names that lead to the record, and so need no move. */
@@ -31,7 +31,7 @@ export interface DnsTarget {
 }
 
 /** The features that identify an application. */
-export interface Front {
+export interface DiscoveredApp {
   readonly title: string;
   readonly traffic: TrafficDraft;
   /** In home. */
@@ -49,11 +49,11 @@ const toDnsTarget = ({ host, zoneId }: LoadBalancer): DnsTarget => ({ target: ho
 export const toTargetResult = (result: SearchResult<LoadBalancer>): SearchResult<DnsTarget> =>
   result.kind === 'known' ? toKnownResult(toDnsTarget(result.value)) : result;
 
-const findByTitle = createLookup<Front>((front) => toNameStem(front.title, []));
+const findByTitle = createLookup<DiscoveredApp>((app) => toNameStem(app.title, []));
 
 /** Returns the applications whose name is in a resource's name; of `shop` and `shop-admin`, the longer one first. */
-export const findFrontsNamedIn = memoize(
-  (fronts: readonly Front[], name: string): readonly Front[] =>
-    findByTitle(fronts, listWordRuns(name)).toSorted((a, b) => b.title.length - a.title.length),
+export const findAppsNamedIn = memoize(
+  (apps: readonly DiscoveredApp[], name: string): readonly DiscoveredApp[] =>
+    findByTitle(apps, listWordRuns(name)).toSorted((a, b) => b.title.length - a.title.length),
   (name) => name,
 );

@@ -1,33 +1,39 @@
 import { isWildcard } from '../../core/aws/alias.ts';
 import { groupBy } from '../../core/base/group-by.ts';
-import { findBalancersByHost, listGroupsBehind } from './balancers.ts';
-import { findSets, getGatewayRegion, listNamesLeadingTo, listPublicRecords, listRegionalNames } from './chains.ts';
-import { listSites } from './edges.ts';
-import type { Front } from './front.ts';
+import { findBalancersByHost, listTargetGroupArnsBehind } from './balancers.ts';
+import {
+  findRecordSetsByExactName,
+  getGatewayRegion,
+  listNamesLeadingTo,
+  listPublicRecords,
+  listRegionalNames,
+} from './chains.ts';
+import { listCloudFrontSiteNames } from './edges.ts';
+import type { DiscoveredApp } from './front.ts';
 import { findCounterpartGateway, findGateway } from './gateways.ts';
 import type { Inventory, Zone } from './inventory.ts';
 import { createLookup } from './lookup.ts';
 import { findRoutedName, type RoutedName } from './routed-names.ts';
-import { toKnownResult, undetermined } from './search-result.ts';
-import { type NameGroup, splitByApplication } from './shared-balancer.ts';
-import { attachWorkloads, findUnrecordedFronts } from './unrecorded.ts';
+import { toKnownResult, toNotSeenResult } from './search-result.ts';
+import { type DnsNameGroup, splitByApplication } from './shared-balancer.ts';
+import { attachWorkloads, findAppsWithoutRecord } from './unrecorded.ts';
 
 /**
  * Finds applications by the records that decide between the regions, and those without a record by the services that run
  * in home.
  */
-export function findFronts(inventory: Inventory): readonly Front[] {
-  const byName = groupBy(listPublicRecords(inventory), (record) => `${record.zoneId} ${record.name}`);
-  const byHost = groupBy(
-    [...byName.values()].flatMap((records) => findRoutedName(records, inventory) ?? []),
+export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
+  const recordsByName = groupBy(listPublicRecords(inventory), (record) => `${record.zoneId} ${record.name}`);
+  const namesByHomeHost = groupBy(
+    [...recordsByName.values()].flatMap((records) => findRoutedName(records, inventory) ?? []),
     (name) => name.homeHost,
   );
-  const recorded = [...byHost].flatMap(([host, hostNames]) => {
+  const appsWithRecord = [...namesByHomeHost].flatMap(([host, hostNames]) => {
     // Beside a name that leads to home, a simple one that leads to the standby is the standby's own.
     const isStandbyOnlyName = (name: RoutedName): boolean =>
       name.servingSide === 'standby' &&
-      !name.isRouted &&
-      hostNames.some((other) => other.servingSide === 'home' || other.isRouted);
+      !name.hasSeveralSets &&
+      hostNames.some((other) => other.servingSide === 'home' || other.hasSeveralSets);
     const names = hostNames.filter((name) => !isStandbyOnlyName(name));
     const notes = hostNames
       .filter(isStandbyOnlyName)
@@ -38,32 +44,32 @@ export function findFronts(inventory: Inventory): readonly Front[] {
     if (getGatewayRegion(host) === undefined) {
       const balancerArn = findBalancersByHost(inventory.home, host)[0]?.arn;
       return splitByApplication(names, balancerArn, inventory).map((group) =>
-        createFront(group, balancerArn, notes, inventory),
+        createAppFromNames(group, balancerArn, notes, inventory),
       );
     }
     const arns = findGateway(inventory.home, host)?.loadBalancerArns ?? [];
-    const targetGroupArns = arns.flatMap((arn) => listGroupsBehind(arn, inventory.home));
-    return [createFront({ names, targetGroupArns }, arns[0], notes, inventory)];
+    const targetGroupArns = arns.flatMap((arn) => listTargetGroupArnsBehind(arn, inventory.home));
+    return [createAppFromNames({ names, targetGroupArns }, arns[0], notes, inventory)];
   });
-  const fronts = attachWorkloads(
-    [...recorded, ...listUnrecordedGateways(inventory, new Set(byHost.keys()))],
+  const apps = attachWorkloads(
+    [...appsWithRecord, ...listGatewaysWithoutRecord(inventory, new Set(namesByHomeHost.keys()))],
     inventory,
   );
-  return [...fronts, ...findUnrecordedFronts(inventory, fronts)];
+  return [...apps, ...findAppsWithoutRecord(inventory, apps)];
 }
 
 const findZones = createLookup<Zone>((zone) => zone.id);
-const compareByLength = (a: string, b: string): number =>
+const compareShortFirstWildcardLast = (a: string, b: string): number =>
   Number(isWildcard(a)) - Number(isWildcard(b)) || a.length - b.length;
 
 /** The shortest name of an application is its record. */
-function createFront(
-  { names, targetGroupArns }: NameGroup<RoutedName>,
+function createAppFromNames(
+  { names, targetGroupArns }: DnsNameGroup<RoutedName>,
   balancerArn: string | undefined,
   notes: readonly string[],
   inventory: Inventory,
-): Front {
-  const [mainName, ...others] = names.toSorted((a, b) => compareByLength(a.record, b.record));
+): DiscoveredApp {
+  const [mainName, ...others] = names.toSorted((a, b) => compareShortFirstWildcardLast(a.record, b.record));
   if (mainName === undefined) throw new Error('a load balancer without a name');
   const { record, home, standby, strategyDraft } = mainName;
   const sameNameInOtherZones = others.filter((name) => name.record === record);
@@ -71,19 +77,21 @@ function createFront(
     (name) =>
       name.zoneId === mainName.zoneId &&
       name.strategyKey === mainName.strategyKey &&
-      (!name.isRouted || name.home.target === home.target),
+      (!name.hasSeveralSets || name.home.target === home.target),
   );
   const unmovedNames = others.filter((name) => !movedNames.includes(name) && !sameNameInOtherZones.includes(name));
   // A name that only follows the record is what users type, unless it is a longer form of it, such as `www`.
   const aliasNames = listNamesLeadingTo(inventory, record).filter((name) => !listRegionalNames(inventory).has(name));
-  const [userFacing = record] = aliasNames
+  const [userFacingName = record] = aliasNames
     .filter((name) => !name.endsWith(`.${record}`) && !isWildcard(name))
-    .toSorted(compareByLength);
+    .toSorted(compareShortFirstWildcardLast);
   const host =
-    aliasNames.length > 0 && (userFacing.length <= record.length || aliasNames.length === 1) ? userFacing : record;
+    aliasNames.length > 0 && (userFacingName.length <= record.length || aliasNames.length === 1)
+      ? userFacingName
+      : record;
   const [site = host] = [mainName, ...movedNames]
-    .flatMap((name) => listSites(inventory, name.record))
-    .toSorted(compareByLength);
+    .flatMap((name) => listCloudFrontSiteNames(inventory, name.record))
+    .toSorted(compareShortFirstWildcardLast);
   const zone = findZones(inventory.zones.items, mainName.zoneId)[0]?.name;
   const title = (site === `www.${zone}` ? site.slice(4) : site).replace(/^\*\./, '');
   return {
@@ -94,14 +102,14 @@ function createFront(
     servingSide: mainName.servingSide,
     traffic: {
       record: toKnownResult(record),
-      isCertified: false,
+      isRecordFromCertificate: false,
       names: movedNames.map((name) => name.record),
       dependentNames: aliasNames,
-      healthHost: isWildcard(record) ? findCoveredHost(record, inventory) : host,
+      healthHost: isWildcard(record) ? findHostUnderWildcard(record, inventory) : host,
       zoneId:
         sameNameInOtherZones.length === 0
           ? toKnownResult(mainName.zoneId)
-          : undetermined([mainName, ...sameNameInOtherZones].map((name) => name.zoneId)),
+          : toNotSeenResult([mainName, ...sameNameInOtherZones].map((name) => name.zoneId)),
       home: toKnownResult(home),
       standby,
       ipv6: [mainName, ...movedNames].every((name) => name.ipv6),
@@ -121,34 +129,42 @@ function createFront(
 }
 
 /** Returns a host that the wildcard answers for, because it has no record of its own. */
-const findCoveredHost = (wildcard: string, inventory: Inventory): string | undefined =>
+const findHostUnderWildcard = (wildcard: string, inventory: Inventory): string | undefined =>
   ['www', 'app', 'muster-check']
     .map((label) => `${label}${wildcard.slice(1)}`)
-    .find((host) => findSets(inventory, host).length === 0);
+    .find((host) => findRecordSetsByExactName(inventory, host).length === 0);
 
 /** Custom domains of API Gateway in both regions whose records were not seen. */
-function listUnrecordedGateways(inventory: Inventory, recorded: ReadonlySet<string>): readonly Front[] {
+function listGatewaysWithoutRecord(
+  inventory: Inventory,
+  hostsWithRecord: ReadonlySet<string>,
+): readonly DiscoveredApp[] {
   const { home, standby, zones } = inventory;
-  return home.gateways.items.flatMap(({ domain, host, zoneId, loadBalancerArns }): Front[] => {
+  return home.gateways.items.flatMap(({ domain, host, zoneId, loadBalancerArns }): DiscoveredApp[] => {
     const standbyGateway = findCounterpartGateway(host, home, standby);
-    if (recorded.has(host) || standbyGateway.kind !== 'known' || findSets(inventory, domain).length > 0) return [];
+    if (
+      hostsWithRecord.has(host) ||
+      standbyGateway.kind !== 'known' ||
+      findRecordSetsByExactName(inventory, domain).length > 0
+    )
+      return [];
     const matchingZones = zones.items.filter(({ name, isPrivate }) => !isPrivate && `.${domain}`.endsWith(`.${name}`));
     return [
       {
         title: domain.replace(/^\*\./, '').split('.')[0] ?? domain,
         loadBalancerArn: loadBalancerArns[0],
-        targetGroupArns: loadBalancerArns.flatMap((arn) => listGroupsBehind(arn, home)),
+        targetGroupArns: loadBalancerArns.flatMap((arn) => listTargetGroupArnsBehind(arn, home)),
         clusters: [],
         servingSide: undefined,
         traffic: {
           record: toKnownResult(domain),
-          isCertified: false,
+          isRecordFromCertificate: false,
           names: [],
-          healthHost: isWildcard(domain) ? findCoveredHost(domain, inventory) : domain,
+          healthHost: isWildcard(domain) ? findHostUnderWildcard(domain, inventory) : domain,
           zoneId:
             matchingZones.length === 1 && matchingZones[0]
               ? toKnownResult(matchingZones[0].id)
-              : undetermined(matchingZones.map((zone) => zone.id)),
+              : toNotSeenResult(matchingZones.map((zone) => zone.id)),
           home: toKnownResult({ target: host, zoneId }),
           standby: standbyGateway,
           ipv6: false,

@@ -1,12 +1,12 @@
 import type { DnsTarget } from './front.ts';
-import type { Gateway, RegionInventory } from './inventory.ts';
+import type { ApiGatewayDomain, RegionInventory } from './inventory.ts';
 import { createLookup } from './lookup.ts';
-import { type SearchResult, toKnownResult, undetermined } from './search-result.ts';
+import { type SearchResult, toKnownResult, toNotSeenResult } from './search-result.ts';
 
-const findByHost = createLookup<Gateway>((gateway) => gateway.host);
-const findByDomain = createLookup<Gateway>((gateway) => gateway.domain);
+const findByHost = createLookup<ApiGatewayDomain>((gateway) => gateway.host);
+const findByDomain = createLookup<ApiGatewayDomain>((gateway) => gateway.domain);
 
-export const findGateway = ({ gateways }: RegionInventory, host: string): Gateway | undefined =>
+export const findGateway = ({ gateways }: RegionInventory, host: string): ApiGatewayDomain | undefined =>
   findByHost(gateways.items, host)[0];
 
 /** Returns the same custom domain in the other region. API Gateway answers only for names that it has there. */
@@ -16,5 +16,5 @@ export function findCounterpartGateway(
   otherRegion: RegionInventory,
 ): SearchResult<DnsTarget> {
   const [other] = findByDomain(otherRegion.gateways.items, findGateway(sourceRegion, host)?.domain ?? []);
-  return other === undefined ? undetermined() : toKnownResult({ target: other.host, zoneId: other.zoneId });
+  return other === undefined ? toNotSeenResult() : toKnownResult({ target: other.host, zoneId: other.zoneId });
 }

@@ -1,6 +1,6 @@
 import type { CacheConfig } from '../../core/base/config/cache.ts';
 import type { StoreConfig } from '../../core/base/config/data.ts';
-import { storeName } from '../../core/base/config/data-rules.ts';
+import { getStoreName } from '../../core/base/config/data-rules.ts';
 import type { RegionPair } from '../usage.ts';
 import { type Listing, partialListing } from './search-result.ts';
 import type { UnmovedKind } from './unmoved-types.ts';
@@ -22,7 +22,7 @@ export interface Inventory {
   /** ElastiCache Global Datastores with a member in both regions. */
   readonly caches: Listing<CacheConfig>;
   /** Only Terraform state has them. Without it they are known by the records that lead to them. */
-  readonly edges?: readonly Edge[];
+  readonly edges?: readonly EdgeService[];
   /** What Muster cannot move, and is global or in no known region. */
   readonly unmoved?: readonly UnmovedResource[];
   /** Notes about the sources themselves. */
@@ -40,7 +40,7 @@ export interface RegionInventory {
   readonly loadBalancers: Listing<LoadBalancer>;
   readonly schedules: Listing<Schedule>;
   readonly triggers: Listing<Trigger>;
-  readonly gateways: Listing<Gateway>;
+  readonly gateways: Listing<ApiGatewayDomain>;
   readonly unmoved: Listing<UnmovedResource>;
   /** Names. */
   readonly tables: Listing<string>;
@@ -52,10 +52,8 @@ export interface GlobalCluster {
   readonly id: string;
   readonly engine: string;
   readonly version: string;
-  /** ARNs of the member clusters. */
-  readonly members: Listing<string>;
-  /** The writer's ARN. */
-  readonly writer: string | undefined;
+  readonly memberArns: Listing<string>;
+  readonly writerArn: string | undefined;
 }
 export interface DatabaseCluster {
   readonly id: string;
@@ -85,7 +83,7 @@ export interface ScalingTarget {
   readonly min: number;
   readonly max: number;
   /** Its suspended processes, as AWS names them. */
-  readonly suspended: readonly string[];
+  readonly suspendedProcesses: readonly string[];
 }
 /** A scheduled action, which changes bounds at its time. */
 export interface ScheduledScaling {
@@ -100,8 +98,7 @@ export interface ScalingGroup {
   readonly desired: number;
   readonly max: number;
   readonly targetGroupArns: readonly string[];
-  /** Its suspended processes. */
-  readonly suspended: readonly string[];
+  readonly suspendedProcesses: readonly string[];
 }
 export interface TargetGroup {
   readonly arn: string;
@@ -142,7 +139,7 @@ export type Trigger = { readonly name: string; readonly enabled: boolean } & (
   | { readonly kind: 'event-source-mapping'; readonly uuid: string; readonly source: string }
 );
 /** A regional custom domain of API Gateway. */
-export interface Gateway {
+export interface ApiGatewayDomain {
   readonly domain: string;
   /** Its `execute-api` name, and the hosted zone of that. */
   readonly host: string;
@@ -151,14 +148,13 @@ export interface Gateway {
   readonly loadBalancerArns: readonly string[];
 }
 /** A CloudFront distribution or a Global Accelerator: it receives users outside the regions. */
-export interface Edge {
+export interface EdgeService {
   readonly kind: 'cloudfront' | 'accelerator';
   readonly host: string;
   readonly aliases: readonly string[];
   /** Host names. */
   readonly origins: readonly string[];
-  /** It has an origin group. */
-  readonly hasGroup: boolean;
+  readonly hasOriginGroup: boolean;
 }
 export interface UnmovedResource {
   readonly kind: UnmovedKind;
@@ -172,9 +168,9 @@ export interface Zone {
   readonly name: string;
   readonly isPrivate: boolean;
   /** Its names, of any type, that begin with TEST_LABEL. Missing if its records were not read from the account. */
-  readonly testNames?: readonly string[];
+  readonly testRecordNames?: readonly string[];
 }
-export const TEST_LABEL = 'muster-test.';
+export const TEST_RECORD_PREFIX = 'muster-test.';
 
 /** An alias for A, or a CNAME; names without the last dot, in lower case. */
 export interface AliasRecord {
@@ -202,17 +198,15 @@ export interface HealthCheck {
   readonly interval_s: number;
   readonly threshold: number;
   readonly inverted: boolean;
-  /** The routing control that it follows. */
-  readonly control?: string | undefined;
-  /** It is healthy while at least `needed` of these other checks are. */
-  readonly calculated?: { readonly children: readonly string[]; readonly needed: number } | undefined;
+  readonly routingControlArn?: string | undefined;
+  /** It is healthy while at least `healthThreshold` of these other checks are. */
+  readonly calculated?: { readonly children: readonly string[]; readonly healthThreshold: number } | undefined;
 }
 /** A cluster of Application Recovery Controller. */
 export interface ControlCluster {
   readonly arn: string;
   readonly endpoints: readonly string[];
-  /** The ARNs of its control panels. */
-  readonly panels: readonly string[];
+  readonly controlPanelArns: readonly string[];
 }
 export interface Bucket {
   readonly name: string;
@@ -262,10 +256,10 @@ export const normalizeRdsId = (text: string | undefined): string => (text ?? '')
 
 /** Merges both inventories. The account has priority, and Terraform adds only resources that could not be read. */
 export function mergeInventories(account: Inventory, terraform: Inventory): Inventory {
-  const isForeign =
+  const isStateOfOtherAccount =
     account.account !== undefined && terraform.account !== undefined && account.account !== terraform.account;
   const merge: MergeListings = (first, second, key) =>
-    mergeListings(isForeign ? partialListing(first.items) : first, second, key);
+    mergeListings(isStateOfOtherAccount ? partialListing(first.items) : first, second, key);
   const foreignAccountNote = `the Terraform state is of account ${terraform.account}, the credentials are of ${account.account}: this file runs Muster in ${account.account}. To run it in ${terraform.account}, sign in there and write the file again`;
   return {
     account: account.account ?? terraform.account,
@@ -281,11 +275,11 @@ export function mergeInventories(account: Inventory, terraform: Inventory): Inve
     healthChecks: merge(account.healthChecks, terraform.healthChecks, (check) => check.id),
     controlClusters: merge(account.controlClusters, terraform.controlClusters, (cluster) => cluster.arn),
     buckets: merge(account.buckets, terraform.buckets, (bucket) => bucket.name),
-    stores: merge(account.stores, terraform.stores, (each) => `${each.kind} ${storeName(each)}`),
+    stores: merge(account.stores, terraform.stores, (each) => `${each.kind} ${getStoreName(each)}`),
     caches: merge(account.caches, terraform.caches, (each) => each.globalDatastore),
     edges: terraform.edges ?? [],
     unmoved: terraform.unmoved ?? [],
-    notes: [...account.notes, ...terraform.notes, ...(isForeign ? [foreignAccountNote] : [])],
+    notes: [...account.notes, ...terraform.notes, ...(isStateOfOtherAccount ? [foreignAccountNote] : [])],
   };
 }
 
@@ -324,6 +318,6 @@ type MergeListings = <T>(first: Listing<T>, second: Listing<T>, key: (each: T) =
 /** A list that lacks what another source has was not whole after all. */
 const mergeListings: MergeListings = (first, second, key) => {
   const keys = new Set(first.items.map(key));
-  const additional = second.items.filter((item) => !keys.has(key(item)));
-  return { items: [...first.items, ...additional], isComplete: first.isComplete && additional.length === 0 };
+  const additionalItems = second.items.filter((item) => !keys.has(key(item)));
+  return { items: [...first.items, ...additionalItems], isComplete: first.isComplete && additionalItems.length === 0 };
 };

@@ -31,13 +31,13 @@ export async function readListeners(
  * Returns the region with the host names and ports that lead to each target group. It reads only load balancers with
  * several names, and those of services with several target groups.
  */
-export async function withHosts(
+export async function withListenerHostsAndPorts(
   inventory: RegionInventory,
   records: readonly AliasRecord[],
   reader: AccountReader,
 ): Promise<RegionInventory> {
   const findRecords = indexBy(records, (record) => record.target);
-  const isShared = (host: string): boolean => new Set(findRecords(host).map((record) => record.name)).size > 1;
+  const hasSeveralNames = (host: string): boolean => new Set(findRecords(host).map((record) => record.name)).size > 1;
   const multiGroupServices = [
     ...inventory.services.items.filter((item) => !item.isSwapped),
     ...inventory.scalingGroups.items,
@@ -51,7 +51,7 @@ export async function withHosts(
   const rules: (Rule & { readonly port: number })[] = [];
   // One after the other: a large account has hundreds, and would be throttled.
   for (const { arn } of inventory.loadBalancers.items.filter(
-    (item) => isShared(item.host) || ambiguousBalancers.has(item),
+    (item) => hasSeveralNames(item.host) || ambiguousBalancers.has(item),
   ))
     for (const { ListenerArn, Port: port = 0 } of await readListeners(arn, inventory.region, reader))
       rules.push(...(await readRules(ListenerArn ?? '', inventory.region, reader)).map((rule) => ({ ...rule, port })));

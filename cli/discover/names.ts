@@ -82,10 +82,10 @@ const indexNames = memoize(
   (regions) => regions.join(),
 );
 
-const MAX_RANKED = 50;
+const MAX_RANKED_CANDIDATES = 50;
 
 /** Groups `all` by their counterparts among `others`. */
-const groupClaims = memoize(
+const groupByCounterpart = memoize(
   (all: readonly unknown[], _others: readonly unknown[], find: (each: unknown) => unknown) => groupBy(all, find),
   (others) => others,
 );
@@ -96,23 +96,31 @@ const groupClaims = memoize(
  */
 export function searchCounterpart<T>(
   item: T,
-  all: readonly T[],
+  sameRegionItems: readonly T[],
   otherRegionItems: Listing<T>,
   { getName, formatCandidate = getName, regions }: NamingOptions<T>,
 ): SearchResult<T> {
   const find = (each: T): T | undefined => findCounterpart(each, otherRegionItems.items, getName, regions);
-  const claims = groupClaims(all, otherRegionItems.items, find as (each: unknown) => unknown);
+  const itemsByCounterpart = groupByCounterpart(
+    sameRegionItems,
+    otherRegionItems.items,
+    find as (each: unknown) => unknown,
+  );
   const counterpart = find(item);
   const isContested =
-    counterpart !== undefined && getName(counterpart) !== getName(item) && (claims.get(counterpart)?.length ?? 0) > 1;
+    counterpart !== undefined &&
+    getName(counterpart) !== getName(item) &&
+    (itemsByCounterpart.get(counterpart)?.length ?? 0) > 1;
   if (counterpart !== undefined && !isContested) return toSearchResult(counterpart, otherRegionItems);
-  const available = otherRegionItems.items.filter((item) => !claims.has(item) || (isContested && item === counterpart));
+  const candidates = otherRegionItems.items.filter(
+    (item) => !itemsByCounterpart.has(item) || (isContested && item === counterpart),
+  );
   const lastSegmentStem = (each: T): string => toNameStem(getName(each).split('/').at(-1) ?? '', regions);
   // Among hundreds, ranking takes longer than it helps.
   const rankedCandidates =
-    available.length > MAX_RANKED
-      ? available
-      : available.toSorted(
+    candidates.length > MAX_RANKED_CANDIDATES
+      ? candidates
+      : candidates.toSorted(
           (a, b) =>
             Number(lastSegmentStem(b) === lastSegmentStem(item)) - Number(lastSegmentStem(a) === lastSegmentStem(item)),
         );
@@ -138,8 +146,8 @@ export function toConfigKey(text: string): string {
 
 /** `name`, or `name-2`, `name-3`, ... if it is taken. Takes it. */
 export function claimUniqueName(name: string, usedNames: Set<string>): string {
-  let available = name;
-  for (let n = 2; usedNames.has(available); n += 1) available = `${name.slice(0, 28)}-${n}`;
-  usedNames.add(available);
-  return available;
+  let uniqueName = name;
+  for (let n = 2; usedNames.has(uniqueName); n += 1) uniqueName = `${name.slice(0, 28)}-${n}`;
+  usedNames.add(uniqueName);
+  return uniqueName;
 }

@@ -22,10 +22,10 @@ import {
   type Inventory,
   normalizeRdsId,
   plainHost,
-  TEST_LABEL,
+  TEST_RECORD_PREFIX,
   type Zone,
 } from './inventory.ts';
-import { withHosts } from './listeners.ts';
+import { withListenerHostsAndPorts } from './listeners.ts';
 import { readRegion } from './read-region.ts';
 import { readStores } from './read-stores.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
@@ -56,26 +56,26 @@ export async function readAccount(
   const [homeWithRoles, standbyWithRoles] = await withPairedScheduleRoles(homeInventory, standbyInventory, reader);
   const stores = await readStores({ home: homeInventory, standby: standbyInventory, buckets }, reader);
   const records: AliasRecord[] = [];
-  const testNames = new Map<string, Pick<Zone, 'testNames'>>();
+  const testNamesByZoneId = new Map<string, Pick<Zone, 'testRecordNames'>>();
   let areRecordsComplete = zones.isComplete;
   // One zone after the other: Route 53 takes five requests a second from an account (Developer Guide, "Quotas").
   for (const zone of zones.items.filter((item) => !item.isPrivate)) {
     const recordSets = await reader.list('global', 'route53:ListResourceRecordSets', () =>
       listRecordSets(route53, zone),
     );
-    records.push(...readAliasRecords(recordSets.items, zone));
+    records.push(...toAliasRecords(recordSets.items, zone));
     const names = recordSets.items
       .map(({ Name = '' }) => plainHost(Name))
-      .filter((name) => name.startsWith(TEST_LABEL));
-    if (recordSets.isComplete) testNames.set(zone.id, { testNames: names });
+      .filter((name) => name.startsWith(TEST_RECORD_PREFIX));
+    if (recordSets.isComplete) testNamesByZoneId.set(zone.id, { testRecordNames: names });
     areRecordsComplete &&= recordSets.isComplete;
   }
   return {
     account,
-    home: await withHosts(await withCertificates(homeWithRoles, records, reader), records, reader),
-    standby: await withHosts(standbyWithRoles, [], reader),
+    home: await withListenerHostsAndPorts(await withCertificates(homeWithRoles, records, reader), records, reader),
+    standby: await withListenerHostsAndPorts(standbyWithRoles, [], reader),
     globalClusters,
-    zones: { ...zones, items: zones.items.map((zone) => ({ ...zone, ...testNames.get(zone.id) })) },
+    zones: { ...zones, items: zones.items.map((zone) => ({ ...zone, ...testNamesByZoneId.get(zone.id) })) },
     records: { items: records, isComplete: areRecordsComplete },
     healthChecks,
     // Only the recovery control configuration API has them.
@@ -89,29 +89,29 @@ export async function readAccount(
 
 /** Those with a member in one of the regions: every region answers for all of the account (RDS API reference). */
 async function readGlobalClusters(rds: RDSClient, regions: readonly string[]): Promise<readonly GlobalCluster[]> {
-  const found = await readAllPages(async (marker) => {
+  const globalClusters = await readAllPages(async (marker) => {
     const page = await rds.send(new DescribeGlobalClustersCommand(withMarker('Marker', marker)));
     return { items: page.GlobalClusters, next: page.Marker };
   });
   const isInRegionPair = (arn: string | undefined): boolean => regions.includes(arn?.split(':')[3] ?? '');
-  const relevantClusters = found.filter(({ GlobalClusterMembers = [] }) =>
+  const relevantClusters = globalClusters.filter(({ GlobalClusterMembers = [] }) =>
     GlobalClusterMembers.some(({ DBClusterArn }) => isInRegionPair(DBClusterArn)),
   );
   return relevantClusters.map((cluster) => ({
     id: normalizeRdsId(cluster.GlobalClusterIdentifier),
     engine: cluster.Engine ?? '',
     version: cluster.EngineVersion ?? '',
-    members: completeListing((cluster.GlobalClusterMembers ?? []).flatMap((member) => member.DBClusterArn ?? [])),
-    writer: cluster.GlobalClusterMembers?.find((member) => member.IsWriter)?.DBClusterArn,
+    memberArns: completeListing((cluster.GlobalClusterMembers ?? []).flatMap((member) => member.DBClusterArn ?? [])),
+    writerArn: cluster.GlobalClusterMembers?.find((member) => member.IsWriter)?.DBClusterArn,
   }));
 }
 
 async function readHostedZones(route53: Route53Client): Promise<readonly Zone[]> {
-  const found = await readAllPages(async (marker) => {
+  const zones = await readAllPages(async (marker) => {
     const page = await route53.send(new ListHostedZonesCommand(withMarker('Marker', marker)));
     return { items: page.HostedZones, next: page.NextMarker };
   });
-  return found.map((zone) => ({
+  return zones.map((zone) => ({
     id: (zone.Id ?? '').replace('/hostedzone/', ''),
     name: plainHost(zone.Name ?? ''),
     isPrivate: zone.Config?.PrivateZone ?? false,
@@ -119,13 +119,13 @@ async function readHostedZones(route53: Route53Client): Promise<readonly Zone[]>
 }
 
 async function listRecordSets(route53: Route53Client, zone: Zone): Promise<readonly ResourceRecordSet[]> {
-  const found: ResourceRecordSet[] = [];
+  const recordSets: ResourceRecordSet[] = [];
   let start: Partial<ListResourceRecordSetsCommandInput> | undefined = {};
   while (start !== undefined) {
     const page: ListResourceRecordSetsCommandOutput = await route53.send(
       new ListResourceRecordSetsCommand({ HostedZoneId: zone.id, ...start }),
     );
-    found.push(...(page.ResourceRecordSets ?? []));
+    recordSets.push(...(page.ResourceRecordSets ?? []));
     const { NextRecordName, NextRecordType, NextRecordIdentifier } = page;
     start =
       page.IsTruncated !== true || NextRecordName === undefined
@@ -136,12 +136,12 @@ async function listRecordSets(route53: Route53Client, zone: Zone): Promise<reado
             ...(NextRecordIdentifier === undefined ? {} : { StartRecordIdentifier: NextRecordIdentifier }),
           };
   }
-  return found;
+  return recordSets;
 }
 
-function readAliasRecords(found: readonly ResourceRecordSet[], zone: Zone): readonly AliasRecord[] {
-  const withIpv6 = new Set(found.filter((set) => set.Type === 'AAAA').map((set) => set.Name));
-  return found
+function toAliasRecords(recordSets: readonly ResourceRecordSet[], zone: Zone): readonly AliasRecord[] {
+  const namesWithIpv6 = new Set(recordSets.filter((set) => set.Type === 'AAAA').map((set) => set.Name));
+  return recordSets
     .filter((set) => set.Type === 'CNAME' || (set.Type === 'A' && set.AliasTarget?.DNSName !== undefined))
     .map((set) => ({
       zoneId: zone.id,
@@ -149,7 +149,7 @@ function readAliasRecords(found: readonly ResourceRecordSet[], zone: Zone): read
       target: plainHost(set.AliasTarget?.DNSName ?? set.ResourceRecords?.[0]?.Value ?? ''),
       targetZoneId: set.AliasTarget?.HostedZoneId ?? '',
       ttl_s: set.TTL,
-      ipv6: withIpv6.has(set.Name),
+      ipv6: namesWithIpv6.has(set.Name),
       setIdentifier: set.SetIdentifier,
       failover: set.Failover,
       routing: getRoutingPolicy(set),
@@ -159,32 +159,32 @@ function readAliasRecords(found: readonly ResourceRecordSet[], zone: Zone): read
 }
 
 async function readHealthChecks(route53: Route53Client): Promise<readonly HealthCheck[]> {
-  const found = await readAllPages(async (marker) => {
+  const healthChecks = await readAllPages(async (marker) => {
     const page = await route53.send(new ListHealthChecksCommand(withMarker('Marker', marker)));
     return { items: page.HealthChecks, next: page.NextMarker };
   });
-  return found.map(({ Id = '', HealthCheckConfig: config }) => ({
+  return healthChecks.map(({ Id = '', HealthCheckConfig: config }) => ({
     id: Id,
     host: config?.FullyQualifiedDomainName,
     path: config?.ResourcePath,
     interval_s: config?.RequestInterval ?? 30,
     threshold: config?.FailureThreshold ?? 3,
     inverted: config?.Inverted ?? false,
-    control: config?.RoutingControlArn,
+    routingControlArn: config?.RoutingControlArn,
     calculated:
       config?.Type === 'CALCULATED'
-        ? { children: config.ChildHealthChecks ?? [], needed: config.HealthThreshold ?? 0 }
+        ? { children: config.ChildHealthChecks ?? [], healthThreshold: config.HealthThreshold ?? 0 }
         : undefined,
   }));
 }
 
 async function listBuckets(s3: S3Client): Promise<readonly Bucket[]> {
-  const found = await readAllPages(async (marker) => {
+  const buckets = await readAllPages(async (marker) => {
     // With a parameter the answer says each bucket's region too (API reference, ListBuckets).
     const page = await s3.send(
       new ListBucketsCommand({ MaxBuckets: 1000, ...withMarker('ContinuationToken', marker) }),
     );
     return { items: page.Buckets, next: page.ContinuationToken };
   });
-  return found.map((bucket) => ({ name: bucket.Name ?? '', region: bucket.BucketRegion }));
+  return buckets.map((bucket) => ({ name: bucket.Name ?? '', region: bucket.BucketRegion }));
 }

@@ -46,31 +46,33 @@ import { type Listing, partialListing } from './search-result.ts';
 
 /** Everything regional, each list for itself. */
 export async function readRegion(region: string, reader: AccountReader): Promise<RegionInventory> {
-  const settings = createCliClientConfig(region);
+  const clientConfig = createCliClientConfig(region);
   const read = <T>(action: string, list: () => Promise<readonly T[]>): Promise<Listing<T>> =>
     reader.list(region, action, list);
-  const schedules = read('scheduler:ListSchedules', () => listSchedules(new SchedulerClient(settings)));
+  const schedules = read('scheduler:ListSchedules', () => listSchedules(new SchedulerClient(clientConfig)));
   const triggers = readTriggers(region, reader);
-  const unmoved = read('rds:DescribeDBInstances', () => listInstances(new RDSClient(settings)));
+  const standaloneInstances = read('rds:DescribeDBInstances', () =>
+    listStandaloneDbInstances(new RDSClient(clientConfig)),
+  );
   const scheduledScaling = readScheduledScaling(region, reader);
   const [clusters, services, scalingTargets, scalingGroups, targetGroups, loadBalancers, tables, secrets] =
     await Promise.all([
-      read('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(settings))),
-      readEcsServices(new ECSClient(settings), region, reader),
+      read('rds:DescribeDBClusters', () => readDatabaseClusters(new RDSClient(clientConfig))),
+      readEcsServices(new ECSClient(clientConfig), region, reader),
       read('application-autoscaling:DescribeScalableTargets', () =>
-        readScalingTargets(new ApplicationAutoScalingClient(settings)),
+        readScalingTargets(new ApplicationAutoScalingClient(clientConfig)),
       ),
-      read('autoscaling:DescribeAutoScalingGroups', () => readScalingGroups(new AutoScalingClient(settings))),
+      read('autoscaling:DescribeAutoScalingGroups', () => readScalingGroups(new AutoScalingClient(clientConfig))),
       read('elasticloadbalancing:DescribeTargetGroups', () =>
-        listTargetGroups(new ElasticLoadBalancingV2Client(settings)),
+        listTargetGroups(new ElasticLoadBalancingV2Client(clientConfig)),
       ),
       read('elasticloadbalancing:DescribeLoadBalancers', () =>
-        listLoadBalancers(new ElasticLoadBalancingV2Client(settings)),
+        listLoadBalancers(new ElasticLoadBalancingV2Client(clientConfig)),
       ),
-      read('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(settings))),
-      read('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(settings))),
+      read('dynamodb:ListTables', () => readTableNames(new DynamoDBClient(clientConfig))),
+      read('secretsmanager:ListSecrets', () => readSecretNames(new SecretsManagerClient(clientConfig))),
     ]);
-  const found = {
+  const listings = {
     region,
     clusters,
     services,
@@ -82,22 +84,22 @@ export async function readRegion(region: string, reader: AccountReader): Promise
     secrets,
   };
   return {
-    ...found,
+    ...listings,
     scheduledActions: await scheduledScaling,
     schedules: await schedules,
     triggers: await triggers,
-    unmoved: await unmoved,
+    unmoved: await standaloneInstances,
     gateways: partialListing([]),
   };
 }
 
 /** Returns the database instances that are in no cluster, such as read replicas. */
-async function listInstances(rds: RDSClient): Promise<readonly UnmovedResource[]> {
-  const found = await readAllPages(async (marker) => {
+async function listStandaloneDbInstances(rds: RDSClient): Promise<readonly UnmovedResource[]> {
+  const instances = await readAllPages(async (marker) => {
     const page = await rds.send(new DescribeDBInstancesCommand(withMarker('Marker', marker)));
     return { items: page.DBInstances, next: page.Marker };
   });
-  return found
+  return instances
     .filter((each) => each.DBClusterIdentifier === undefined)
     .map((each) => ({
       kind: 'aws_db_instance',
@@ -108,11 +110,11 @@ async function listInstances(rds: RDSClient): Promise<readonly UnmovedResource[]
 }
 
 async function readDatabaseClusters(rds: RDSClient): Promise<readonly DatabaseCluster[]> {
-  const found = await readAllPages(async (marker) => {
+  const clusters = await readAllPages(async (marker) => {
     const page = await rds.send(new DescribeDBClustersCommand(withMarker('Marker', marker)));
     return { items: page.DBClusters, next: page.Marker };
   });
-  return found.map((each) => ({
+  return clusters.map((each) => ({
     id: normalizeRdsId(each.DBClusterIdentifier),
     arn: each.DBClusterArn ?? '',
     engine: each.Engine ?? '',
@@ -132,7 +134,7 @@ async function readEcsServices(ecs: ECSClient, region: string, reader: AccountRe
       return { items: page.clusterArns, next: page.nextToken };
     }),
   );
-  const found: EcsService[] = [];
+  const ecsServices: EcsService[] = [];
   let isComplete = clusters.isComplete;
   for (const cluster of clusters.items) {
     const arns = await reader.list(region, 'ecs:ListServices', () =>
@@ -144,13 +146,13 @@ async function readEcsServices(ecs: ECSClient, region: string, reader: AccountRe
     isComplete &&= arns.isComplete;
     for (let start = 0; start < arns.items.length; start += MAX_SERVICES_PER_CALL) {
       const services = arns.items.slice(start, start + MAX_SERVICES_PER_CALL);
-      const described = await reader.list(region, 'ecs:DescribeServices', async () => {
+      const describedServices = await reader.list(region, 'ecs:DescribeServices', async () => {
         const { services: list = [] } = await ecs.send(new DescribeServicesCommand({ cluster, services }));
         return list.filter((service) => service.status === 'ACTIVE');
       });
-      isComplete &&= described.isComplete;
-      found.push(
-        ...described.items.map((item) => ({
+      isComplete &&= describedServices.isComplete;
+      ecsServices.push(
+        ...describedServices.items.map((item) => ({
           cluster: lastArnSegment(item.clusterArn ?? cluster),
           name: item.serviceName ?? '',
           desired: item.desiredCount ?? 0,
@@ -160,7 +162,7 @@ async function readEcsServices(ecs: ECSClient, region: string, reader: AccountRe
       );
     }
   }
-  return { items: found, isComplete };
+  return { items: ecsServices, isComplete };
 }
 
 function getBalancerAttachment(service: Service) {
@@ -175,38 +177,44 @@ function getBalancerAttachment(service: Service) {
 const lastArnSegment = (arn: string): string => arn.slice(arn.lastIndexOf('/') + 1);
 
 async function readScalingTargets(scaling: ApplicationAutoScalingClient): Promise<readonly ScalingTarget[]> {
-  const found = await readAllPages(async (marker) => {
+  const scalableTargets = await readAllPages(async (marker) => {
     const page = await scaling.send(
       new DescribeScalableTargetsCommand({ ServiceNamespace: 'ecs', ...withMarker('NextToken', marker) }),
     );
     return { items: page.ScalableTargets, next: page.NextToken };
   });
-  return found
+  return scalableTargets
     .filter((target) => target.ScalableDimension === 'ecs:service:DesiredCount')
     .map((target) => {
       const [, cluster = '', service = ''] = (target.ResourceId ?? '').split('/');
       const suspended = Object.entries(target.SuspendedState ?? {}).flatMap(([processName, isSuspended]) =>
         isSuspended ? [processName] : [],
       );
-      return { cluster, service, min: target.MinCapacity ?? 0, max: target.MaxCapacity ?? 0, suspended };
+      return {
+        cluster,
+        service,
+        min: target.MinCapacity ?? 0,
+        max: target.MaxCapacity ?? 0,
+        suspendedProcesses: suspended,
+      };
     });
 }
 
 /** Scheduled actions of ECS services and of Auto Scaling groups. */
 async function readScheduledScaling(region: string, reader: AccountReader): Promise<Listing<ScheduledScaling>> {
-  const services = new ApplicationAutoScalingClient(createCliClientConfig(region));
-  const groups = new AutoScalingClient(createCliClientConfig(region));
+  const appAutoScaling = new ApplicationAutoScalingClient(createCliClientConfig(region));
+  const autoScaling = new AutoScalingClient(createCliClientConfig(region));
   const [serviceActions, groupActions] = await Promise.all([
     reader.list(region, 'application-autoscaling:DescribeScheduledActions', () =>
       readAllPages(async (marker) => {
         const input = { ServiceNamespace: 'ecs' as const, ...withMarker('NextToken', marker) };
-        const page = await services.send(new DescribeScheduledActionsCommand(input));
+        const page = await appAutoScaling.send(new DescribeScheduledActionsCommand(input));
         return { items: page.ScheduledActions, next: page.NextToken };
       }),
     ),
     reader.list(region, 'autoscaling:DescribeScheduledActions', () =>
       readAllPages(async (marker) => {
-        const page = await groups.send(new DescribeGroupActionsCommand(withMarker('NextToken', marker)));
+        const page = await autoScaling.send(new DescribeGroupActionsCommand(withMarker('NextToken', marker)));
         return { items: page.ScheduledUpdateGroupActions, next: page.NextToken };
       }),
     ),
@@ -224,27 +232,27 @@ async function readScheduledScaling(region: string, reader: AccountReader): Prom
   return { items, isComplete: serviceActions.isComplete && groupActions.isComplete };
 }
 
-async function readScalingGroups(groups: AutoScalingClient): Promise<readonly ScalingGroup[]> {
-  const found = await readAllPages(async (marker) => {
-    const page = await groups.send(new DescribeAutoScalingGroupsCommand(withMarker('NextToken', marker)));
+async function readScalingGroups(autoScaling: AutoScalingClient): Promise<readonly ScalingGroup[]> {
+  const scalingGroups = await readAllPages(async (marker) => {
+    const page = await autoScaling.send(new DescribeAutoScalingGroupsCommand(withMarker('NextToken', marker)));
     return { items: page.AutoScalingGroups, next: page.NextToken };
   });
-  return found.map((group) => ({
+  return scalingGroups.map((group) => ({
     name: group.AutoScalingGroupName ?? '',
     min: group.MinSize ?? 0,
     desired: group.DesiredCapacity ?? 0,
     max: group.MaxSize ?? 0,
     targetGroupArns: group.TargetGroupARNs ?? [],
-    suspended: (group.SuspendedProcesses ?? []).flatMap((process) => process.ProcessName ?? []),
+    suspendedProcesses: (group.SuspendedProcesses ?? []).flatMap((process) => process.ProcessName ?? []),
   }));
 }
 
 async function listTargetGroups(elb: ElasticLoadBalancingV2Client): Promise<readonly TargetGroup[]> {
-  const found = await readAllPages(async (marker) => {
+  const targetGroups = await readAllPages(async (marker) => {
     const page = await elb.send(new DescribeTargetGroupsCommand(withMarker('Marker', marker)));
     return { items: page.TargetGroups, next: page.NextMarker };
   });
-  return found.map((group) => ({
+  return targetGroups.map((group) => ({
     arn: group.TargetGroupArn ?? '',
     name: group.TargetGroupName ?? '',
     healthPath: group.HealthCheckPath,
@@ -253,11 +261,11 @@ async function listTargetGroups(elb: ElasticLoadBalancingV2Client): Promise<read
 }
 
 async function listLoadBalancers(elb: ElasticLoadBalancingV2Client): Promise<readonly LoadBalancer[]> {
-  const found = await readAllPages(async (marker) => {
+  const balancers = await readAllPages(async (marker) => {
     const page = await elb.send(new DescribeLoadBalancersCommand(withMarker('Marker', marker)));
     return { items: page.LoadBalancers, next: page.NextMarker };
   });
-  return found.map((balancer) => ({
+  return balancers.map((balancer) => ({
     arn: balancer.LoadBalancerArn ?? '',
     name: balancer.LoadBalancerName ?? '',
     host: plainHost(balancer.DNSName ?? ''),
@@ -273,8 +281,8 @@ const readTableNames = (dynamodb: DynamoDBClient): Promise<readonly string[]> =>
     return { items: page.TableNames, next: page.LastEvaluatedTableName };
   });
 
-const readSecretNames = (secrets: SecretsManagerClient): Promise<readonly string[]> =>
+const readSecretNames = (secretsManager: SecretsManagerClient): Promise<readonly string[]> =>
   readAllPages(async (marker) => {
-    const page = await secrets.send(new ListSecretsCommand(withMarker('NextToken', marker)));
+    const page = await secretsManager.send(new ListSecretsCommand(withMarker('NextToken', marker)));
     return { items: page.SecretList?.flatMap((entry) => entry.Name ?? []), next: page.NextToken };
   });

@@ -18,22 +18,22 @@ export async function readStores(
 ): Promise<Listing<StoreConfig>> {
   const dynamodb = new DynamoDBClient(createCliClientConfig(home.region));
   const tablesInBothRegions = home.tables.items.filter((name) => standby.tables.items.includes(name));
-  const tables = await mapInBatches(tablesInBothRegions, async (name) => {
+  const tables = await flatMapInBatches(tablesInBothRegions, async (name) => {
     const { items } = await reader.list(home.region, 'dynamodb:DescribeTable', async () => {
       const { Table } = await dynamodb.send(new DescribeTableCommand({ TableName: name }));
       return (Table?.Replicas ?? []).flatMap((replica) => replica.RegionName ?? []);
     });
     return items.includes(standby.region) ? [{ kind: 'dynamodb-table' as const, name }] : [];
   });
-  const regions = new Map(buckets.items.map((item) => [item.name, item.region]));
+  const regionByBucket = new Map(buckets.items.map((item) => [item.name, item.region]));
   const regionBuckets = buckets.items.filter(({ region }) => region === home.region || region === standby.region);
-  const replications = await mapInBatches(regionBuckets, async ({ name: from, region: sourceRegion = '' }) => {
-    const read = await reader.list(sourceRegion, 's3:GetReplicationConfiguration', () =>
+  const replications = await flatMapInBatches(regionBuckets, async ({ name: from, region: sourceRegion = '' }) => {
+    const destinations = await reader.list(sourceRegion, 's3:GetReplicationConfiguration', () =>
       readReplicationDestinations(from, sourceRegion),
     );
-    return read.items.map((to) => ({ from, at: sourceRegion, to }));
+    return destinations.items.map((to) => ({ from, sourceRegion, to }));
   });
-  const pairs = pairBuckets(replications, (bucket) => regions.get(bucket), {
+  const pairs = pairBuckets(replications, (bucket) => regionByBucket.get(bucket), {
     home: home.region,
     standby: standby.region,
   });
@@ -56,7 +56,7 @@ async function readReplicationDestinations(Bucket: string, region: string): Prom
   }
 }
 
-async function mapInBatches<T, Found>(
+async function flatMapInBatches<T, Found>(
   all: readonly T[],
   read: (item: T) => Promise<readonly Found[]>,
 ): Promise<Found[]> {

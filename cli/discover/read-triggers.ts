@@ -4,7 +4,7 @@ import { createCliClientConfig } from '../aws-account.ts';
 import type { Trigger } from './inventory.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
 import type { Listing } from './search-result.ts';
-import { getFunctionName, getSourceName } from './workers.ts';
+import { getEventSourceName, getFunctionName } from './workers.ts';
 
 /** Returns the rules of the default event bus, but for those that AWS manages, and the event source mappings. */
 export async function readTriggers(region: string, reader: AccountReader): Promise<Listing<Trigger>> {
@@ -36,7 +36,7 @@ export async function readTriggers(region: string, reader: AccountReader): Promi
     ...mappings.items.map((item) => ({
       kind: 'event-source-mapping' as const,
       name: getFunctionName(item.FunctionArn ?? ''),
-      source: getSourceName(item.EventSourceArn ?? ''),
+      source: getEventSourceName(item.EventSourceArn ?? ''),
       uuid: item.UUID ?? '',
       enabled: !item.State?.startsWith('Disabl'),
     })),

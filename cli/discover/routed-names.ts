@@ -1,12 +1,12 @@
-import { isAtHome } from '../../core/aws/record-sets.ts';
+import { isTargetAtHome } from '../../core/aws/record-sets.ts';
 import { findRouting } from '../../core/aws/routing.ts';
-import { type ByKind, bindKind } from '../../core/base/by-kind.ts';
+import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
 import type { Side } from '../../core/base/side.ts';
 import { findBalancersByHost, findCounterpartBalancer, suggestAllBalancers } from './balancers.ts';
 import {
-  findDecidedEnd,
-  findOnlyEnd,
-  findSets,
+  findChainEndDecidedBySet,
+  findRecordSetsByExactName,
+  findSingleRegionChainEnd,
   getGatewayRegion,
   listNamesLeadingTo,
   listRegionalNames,
@@ -15,7 +15,7 @@ import { type DnsTarget, type TrafficDraft, toTargetResult } from './front.ts';
 import { findCounterpartGateway, findGateway } from './gateways.ts';
 import type { AliasRecord, Inventory } from './inventory.ts';
 import { type SearchResult, toKnownResult } from './search-result.ts';
-import { detectStrategy, findUnreadCheck, type StrategyDraft } from './strategy.ts';
+import { detectStrategy, findUnreadHealthCheckId, type StrategyDraft } from './strategy.ts';
 
 /** A name whose record sets decide between the regions. It leads to home, or did so before the application was moved. */
 export interface RoutedName extends Pick<TrafficDraft, 'standby' | 'ipv6' | 'ttl_s' | 'strategyDraft' | 'routing'> {
@@ -27,8 +27,7 @@ export interface RoutedName extends Pick<TrafficDraft, 'standby' | 'ipv6' | 'ttl
   readonly servingSide: Side;
   /** Names with the same key move together. */
   readonly strategyKey: string;
-  /** It has several record sets. */
-  readonly isRouted: boolean;
+  readonly hasSeveralSets: boolean;
   readonly notes: readonly string[];
 }
 
@@ -47,56 +46,58 @@ const STRATEGY_DETAILS: ByKind<
 export function findRoutedName(records: readonly AliasRecord[], inventory: Inventory): RoutedName | undefined {
   const rank = ({ failover, weight = 0 }: AliasRecord): number => (failover === 'SECONDARY' ? -1 : weight);
   const listSets = (side: Side): readonly AliasRecord[] =>
-    records.filter((record) => findDecidedEnd(inventory, record)?.side === side).toSorted((a, b) => rank(b) - rank(a));
-  const [primary, ...others] = listSets('home');
-  const [secondary] = listSets('standby');
-  const first = primary ?? secondary;
-  if (first === undefined || listRegionalNames(inventory).has(first.name)) return undefined;
+    records
+      .filter((record) => findChainEndDecidedBySet(inventory, record)?.side === side)
+      .toSorted((a, b) => rank(b) - rank(a));
+  const [homeSet, ...otherHomeSets] = listSets('home');
+  const [standbySet] = listSets('standby');
+  const mainSet = homeSet ?? standbySet;
+  if (mainSet === undefined || listRegionalNames(inventory).has(mainSet.name)) return undefined;
   const home =
-    primary === undefined
-      ? findCounterpartTarget(first, 'home', inventory)
-      : toKnownResult(getTarget(primary, inventory));
-  if (home.kind !== 'known' || (primary === undefined && records.some((record) => record.setIdentifier !== undefined)))
+    homeSet === undefined
+      ? findCounterpartTarget(mainSet, 'home', inventory)
+      : toKnownResult(getTarget(homeSet, inventory));
+  if (home.kind !== 'known' || (homeSet === undefined && records.some((record) => record.setIdentifier !== undefined)))
     return undefined;
   const strategyDraft =
-    primary === undefined
+    homeSet === undefined
       ? ({ strategy: 'record' } as const)
-      : detectStrategy(primary, secondary, inventory.healthChecks);
-  const { key, notes } = bindKind(STRATEGY_DETAILS, 'strategy', strategyDraft, first, inventory);
+      : detectStrategy(homeSet, standbySet, inventory.healthChecks);
+  const { key, notes } = dispatchByKind(STRATEGY_DETAILS, 'strategy', strategyDraft, mainSet, inventory);
   const isServedByStandby =
-    primary === undefined || (secondary !== undefined && rank(primary) <= 0 && rank(secondary) > rank(primary));
+    homeSet === undefined || (standbySet !== undefined && rank(homeSet) <= 0 && rank(standbySet) > rank(homeSet));
   const routing = findRouting(
     records.map((record) => ({
       routing: record.routing,
       isCname: record.ttl_s !== undefined,
-      isOwn: findDecidedEnd(inventory, record) !== undefined,
+      isApplicationSet: findChainEndDecidedBySet(inventory, record) !== undefined,
     })),
   );
-  const ignoredSets = others.filter(({ target }) => !isAtHome(target, { home: home.value }));
+  const ignoredSets = otherHomeSets.filter(({ target }) => !isTargetAtHome(target, { home: home.value }));
   return {
-    record: first.name,
-    zoneId: first.zoneId,
+    record: mainSet.name,
+    zoneId: mainSet.zoneId,
     home: home.value,
-    homeHost: findOnlyEnd(inventory, home.value.target)?.host ?? home.value.target,
+    homeHost: findSingleRegionChainEnd(inventory, home.value.target)?.host ?? home.value.target,
     standby:
-      secondary === undefined
-        ? findCounterpartTarget(first, 'standby', inventory)
-        : toKnownResult(getTarget(secondary, inventory)),
-    ipv6: first.ipv6,
-    ttl_s: first.ttl_s,
+      standbySet === undefined
+        ? findCounterpartTarget(mainSet, 'standby', inventory)
+        : toKnownResult(getTarget(standbySet, inventory)),
+    ipv6: mainSet.ipv6,
+    ttl_s: mainSet.ttl_s,
     strategyDraft,
     strategyKey: key,
     routing,
     servingSide: isServedByStandby ? 'standby' : 'home',
-    isRouted: first.setIdentifier !== undefined,
+    hasSeveralSets: mainSet.setIdentifier !== undefined,
     notes: [
       ...(isServedByStandby
-        ? [`${first.name} leads to ${inventory.standby.region} now: is ${inventory.home.region} really home?`]
+        ? [`${mainSet.name} leads to ${inventory.standby.region} now: is ${inventory.home.region} really home?`]
         : []),
       ...notes,
       ...(routing === undefined
         ? [
-            `traffic.routing has no value for the ${first.routing} sets of ${first.name}: a rehearsal simulates a simple record`,
+            `traffic.routing has no value for the ${mainSet.routing} sets of ${mainSet.name}: a rehearsal simulates a simple record`,
           ]
         : []),
       ...ignoredSets.map(
@@ -109,10 +110,10 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
 
 /** What the strategy `record` means for one of several record sets. */
 function listSetNotes(primary: AliasRecord, { healthChecks, home }: Inventory): readonly string[] {
-  const unreadCheck = findUnreadCheck(primary, healthChecks);
-  if (unreadCheck !== undefined) {
+  const unreadCheckId = findUnreadHealthCheckId(primary, healthChecks);
+  if (unreadCheckId !== undefined) {
     return [
-      `the health check ${unreadCheck} of ${primary.name} was not read: if it watches a flag or a routing control, the strategy is \`stop\` or \`arc\``,
+      `the health check ${unreadCheckId} of ${primary.name} was not read: if it watches a flag or a routing control, the strategy is \`stop\` or \`arc\``,
     ];
   }
   return primary.setIdentifier === undefined
@@ -122,8 +123,11 @@ function listSetNotes(primary: AliasRecord, { healthChecks, home }: Inventory): 
 
 /** A CNAME does not tell the zone of its target. */
 function getTarget({ target, targetZoneId, zoneId }: AliasRecord, inventory: Inventory): DnsTarget {
-  const regionInventory = inventory[findOnlyEnd(inventory, target)?.side ?? 'home'];
-  const [targetResource] = [...findBalancersByHost(regionInventory, target), ...findSets(inventory, target)];
+  const regionInventory = inventory[findSingleRegionChainEnd(inventory, target)?.side ?? 'home'];
+  const [targetResource] = [
+    ...findBalancersByHost(regionInventory, target),
+    ...findRecordSetsByExactName(inventory, target),
+  ];
   // Nothing reads the zone of a CNAME's target but the test record of a rehearsal.
   return {
     target,
@@ -135,7 +139,7 @@ function getTarget({ target, targetZoneId, zoneId }: AliasRecord, inventory: Inv
 function findCounterpartTarget(set: AliasRecord, side: Side, inventory: Inventory): SearchResult<DnsTarget> {
   const [sourceRegion, otherRegion] =
     side === 'home' ? [inventory.standby, inventory.home] : [inventory.home, inventory.standby];
-  const host = findOnlyEnd(inventory, set.target)?.host ?? set.target;
+  const host = findSingleRegionChainEnd(inventory, set.target)?.host ?? set.target;
   if (getGatewayRegion(host) !== undefined) return findCounterpartGateway(host, sourceRegion, otherRegion);
   const [balancer] = findBalancersByHost(sourceRegion, host);
   const counterpart = toTargetResult(
@@ -147,7 +151,7 @@ function findCounterpartTarget(set: AliasRecord, side: Side, inventory: Inventor
   // An alias can lead only to a record of its own zone and type.
   const regionalRecord = listNamesLeadingTo(inventory, counterpart.value.target)
     .filter((name) => listRegionalNames(inventory).has(name))
-    .flatMap((name) => findSets(inventory, name))
+    .flatMap((name) => findRecordSetsByExactName(inventory, name))
     .find((record) => set.ttl_s !== undefined || (record.zoneId === set.zoneId && record.ttl_s === undefined));
   return regionalRecord === undefined
     ? counterpart

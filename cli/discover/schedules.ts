@@ -7,11 +7,11 @@ import { type AccountReader, readAllPages, withMarker } from './reader.ts';
 
 /** All schedules of a region, of every group. Their roles are not in the list: `withPairedScheduleRoles` reads those that matter. */
 export async function listSchedules(scheduler: SchedulerClient): Promise<readonly Schedule[]> {
-  const found = await readAllPages(async (marker) => {
+  const summaries = await readAllPages(async (marker) => {
     const page = await scheduler.send(new ListSchedulesCommand(withMarker('NextToken', marker)));
     return { items: page.Schedules, next: page.NextToken };
   });
-  return found.map((summary) => ({
+  return summaries.map((summary) => ({
     name: summary.Name ?? '',
     group: summary.GroupName ?? 'default',
     enabled: summary.State !== 'DISABLED',
@@ -30,12 +30,15 @@ function pairSchedules(home: RegionInventory, standby: RegionInventory): readonl
   return home.schedules.items
     .filter((item) => item.enabled)
     .flatMap((item) => {
-      const counterpart = findCounterpart(item, disabledInStandby, scheduleName, [home.region, standby.region]);
+      const counterpart = findCounterpart(item, disabledInStandby, getQualifiedScheduleName, [
+        home.region,
+        standby.region,
+      ]);
       return counterpart === undefined ? [] : [{ home: item, standby: counterpart }];
     });
 }
 
-export const scheduleName = ({ group, name }: Schedule): string => `${group}/${name}`;
+export const getQualifiedScheduleName = ({ group, name }: Schedule): string => `${group}/${name}`;
 
 /** Both regions, with the roles of the schedules that make a pair. */
 export async function withPairedScheduleRoles(

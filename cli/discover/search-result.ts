@@ -14,7 +14,7 @@ export type SearchResult<T> =
   | { readonly kind: 'absent' };
 
 export const toKnownResult = <T>(value: T): SearchResult<T> => ({ kind: 'known', value });
-export const undetermined = (candidates: readonly string[] = []): SearchResult<never> => ({
+export const toNotSeenResult = (candidates: readonly string[] = []): SearchResult<never> => ({
   kind: 'not seen',
   candidates,
 });
@@ -29,5 +29,5 @@ export function toSearchResult<T>(
   candidates: readonly string[] = [],
 ): SearchResult<T> {
   if (value !== undefined) return toKnownResult(value);
-  return listing.isComplete && candidates.length === 0 ? { kind: 'absent' } : undetermined(candidates);
+  return listing.isComplete && candidates.length === 0 ? { kind: 'absent' } : toNotSeenResult(candidates);
 }

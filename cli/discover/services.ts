@@ -3,12 +3,12 @@ import {
   findScalingGroupsBehind,
   findServicesBehind,
   getName,
-  getServiceName,
-  listGroupsBehind,
-  sortPublicFirst,
+  getQualifiedServiceName,
+  listTargetGroupArnsBehind,
+  sortTargetGroupsPublicFirst,
 } from './balancers.ts';
-import { findOnlyEnd } from './chains.ts';
-import { type Front, findFrontsNamedIn } from './front.ts';
+import { findSingleRegionChainEnd } from './chains.ts';
+import { type DiscoveredApp, findAppsNamedIn } from './front.ts';
 import type {
   EcsService,
   Inventory,
@@ -19,7 +19,7 @@ import type {
 } from './inventory.ts';
 import { createLookup, memoize } from './lookup.ts';
 import { claimUniqueName, searchCounterpart, toConfigKey, toNameStem } from './names.ts';
-import { type Listing, type SearchResult, toKnownResult, toSearchResult, undetermined } from './search-result.ts';
+import { type Listing, type SearchResult, toKnownResult, toNotSeenResult, toSearchResult } from './search-result.ts';
 
 export interface Capacity {
   readonly min: number;
@@ -28,7 +28,7 @@ export interface Capacity {
   /** There is surely no scaling target: the bounds are the desired count. */
   readonly isFixed?: boolean;
 }
-interface Sides<T> {
+interface HomeAndCounterpart<T> {
   readonly home: T;
   readonly standby: SearchResult<T>;
 }
@@ -41,8 +41,8 @@ interface Capacities {
 }
 export type ServiceDraft = { readonly name: string } & Capacities &
   (
-    | { readonly kind: 'ecs'; readonly at: Sides<EcsService> }
-    | { readonly kind: 'ec2'; readonly at: Sides<ScalingGroup> }
+    | { readonly kind: 'ecs'; readonly at: HomeAndCounterpart<EcsService> }
+    | { readonly kind: 'ec2'; readonly at: HomeAndCounterpart<ScalingGroup> }
   );
 
 export interface ServicesDraft {
@@ -51,53 +51,65 @@ export interface ServicesDraft {
 }
 
 /** The application's ECS services and, behind its load balancer, EC2 groups, each with its counterpart in the standby. */
-export function draftServices(front: Front, ownServices: readonly EcsService[], inventory: Inventory): ServicesDraft {
+export function draftServices(
+  app: DiscoveredApp,
+  ownServices: readonly EcsService[],
+  inventory: Inventory,
+): ServicesDraft {
   const { home, standby } = inventory;
   const regions = [home.region, standby.region];
-  const names = new Set<string>();
+  const takenServiceNames = new Set<string>();
   const notes = ownServices.filter((service) => service.isDaemon).map(formatDaemonNote);
-  const isMoved = (resourceName: string, other: SearchResult<unknown>): boolean => {
-    if (other.kind === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
-    return other.kind !== 'absent';
+  const checkMovedAndNote = (resourceName: string, counterpart: SearchResult<unknown>): boolean => {
+    if (counterpart.kind === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
+    return counterpart.kind !== 'absent';
   };
-  const { standby: target } = front.traffic;
-  const host = target.kind === 'known' ? findOnlyEnd(inventory, target.value.target)?.host : undefined;
-  const behindStandby = findBalancersByHost(standby, host ?? '').flatMap(({ arn }) => listGroupsBehind(arn, standby));
-  const toSides = <T extends EcsService | ScalingGroup>(resource: T, other: SearchResult<T>): Sides<T> => ({
-    home: putPublicFirst(resource, home, front.targetGroupArns),
-    standby: other.kind === 'known' ? toKnownResult(putPublicFirst(other.value, standby, behindStandby)) : other,
+  const { standby: target } = app.traffic;
+  const host = target.kind === 'known' ? findSingleRegionChainEnd(inventory, target.value.target)?.host : undefined;
+  const standbyTargetGroupArns = findBalancersByHost(standby, host ?? '').flatMap(({ arn }) =>
+    listTargetGroupArnsBehind(arn, standby),
+  );
+  const toSides = <T extends EcsService | ScalingGroup>(
+    resource: T,
+    counterpart: SearchResult<T>,
+  ): HomeAndCounterpart<T> => ({
+    home: putPublicFirst(resource, home, app.targetGroupArns),
+    standby:
+      counterpart.kind === 'known'
+        ? toKnownResult(putPublicFirst(counterpart.value, standby, standbyTargetGroupArns))
+        : counterpart,
   });
   const services = ownServices.flatMap((service): ServiceDraft[] => {
     if (service.isDaemon) return [];
-    const other = searchCounterpart(service, listScalableServices(home).items, listScalableServices(standby), {
+    const counterpart = searchCounterpart(service, listScalableServices(home).items, listScalableServices(standby), {
       getName: nameOf,
       regions,
     });
-    if (!isMoved(nameOf(service), other)) return [];
+    if (!checkMovedAndNote(nameOf(service), counterpart)) return [];
     notes.push(...listScalingNotes(nameOf(service), home));
-    if (other.kind === 'known') notes.push(...listScalingNotes(nameOf(other.value), standby));
+    if (counterpart.kind === 'known') notes.push(...listScalingNotes(nameOf(counterpart.value), standby));
     return [
       {
         kind: 'ecs',
-        name: claimUniqueName(toConfigKey(service.name), names),
-        at: toSides(service, other),
-        ...draftCapacities(front, service, other, (ecsService) =>
+        name: claimUniqueName(toConfigKey(service.name), takenServiceNames),
+        at: toSides(service, counterpart),
+        ...draftCapacities(app, service, counterpart, (ecsService) =>
           findEcsCapacity(ecsService, ecsService === service ? home : standby),
         ),
       },
     ];
   });
-  const groups = listScalingGroups(front, home).flatMap((group): ServiceDraft[] => {
-    const other = searchCounterpart(group, home.scalingGroups.items, standby.scalingGroups, { getName, regions });
-    if (!isMoved(`the Auto Scaling group ${group.name}`, other)) return [];
+  const groups = listScalingGroups(app, home).flatMap((group): ServiceDraft[] => {
+    const counterpart = searchCounterpart(group, home.scalingGroups.items, standby.scalingGroups, { getName, regions });
+    if (!checkMovedAndNote(`the Auto Scaling group ${group.name}`, counterpart)) return [];
     notes.push(...listGroupNotes(group, home));
-    if (other.kind === 'known') notes.push(...listGroupNotes(other.value, standby));
+    if (counterpart.kind === 'known') notes.push(...listGroupNotes(counterpart.value, standby));
     return [
       {
         kind: 'ec2',
-        name: claimUniqueName(toConfigKey(toNameStem(group.name, regions) || group.name), names),
-        at: toSides(group, other),
-        ...draftCapacities(front, group, other, (scalingGroup) => toKnownResult(pickCapacity(scalingGroup))),
+        name: claimUniqueName(toConfigKey(toNameStem(group.name, regions) || group.name), takenServiceNames),
+        at: toSides(group, counterpart),
+        ...draftCapacities(app, group, counterpart, (scalingGroup) => toKnownResult(pickCapacity(scalingGroup))),
       },
     ];
   });
@@ -124,16 +136,19 @@ const putPublicFirst = <T extends EcsService | ScalingGroup>(
 ): T =>
   'isSwapped' in resource && resource.isSwapped
     ? resource
-    : { ...resource, targetGroupArns: sortPublicFirst(resource.targetGroupArns, regionInventory, preferredArns) };
+    : {
+        ...resource,
+        targetGroupArns: sortTargetGroupsPublicFirst(resource.targetGroupArns, regionInventory, preferredArns),
+      };
 
-const findScaling = createLookup<ScalingTarget>((target) => `${target.cluster}/${target.service}`);
-const findScheduled = createLookup<ScheduledScaling>((scaling) => scaling.targetName);
-export const findByCluster = createLookup<EcsService>((service) => service.cluster);
-const findByShortCluster = createLookup<EcsService>((service) => toConfigKey(service.cluster));
-const findUnbalanced = createLookup<EcsService>((service) =>
+const findScalingTargets = createLookup<ScalingTarget>((target) => `${target.cluster}/${target.service}`);
+const findScheduledActions = createLookup<ScheduledScaling>((scaling) => scaling.targetName);
+export const findServicesByCluster = createLookup<EcsService>((service) => service.cluster);
+const findServicesByClusterKey = createLookup<EcsService>((service) => toConfigKey(service.cluster));
+const findServicesWithoutBalancer = createLookup<EcsService>((service) =>
   service.targetGroupArns.length === 0 ? service.cluster : [],
 );
-const nameOf = getServiceName;
+const nameOf = getQualifiedServiceName;
 const pickCapacity = ({ min, desired, max }: Capacity): Capacity => ({ min, desired, max });
 
 const formatDaemonNote = (service: EcsService): string =>
@@ -141,20 +156,20 @@ const formatDaemonNote = (service: EcsService): string =>
 
 /** Bounds that are not those of every hour, or that do not act. */
 function listScalingNotes(
-  service: string,
+  serviceName: string,
   { region, scalingTargets, scheduledActions }: RegionInventory,
 ): readonly string[] {
-  const [target] = findScaling(scalingTargets.items, service);
+  const [target] = findScalingTargets(scalingTargets.items, serviceName);
   return [
-    ...listSuspendedNotes(service, region, target?.suspended ?? []),
-    ...listScheduledNotes(service, region, scheduledActions),
+    ...listSuspendedNotes(serviceName, region, target?.suspendedProcesses ?? []),
+    ...listScheduledNotes(serviceName, region, scheduledActions),
   ];
 }
 const listGroupNotes = (
-  { name, suspended }: ScalingGroup,
+  { name, suspendedProcesses }: ScalingGroup,
   { region, scheduledActions }: RegionInventory,
 ): readonly string[] => [
-  ...listSuspendedNotes(name, region, suspended),
+  ...listSuspendedNotes(name, region, suspendedProcesses),
   ...listScheduledNotes(name, region, scheduledActions),
 ];
 const listSuspendedNotes = (resourceName: string, region: string, suspended: readonly string[]): readonly string[] =>
@@ -164,7 +179,7 @@ function listScheduledNotes(
   region: string,
   scheduledScaling: RegionInventory['scheduledActions'],
 ): readonly string[] {
-  const names = findScheduled(scheduledScaling.items, resourceName).map((scaling) => scaling.name);
+  const names = findScheduledActions(scheduledScaling.items, resourceName).map((scaling) => scaling.name);
   if (names.length === 0) return [];
   return [
     `scheduled actions change the bounds of ${resourceName} in ${region} (${names.join(', ')}): those below are of now`,
@@ -172,14 +187,14 @@ function listScheduledNotes(
 }
 
 function draftCapacities<T extends { readonly desired: number }>(
-  { servingSide }: Front,
+  { servingSide }: DiscoveredApp,
   home: T,
   standby: SearchResult<T>,
   capacityOf: (resource: T) => SearchResult<Capacity>,
 ): Capacities {
   const homeCapacity = capacityOf(home);
   if (standby.kind !== 'known')
-    return { active: homeCapacity, idle: undetermined(), runsIn: home.desired > 0 ? 'home' : undefined };
+    return { active: homeCapacity, idle: toNotSeenResult(), runsIn: home.desired > 0 ? 'home' : undefined };
   const standbyCapacity = capacityOf(standby.value);
   const desiredDifference = standby.value.desired - home.desired;
   if (desiredDifference > 0 || (desiredDifference === 0 && servingSide === 'standby' && home.desired > 0))
@@ -190,13 +205,19 @@ function draftCapacities<T extends { readonly desired: number }>(
 /** Without a scaling target the bounds are the desired count; whether there is none only a whole list tells. */
 function findEcsCapacity(service: EcsService, { scalingTargets }: RegionInventory): SearchResult<Capacity> {
   const { desired } = service;
-  const [target] = findScaling(scalingTargets.items, nameOf(service));
-  const fixed = { min: desired, desired, max: desired, isFixed: true };
+  const [target] = findScalingTargets(scalingTargets.items, nameOf(service));
+  const fixedCapacity = { min: desired, desired, max: desired, isFixed: true };
   // A count that was set by hand may lie outside the bounds.
-  const scaled = target && { min: Math.min(target.min, desired), desired, max: Math.max(target.max, desired) };
-  const result = toSearchResult(scaled, scalingTargets);
-  if (result.kind === 'absent') return toKnownResult(fixed);
-  return result.kind === 'known' ? result : undetermined([`{ min: ${desired}, desired: ${desired}, max: ${desired} }`]);
+  const autoScaledCapacity = target && {
+    min: Math.min(target.min, desired),
+    desired,
+    max: Math.max(target.max, desired),
+  };
+  const result = toSearchResult(autoScaledCapacity, scalingTargets);
+  if (result.kind === 'absent') return toKnownResult(fixedCapacity);
+  return result.kind === 'known'
+    ? result
+    : toNotSeenResult([`{ min: ${desired}, desired: ${desired}, max: ${desired} }`]);
 }
 
 /**
@@ -204,37 +225,39 @@ function findEcsCapacity(service: EcsService, { scalingTargets }: RegionInventor
  * other application gets them.
  */
 export function claimServices(
-  front: Front,
+  app: DiscoveredApp,
   home: RegionInventory,
-  { claimed, fronts }: { readonly claimed: Set<string>; readonly fronts: readonly Front[] },
+  { claimedResources, apps }: { readonly claimedResources: Set<string>; readonly apps: readonly DiscoveredApp[] },
 ): readonly EcsService[] {
   const homeServices = home.services.items;
-  const balancedServices = findServicesBehind(homeServices, front.targetGroupArns);
-  const knownClusters = [...front.clusters, ...balancedServices.map((service) => service.cluster)];
+  const balancedServices = findServicesBehind(homeServices, app.targetGroupArns);
+  const knownClusters = [...app.clusters, ...balancedServices.map((service) => service.cluster)];
   const clusters =
     knownClusters.length > 0
       ? knownClusters
-      : findByShortCluster(homeServices, toConfigKey(front.title)).map((service) => service.cluster);
+      : findServicesByClusterKey(homeServices, toConfigKey(app.title)).map((service) => service.cluster);
   // Services behind other target groups are another application's, unless the whole cluster is this one's.
-  const clusterServices = findByCluster(homeServices, front.targetGroupArns.length > 0 ? front.clusters : clusters);
+  const clusterServices = findServicesByCluster(homeServices, app.targetGroupArns.length > 0 ? app.clusters : clusters);
   // A worker in a cluster that applications share is its application's by name.
   const belongsToOtherApplication = (service: EcsService): boolean => {
-    const namedFronts = service.targetGroupArns.length === 0 ? findFrontsNamedIn(fronts, service.name) : [];
-    return (
-      !namedFronts.includes(front) && namedFronts.some((other) => isRunningInCluster(service.cluster, other, home))
-    );
+    const namedApps = service.targetGroupArns.length === 0 ? findAppsNamedIn(apps, service.name) : [];
+    return !namedApps.includes(app) && namedApps.some((other) => isRunningInCluster(service.cluster, other, home));
   };
-  const ownServices = new Set([...clusterServices, ...balancedServices, ...findUnbalanced(homeServices, clusters)]);
-  const unclaimed = [...ownServices].filter(
-    (service) => !claimed.has(nameOf(service)) && !belongsToOtherApplication(service),
+  const ownServices = new Set([
+    ...clusterServices,
+    ...balancedServices,
+    ...findServicesWithoutBalancer(homeServices, clusters),
+  ]);
+  const unclaimedServices = [...ownServices].filter(
+    (service) => !claimedResources.has(nameOf(service)) && !belongsToOtherApplication(service),
   );
-  for (const service of unclaimed) claimed.add(nameOf(service));
-  return unclaimed.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
+  for (const service of unclaimedServices) claimedResources.add(nameOf(service));
+  return unclaimedServices.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
 }
 
-const isRunningInCluster = (cluster: string, front: Front, { services }: RegionInventory): boolean =>
-  findServicesBehind(services.items, front.targetGroupArns).some((service) => service.cluster === cluster);
+const isRunningInCluster = (cluster: string, app: DiscoveredApp, { services }: RegionInventory): boolean =>
+  findServicesBehind(services.items, app.targetGroupArns).some((service) => service.cluster === cluster);
 
 /** EC2 groups are known by their target groups alone: nothing else ties them to an application. */
-const listScalingGroups = ({ targetGroupArns }: Front, home: RegionInventory): readonly ScalingGroup[] =>
+const listScalingGroups = ({ targetGroupArns }: DiscoveredApp, home: RegionInventory): readonly ScalingGroup[] =>
   findScalingGroupsBehind(home.scalingGroups.items, targetGroupArns);

@@ -1,11 +1,11 @@
-import { findServicesBehind, findTargetGroups, listGroupsBehind } from './balancers.ts';
+import { findServicesBehind, findTargetGroupsByArn, listTargetGroupArnsBehind } from './balancers.ts';
 import { findDatabasesNamedAfter } from './database.ts';
 import type { Inventory, TargetGroup } from './inventory.ts';
 import { memoize } from './lookup.ts';
 import { toConfigKey } from './names.ts';
 
 /** Names that move together, and home's target groups that they lead to. */
-export interface NameGroup<T> {
+export interface DnsNameGroup<T> {
   readonly names: readonly T[];
   readonly targetGroupArns: readonly string[];
 }
@@ -18,20 +18,20 @@ export function splitByApplication<T extends { readonly record: string }>(
   names: readonly T[],
   balancerArn: string | undefined,
   inventory: Inventory,
-): readonly NameGroup<T>[] {
-  const groupArns = balancerArn === undefined ? [] : listGroupsBehind(balancerArn, inventory.home);
-  const targetGroups = findTargetGroups(inventory.home.targetGroups.items, groupArns);
-  const parts = names.reduce<readonly NameGroup<T>[]>((groupsSoFar, name) => {
+): readonly DnsNameGroup<T>[] {
+  const groupArns = balancerArn === undefined ? [] : listTargetGroupArnsBehind(balancerArn, inventory.home);
+  const targetGroups = findTargetGroupsByArn(inventory.home.targetGroups.items, groupArns);
+  const parts = names.reduce<readonly DnsNameGroup<T>[]>((groupsSoFar, name) => {
     const part = { names: [name], targetGroupArns: listTargetGroupsForHost(name.record, targetGroups) };
     const overlapping = groupsSoFar.filter((group) => hasOverlap(group.targetGroupArns, part.targetGroupArns));
     return [...groupsSoFar.filter((group) => !overlapping.includes(group)), mergeGroups([...overlapping, part])];
   }, []);
   // Those with a database come first, so that the others can join them.
-  const sorted = parts.toSorted(
+  const partsDatabaseFirst = parts.toSorted(
     (group, other) => Number(hasDatabase(other, inventory)) - Number(hasDatabase(group, inventory)),
   );
-  const separateGroups: NameGroup<T>[] = [];
-  for (const part of sorted) {
+  const separateGroups: DnsNameGroup<T>[] = [];
+  for (const part of partsDatabaseFirst) {
     const [group, ...others] = separateGroups.filter((group) => !areSeparateApplications(group, part, inventory));
     // What could belong to several is left to a person.
     if (group === undefined || others.length > 0) separateGroups.push(part);
@@ -43,8 +43,8 @@ export function splitByApplication<T extends { readonly record: string }>(
 /** Returns the target groups that a host name leads to: those of its rules, or else those without a host name. */
 function listTargetGroupsForHost(host: string, targetGroups: readonly TargetGroup[]): readonly string[] {
   const matchingGroups = targetGroups.filter((group) => group.hosts?.some((pattern) => matchesHost(pattern, host)));
-  const others = targetGroups.filter((group) => (group.hosts ?? []).length === 0);
-  return (matchingGroups.length > 0 ? matchingGroups : others).map((group) => group.arn);
+  const groupsWithoutHost = targetGroups.filter((group) => (group.hosts ?? []).length === 0);
+  return (matchingGroups.length > 0 ? matchingGroups : groupsWithoutHost).map((group) => group.arn);
 }
 
 /** "* matches 0 or more characters, ? matches exactly 1", in any case (Application Load Balancers, "Host conditions"). */
@@ -54,22 +54,22 @@ function matchesHost(pattern: string, host: string): boolean {
 }
 
 function areSeparateApplications<T extends { readonly record: string }>(
-  group: NameGroup<T>,
-  other: NameGroup<T>,
+  group: DnsNameGroup<T>,
+  other: DnsNameGroup<T>,
   inventory: Inventory,
 ): boolean {
   const [database, otherDatabase] = [group, other].map((group) => findNamedDatabase(group, inventory));
   if (database !== undefined && otherDatabase !== undefined) return database !== otherDatabase;
-  const [clusters = [], others = []] = [group, other].map((group) => listEcsClusters(group, inventory));
-  return clusters.length > 0 && others.length > 0 && !hasOverlap(clusters, others);
+  const [clusters = [], otherClusters = []] = [group, other].map((group) => listEcsClusters(group, inventory));
+  return clusters.length > 0 && otherClusters.length > 0 && !hasOverlap(clusters, otherClusters);
 }
 
-const hasDatabase = (part: NameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
+const hasDatabase = (part: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
   findNamedDatabase(part, inventory) !== undefined;
 
 /** Returns the only global cluster that has the name of these host names. */
 const findNamedDatabase = memoize(
-  ({ names }: NameGroup<{ readonly record: string }>, inventory: Inventory): string | undefined => {
+  ({ names }: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): string | undefined => {
     const globalClusters = names.flatMap(({ record }) =>
       findDatabasesNamedAfter([toConfigKey(record.split('.')[0] ?? record)], inventory).map(
         (draft) => draft.globalCluster,
@@ -79,13 +79,13 @@ const findNamedDatabase = memoize(
   },
 );
 
-const listEcsClusters = ({ targetGroupArns }: NameGroup<unknown>, { home }: Inventory): readonly string[] =>
+const listEcsClusters = ({ targetGroupArns }: DnsNameGroup<unknown>, { home }: Inventory): readonly string[] =>
   findServicesBehind(home.services.items, targetGroupArns).map((service) => service.cluster);
 
 const hasOverlap = (first: readonly string[], other: readonly string[]): boolean =>
   first.some((each) => other.includes(each));
 
-function mergeGroups<T>(parts: readonly NameGroup<T>[]): NameGroup<T> {
+function mergeGroups<T>(parts: readonly DnsNameGroup<T>[]): DnsNameGroup<T> {
   return {
     names: parts.flatMap((part) => part.names),
     targetGroupArns: [...new Set(parts.flatMap((part) => part.targetGroupArns))],

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import { detectEncoding } from '../../core/base/config/decode.ts';
 import { FILE_LIMITS, formatTooLarge, isJsonTooDeep, TOO_DEEP_TEXT } from '../../core/base/file-limits.ts';
-import { readLimited } from '../../infra/read-limited.ts';
-import { type Attributes, asString, getResourceArn } from './attributes.ts';
+import { readFileWithinLimit } from '../../infra/read-limited.ts';
+import { asString, getResourceArn, type TerraformAttributes } from './attributes.ts';
 import { diagnoseBinary, diagnoseJson, diagnoseText, InvalidStateFileError } from './not-state.ts';
-import { convertShowOutput } from './terraform-show.ts';
+import { convertTerraformShowOutput } from './terraform-show.ts';
 
 /**
  * Terraform's state file, format 4 (the output of `terraform state pull`). State holds secrets in clear text. Discover
@@ -32,7 +32,7 @@ const TerraformState = v.object({
 
 export interface TerraformResource {
   readonly type: string;
-  readonly attributes: Attributes;
+  readonly attributes: TerraformAttributes;
   /** The resource's region, or undefined if it is global or the state does not say. */
   readonly region: string | undefined;
   /** A data source: the resource is managed elsewhere. */
@@ -44,9 +44,9 @@ export interface TerraformState {
 }
 
 /** Throws InvalidStateFileError if the file is no state of that format. */
-export async function readState(file: string): Promise<TerraformState> {
-  const { resources } = parseState(file === '-' ? await readInput() : readBytes(file), file);
-  const regions = mapProviderRegions(resources);
+export async function readTerraformStateFile(file: string): Promise<TerraformState> {
+  const { resources } = parseState(file === '-' ? await readStandardInput() : readBytes(file), file);
+  const regionByProvider = mapProviderRegions(resources);
   const notes: string[] = [];
   const terraformResources = resources.flatMap(({ mode, type, name, provider, instances }): TerraformResource[] => {
     if (mode !== 'managed' && !DATA_SOURCE_TYPES.has(type)) return [];
@@ -59,7 +59,9 @@ export async function readState(file: string): Promise<TerraformState> {
       if (status === 'tainted')
         notes.push(`${address} is tainted: the next apply replaces it, and its names may change`);
       if (!attributes) return [];
-      const region = GLOBAL_TYPE_PATTERN.test(type) ? undefined : (findOwnRegion(attributes) ?? regions.get(provider));
+      const region = GLOBAL_TYPE_PATTERN.test(type)
+        ? undefined
+        : (findRegionInAttributes(attributes) ?? regionByProvider.get(provider));
       return [{ type: TYPE_ALIASES.get(type) ?? type, attributes, region, isDataSource: mode !== 'managed' }];
     });
   });
@@ -85,7 +87,7 @@ const DATA_SOURCE_TYPES = new Set([
 ]);
 
 /** The attribute that provider version 6 gives every resource, else its ARN's, else that of what it belongs to. */
-const findOwnRegion = (attributes: Attributes): string | undefined =>
+const findRegionInAttributes = (attributes: TerraformAttributes): string | undefined =>
   asString(attributes['region']) ||
   [getResourceArn(attributes), ...OWNER_ARN_KEYS.map((key) => asString(attributes[key]))]
     .map((arn) => arn.split(':')[3])
@@ -103,7 +105,7 @@ function mapProviderRegions(resources: v.InferOutput<typeof TerraformState>['res
   const regionsByProvider = new Map<string, Set<string>>();
   for (const { provider, instances } of resources) {
     for (const { attributes } of instances) {
-      const region = attributes ? findOwnRegion(attributes) : undefined;
+      const region = attributes ? findRegionInAttributes(attributes) : undefined;
       if (region !== undefined)
         regionsByProvider.set(provider, (regionsByProvider.get(provider) ?? new Set()).add(region));
     }
@@ -118,7 +120,7 @@ function mapProviderRegions(resources: v.InferOutput<typeof TerraformState>['res
 
 const TOO_LARGE_FIX = "Name the application's own states, or leave --tfstate out to read the account.";
 
-async function readInput(): Promise<Buffer> {
+async function readStandardInput(): Promise<Buffer> {
   if (process.stdin.isTTY)
     throw new InvalidStateFileError(
       '-',
@@ -138,7 +140,7 @@ async function readInput(): Promise<Buffer> {
 
 function readBytes(file: string): Buffer {
   try {
-    const bytes = readLimited(file, FILE_LIMITS.state_bytes);
+    const bytes = readFileWithinLimit(file, FILE_LIMITS.state_bytes);
     if (bytes !== undefined) return bytes;
     throw new InvalidStateFileError(file, formatTooLarge(FILE_LIMITS.state_bytes), TOO_LARGE_FIX);
   } catch (error) {
@@ -155,11 +157,11 @@ function readBytes(file: string): Buffer {
 }
 
 function parseState(bytes: Buffer, file: string): v.InferOutput<typeof TerraformState> {
-  const binary = diagnoseBinary(bytes);
-  if (binary !== undefined) throw new InvalidStateFileError(file, ...binary);
+  const binaryDiagnosis = diagnoseBinary(bytes);
+  if (binaryDiagnosis !== undefined) throw new InvalidStateFileError(file, ...binaryDiagnosis);
   // Names in AWS are ASCII: in any other encoding only descriptions are misread, which Muster does not use.
   const json = parseJson(new TextDecoder(detectEncoding(bytes)).decode(bytes), file);
-  const result = v.safeParse(TerraformState, convertShowOutput(json));
+  const result = v.safeParse(TerraformState, convertTerraformShowOutput(json));
   if (!result.success) throw new InvalidStateFileError(file, ...diagnoseJson(json));
   return result.output;
 }

@@ -1,6 +1,6 @@
 import type { AliasRecord, ControlCluster, HealthCheck } from './inventory.ts';
 import { createLookup } from './lookup.ts';
-import { type Listing, type SearchResult, toKnownResult, undetermined } from './search-result.ts';
+import { type Listing, type SearchResult, toKnownResult, toNotSeenResult } from './search-result.ts';
 
 const findChecks = createLookup<HealthCheck>((check) => check.id);
 
@@ -25,27 +25,33 @@ export function detectStrategy(
   secondary: AliasRecord | undefined,
   checks: Listing<HealthCheck>,
 ): StrategyDraft {
-  const home = findRoutingControl(primary, checks);
-  if (home !== undefined) {
-    const standby = secondary && findRoutingControl(secondary, checks);
+  const homeControl = findRoutingControl(primary, checks);
+  if (homeControl !== undefined) {
+    const standbyControl = secondary && findRoutingControl(secondary, checks);
     return {
       strategy: 'arc',
-      controls: { home: toKnownResult(home), standby: findStandbyControl(standby, home, checks) },
+      controls: { home: toKnownResult(homeControl), standby: findStandbyControl(standbyControl, homeControl, checks) },
     };
   }
-  const isPair = primary.failover === 'PRIMARY' && secondary?.failover === 'SECONDARY';
+  const isFailoverPair = primary.failover === 'PRIMARY' && secondary?.failover === 'SECONDARY';
   const decidingChecks = listDecidingChecks(primary, checks);
   const [check, ...others] = decidingChecks.checks.filter(isFlagCheck);
-  if (!isPair || check === undefined || others.length > 0) return { strategy: 'record' };
-  const own = decidingChecks.ids.filter((id) => id !== check.id);
-  const [homeCheck] = own;
-  if (homeCheck === undefined) return { strategy: 'stop', check };
-  return { strategy: 'stop', check, homeCheck: own.length === 1 ? toKnownResult(homeCheck) : undetermined(own) };
+  if (!isFailoverPair || check === undefined || others.length > 0) return { strategy: 'record' };
+  const teamCheckIds = decidingChecks.ids.filter((id) => id !== check.id);
+  const [homeCheckId] = teamCheckIds;
+  if (homeCheckId === undefined) return { strategy: 'stop', check };
+  return {
+    strategy: 'stop',
+    check,
+    homeCheck: teamCheckIds.length === 1 ? toKnownResult(homeCheckId) : toNotSeenResult(teamCheckIds),
+  };
 }
 
 /** Returns the health check that decides about a record set and was not seen, so that it may be of any kind. */
-export const findUnreadCheck = ({ healthCheckId }: AliasRecord, { items }: Listing<HealthCheck>): string | undefined =>
-  findChecks(items, healthCheckId ?? []).length > 0 ? undefined : healthCheckId;
+export const findUnreadHealthCheckId = (
+  { healthCheckId }: AliasRecord,
+  { items }: Listing<HealthCheck>,
+): string | undefined => (findChecks(items, healthCheckId ?? []).length > 0 ? undefined : healthCheckId);
 
 /** Returns the five endpoints of the cluster that has a routing control. Route 53 itself does not know them. */
 export function findControlEndpoints(
@@ -53,10 +59,10 @@ export function findControlEndpoints(
   { items }: Listing<ControlCluster>,
 ): SearchResult<readonly string[]> {
   const panel = control.kind === 'known' ? getControlPanelArn(control.value) : undefined;
-  const own = items.find(({ panels }) => panel !== undefined && panels.includes(panel));
-  return own?.endpoints.length === 5
-    ? toKnownResult(own.endpoints)
-    : undetermined(items.flatMap(({ endpoints }) => endpoints));
+  const cluster = items.find(({ controlPanelArns }) => panel !== undefined && controlPanelArns.includes(panel));
+  return cluster?.endpoints.length === 5
+    ? toKnownResult(cluster.endpoints)
+    : toNotSeenResult(items.flatMap(({ endpoints }) => endpoints));
 }
 
 /** `...:controlpanel/<panel>/routingcontrol/<control>` -> `...:controlpanel/<panel>` */
@@ -72,29 +78,31 @@ function listDecidingChecks(
   const { calculated } = check;
   if (calculated === undefined) return { ids: [check.id], checks: [check] };
   // If fewer are enough, no single one of them moves users.
-  if (check.inverted || calculated.needed !== calculated.children.length) return { ids: [], checks: [] };
+  if (check.inverted || calculated.healthThreshold !== calculated.children.length) return { ids: [], checks: [] };
   return { ids: calculated.children, checks: findChecks(items, calculated.children) };
 }
 
-const isFlagCheck = ({ inverted, control, calculated }: HealthCheck): boolean =>
-  inverted && control === undefined && calculated === undefined;
+const isFlagCheck = ({ inverted, routingControlArn, calculated }: HealthCheck): boolean =>
+  inverted && routingControlArn === undefined && calculated === undefined;
 
 function findRoutingControl(record: AliasRecord, checks: Listing<HealthCheck>): string | undefined {
   const [control, ...others] = listDecidingChecks(record, checks).checks.flatMap((check) =>
-    check.inverted ? [] : (check.control ?? []),
+    check.inverted ? [] : (check.routingControlArn ?? []),
   );
   return others.length === 0 ? control : undefined;
 }
 
 /** The standby's record set may have no check. Then the other controls of home's panel are the candidates. */
 function findStandbyControl(
-  standby: string | undefined,
-  home: string,
+  standbyControl: string | undefined,
+  homeControl: string,
   { items }: Listing<HealthCheck>,
 ): SearchResult<string> {
-  if (standby !== undefined && standby !== home) return toKnownResult(standby);
-  const others = items.flatMap(({ control }) => control ?? []).filter((control) => control !== home);
-  return undetermined([
-    ...new Set(others.filter((control) => getControlPanelArn(control) === getControlPanelArn(home))),
+  if (standbyControl !== undefined && standbyControl !== homeControl) return toKnownResult(standbyControl);
+  const otherControls = items
+    .flatMap(({ routingControlArn }) => routingControlArn ?? [])
+    .filter((control) => control !== homeControl);
+  return toNotSeenResult([
+    ...new Set(otherControls.filter((control) => getControlPanelArn(control) === getControlPanelArn(homeControl))),
   ]);
 }

@@ -1,5 +1,4 @@
 import {
-  type Attributes,
   asBlocks,
   asNumber,
   asString,
@@ -8,6 +7,7 @@ import {
   getBalancerArn,
   getResourceArn,
   type ResourcesByType,
+  type TerraformAttributes,
 } from './attributes.ts';
 import { type LoadBalancer, plainHost, type TargetGroup } from './inventory.ts';
 import { indexBy } from './lookup.ts';
@@ -24,12 +24,12 @@ const listForwardedGroups = (actions: unknown): readonly string[] =>
  * Terraform creates a target group before its listener, so after a first apply only listeners and rules name its load
  * balancers. A Network Load Balancer that forwards to one of them counts too.
  */
-export function listTargetGroups(byType: ResourcesByType): readonly TargetGroup[] {
+export function listTerraformTargetGroups(byType: ResourcesByType): readonly TargetGroup[] {
   const findListeners = indexBy(byType('aws_lb_listener'), (each) => listForwardedGroups(each['default_action']));
   const findListenersByArn = indexBy(byType('aws_lb_listener'), getResourceArn);
   const findRules = indexBy(byType('aws_lb_listener_rule'), (each) => listForwardedGroups(each['action']));
   const findAttachments = indexBy(byType('aws_lb_target_group_attachment'), (each) => asString(each['target_id']));
-  const listBalancers = (arns: readonly string[]): readonly string[] =>
+  const listBalancerArns = (arns: readonly string[]): readonly string[] =>
     findListeners(arns).map((each) => asString(each['load_balancer_arn']));
   return byType('aws_lb_target_group').map((attributes) => {
     const arn = getResourceArn(attributes);
@@ -37,10 +37,10 @@ export function listTargetGroups(byType: ResourcesByType): readonly TargetGroup[
     const ruleListenerArns = rules.map((rule) => asString(rule['listener_arn']));
     const directBalancerArns = distinctNonEmpty([
       ...asStrings(attributes['load_balancer_arns']),
-      ...listBalancers([arn]),
+      ...listBalancerArns([arn]),
       ...ruleListenerArns.map(getBalancerArn),
     ]);
-    const outerBalancerArns = listBalancers(
+    const outerBalancerArns = listBalancerArns(
       findAttachments(directBalancerArns).map((each) => asString(each['target_group_arn'])),
     );
     return {
@@ -55,7 +55,7 @@ export function listTargetGroups(byType: ResourcesByType): readonly TargetGroup[
 }
 
 /** Host names in the conditions of listener rules. Version 2 of the provider had `field` and `values`. */
-function listHosts(rules: readonly Attributes[]): readonly string[] {
+function listHosts(rules: readonly TerraformAttributes[]): readonly string[] {
   const conditions = rules.flatMap((rule) => asBlocks(rule['condition']));
   return distinctNonEmpty([
     ...conditions
@@ -68,7 +68,10 @@ function listHosts(rules: readonly Attributes[]): readonly string[] {
 }
 
 /** Each with the names on the certificates of its listeners, and the zone with the records that prove them. */
-export function listLoadBalancers(byType: ResourcesByType, records: readonly Attributes[]): readonly LoadBalancer[] {
+export function listTerraformLoadBalancers(
+  byType: ResourcesByType,
+  records: readonly TerraformAttributes[],
+): readonly LoadBalancer[] {
   const findListeners = indexBy(byType('aws_lb_listener'), (each) => asString(each['load_balancer_arn']));
   const findExtraCertificates = indexBy(byType('aws_lb_listener_certificate'), (each) =>
     asString(each['listener_arn']),

@@ -1,5 +1,4 @@
 import {
-  type Attributes,
   asBlocks,
   asString,
   asStrings,
@@ -7,18 +6,19 @@ import {
   getBalancerArn,
   getResourceArn,
   type ResourcesByType,
+  type TerraformAttributes,
 } from './attributes.ts';
-import { type Edge, type Gateway, plainHost } from './inventory.ts';
+import { type ApiGatewayDomain, type EdgeService, plainHost } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
 /** Returns the distributions of CloudFront and the accelerators. */
-export const listTerraformEdges = (byType: ResourcesByType): readonly Edge[] => [
+export const listTerraformEdges = (byType: ResourcesByType): readonly EdgeService[] => [
   ...byType('aws_cloudfront_distribution').map((attributes) => ({
     kind: 'cloudfront' as const,
     host: plainHost(asString(attributes['domain_name'])),
     aliases: asStrings(attributes['aliases']).map(plainHost),
     origins: distinctNonEmpty(asBlocks(attributes['origin']).map((each) => plainHost(asString(each['domain_name'])))),
-    hasGroup: asBlocks(attributes['origin_group']).length > 0,
+    hasOriginGroup: asBlocks(attributes['origin_group']).length > 0,
   })),
   ...[
     ...byType('aws_globalaccelerator_accelerator'),
@@ -28,7 +28,7 @@ export const listTerraformEdges = (byType: ResourcesByType): readonly Edge[] => 
     host: plainHost(asString(attributes['dns_name'])),
     aliases: [],
     origins: [],
-    hasGroup: false,
+    hasOriginGroup: false,
   })),
 ];
 
@@ -40,8 +40,8 @@ export function listTerraformGateways(
   region: string,
   regionalByType: ResourcesByType,
   allByType: ResourcesByType,
-): readonly Gateway[] {
-  const index = (types: readonly string[], keyOf: (attributes: Attributes) => string) =>
+): readonly ApiGatewayDomain[] {
+  const index = (types: readonly string[], keyOf: (attributes: TerraformAttributes) => string) =>
     indexBy(types.flatMap(allByType), keyOf);
   const findMappings = index(['aws_api_gateway_base_path_mapping', 'aws_apigatewayv2_api_mapping'], (attributes) =>
     plainHost(asString(attributes['domain_name'])),
@@ -52,7 +52,7 @@ export function listTerraformGateways(
   );
   const findLinks = index(['aws_api_gateway_vpc_link'], (attributes) => asString(attributes['id']));
   const findBalancers = index(['aws_lb'], (attributes) => plainHost(asString(attributes['dns_name'])));
-  const listBalancers = (attributes: Attributes): readonly string[] => {
+  const listBalancerArns = (attributes: TerraformAttributes): readonly string[] => {
     const uri = asString(attributes['uri']) || asString(attributes['integration_uri']);
     return [
       ...findLinks(asString(attributes['connection_id'])).flatMap((link) => asStrings(link['target_arns'])),
@@ -68,7 +68,7 @@ export function listTerraformGateways(
         asString(attributes['regional_domain_name']) || asString(httpApiConfig?.['target_domain_name']),
       );
       const arns = findIntegrations(findMappings(domain).map((each) => asString(each['api_id']))).flatMap(
-        listBalancers,
+        listBalancerArns,
       );
       const loadBalancerArns = distinctNonEmpty(arns).filter((arn) => arn.split(':')[3] === region);
       const zoneId = asString(attributes['regional_zone_id']) || asString(httpApiConfig?.['hosted_zone_id']);

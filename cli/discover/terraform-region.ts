@@ -1,7 +1,6 @@
 import { groupBy } from '../../core/base/group-by.ts';
 import { parseRoleName } from '../../lambdas/aws/workers.ts';
 import {
-  type Attributes,
   asBlocks,
   asNumber,
   asString,
@@ -10,6 +9,7 @@ import {
   getResourceArn,
   lastArnSegment,
   type ResourcesByType,
+  type TerraformAttributes,
 } from './attributes.ts';
 import {
   type EcsService,
@@ -21,23 +21,23 @@ import {
 import { indexBy } from './lookup.ts';
 import { type Listing, partialListing } from './search-result.ts';
 import type { TerraformResource } from './state-file.ts';
-import { listLoadBalancers, listTargetGroups } from './terraform-balancers.ts';
+import { listTerraformLoadBalancers, listTerraformTargetGroups } from './terraform-balancers.ts';
 import { listTerraformGateways } from './terraform-edges.ts';
 import { isUnmovedKind, UNMOVED_TYPES } from './unmoved-types.ts';
-import { getFunctionName, getSourceName } from './workers.ts';
+import { getEventSourceName, getFunctionName } from './workers.ts';
 
 /** Returns the resources of a region in the state. */
 export function toRegionInventory(region: string, resources: readonly TerraformResource[]): RegionInventory {
   const regionResources = resources.filter((resource) => resource.region === region);
-  const [byType, allByType] = [indexTypes(regionResources), indexTypes(resources)];
+  const [byType, allByType] = [indexResourcesByType(regionResources), indexResourcesByType(resources)];
   const findInstances = indexBy(byType('aws_rds_cluster_instance'), (each) =>
     normalizeRdsId(asString(each['cluster_identifier'])),
   );
-  const listInstances = (cluster: Attributes): readonly string[] => {
-    const declared = findInstances(normalizeRdsId(asString(cluster['cluster_identifier']))).map((each) =>
+  const listInstances = (cluster: TerraformAttributes): readonly string[] => {
+    const declaredInstanceIds = findInstances(normalizeRdsId(asString(cluster['cluster_identifier']))).map((each) =>
       asString(each['identifier']),
     );
-    return declared.length > 0 ? declared : asStrings(cluster['cluster_members']);
+    return declaredInstanceIds.length > 0 ? declaredInstanceIds : asStrings(cluster['cluster_members']);
   };
   const findAttachments = indexBy(byType('aws_autoscaling_attachment'), (each) =>
     asString(each['autoscaling_group_name']),
@@ -55,7 +55,7 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
         )
         .map((resource) => asString(resource.attributes['name'])),
     );
-  const listOfType = <T>(type: string, read: (attributes: Attributes) => T): Listing<T> =>
+  const listOfType = <T>(type: string, read: (attributes: TerraformAttributes) => T): Listing<T> =>
     partialListing(byType(type).map(read));
   return {
     region,
@@ -88,11 +88,11 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
     scalingGroups: listOfType('aws_autoscaling_group', (attributes) =>
       toScalingGroup(attributes, findAttachments(asString(attributes['name']))),
     ),
-    targetGroups: partialListing(listTargetGroups(byType)),
-    loadBalancers: partialListing(listLoadBalancers(byType, allByType('aws_route53_record'))),
+    targetGroups: partialListing(listTerraformTargetGroups(byType)),
+    loadBalancers: partialListing(listTerraformLoadBalancers(byType, allByType('aws_route53_record'))),
     gateways: partialListing(listTerraformGateways(region, byType, allByType)),
     triggers: partialListing(listTriggers(byType)),
-    unmoved: partialListing(listUnmoved(regionResources)),
+    unmoved: partialListing(listUnmovedTerraformResources(regionResources)),
     schedules: listOfType('aws_scheduler_schedule', (attributes) => ({
       name: asString(attributes['name']),
       group: asString(attributes['group_name']) || 'default',
@@ -105,7 +105,7 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
 }
 
 /** The target groups of one forward action, with their weights. */
-type Forward = readonly Attributes[];
+type Forward = readonly TerraformAttributes[];
 
 const listForwards = (byType: ResourcesByType): readonly Forward[] =>
   [...byType('aws_lb_listener'), ...byType('aws_lb_listener_rule')]
@@ -113,59 +113,62 @@ const listForwards = (byType: ResourcesByType): readonly Forward[] =>
     .flatMap((each) => asBlocks(each['forward']))
     .map((each) => asBlocks(each['target_group']));
 
-function toScalingTargets(attributes: Attributes): RegionInventory['scalingTargets']['items'] {
+function toScalingTargets(attributes: TerraformAttributes): RegionInventory['scalingTargets']['items'] {
   if (asString(attributes['scalable_dimension']) !== 'ecs:service:DesiredCount') return [];
   const [, cluster = '', service = ''] = asString(attributes['resource_id']).split('/');
   const states = Object.entries(asBlocks(attributes['suspended_state'])[0] ?? {});
-  const suspended = states.flatMap(([processName, isSuspended]) => (isSuspended === true ? [processName] : []));
+  const suspendedProcesses = states.flatMap(([processName, isSuspended]) =>
+    isSuspended === true ? [processName] : [],
+  );
   return [
     {
       cluster,
       service,
       min: asNumber(attributes['min_capacity']),
       max: asNumber(attributes['max_capacity']),
-      suspended,
+      suspendedProcesses,
     },
   ];
 }
 
 /** A deployment swaps blue and green behind Terraform's back: the listener's weights tell which one serves. */
 function findServiceTargetGroups(
-  attributes: Attributes,
+  attributes: TerraformAttributes,
   findForwards: (arns: string | readonly string[]) => readonly Forward[],
 ): Pick<EcsService, 'targetGroupArns' | 'isSwapped'> {
   const balancers = asBlocks(attributes['load_balancer']);
-  const alternates = balancers
+  const alternateGroupArns = balancers
     .flatMap((balancer) => asBlocks(balancer['advanced_configuration']))
     .map((each) => asString(each['alternate_target_group_arn']));
   const isBlueGreen =
-    alternates.length > 0 || asString(asBlocks(attributes['deployment_controller'])[0]?.['type']) === 'CODE_DEPLOY';
-  const declared = distinctNonEmpty([
+    alternateGroupArns.length > 0 ||
+    asString(asBlocks(attributes['deployment_controller'])[0]?.['type']) === 'CODE_DEPLOY';
+  const declaredGroupArns = distinctNonEmpty([
     ...balancers.map((balancer) => asString(balancer['target_group_arn'])),
-    ...alternates,
+    ...alternateGroupArns,
   ]);
   // A service of CodeDeploy names only the group that it was made with. The other one stands beside it in the listener.
-  const siblingGroups = isBlueGreen ? findForwards(declared).flat() : [];
-  const arns = distinctNonEmpty([...declared, ...siblingGroups.map((group) => asString(group['arn']))]);
-  const isIdle = (arn: string): boolean => {
+  const siblingGroups = isBlueGreen ? findForwards(declaredGroupArns).flat() : [];
+  const arns = distinctNonEmpty([...declaredGroupArns, ...siblingGroups.map((group) => asString(group['arn']))]);
+  const hasZeroWeight = (arn: string): boolean => {
     const weights = findForwards(arn)
       .flat()
       .filter((each) => asString(each['arn']) === arn);
     return weights.length > 0 && weights.every((weight) => asNumber(weight['weight']) === 0);
   };
   return {
-    targetGroupArns: arns.toSorted((a, b) => Number(isIdle(a)) - Number(isIdle(b))),
+    targetGroupArns: arns.toSorted((a, b) => Number(hasZeroWeight(a)) - Number(hasZeroWeight(b))),
     isSwapped: isBlueGreen && arns.length > 0,
   };
 }
 
 /** Target groups are named by the group itself, or by attachments that were made after it. */
 function toScalingGroup(
-  attributes: Attributes,
-  attachments: readonly Attributes[],
+  attributes: TerraformAttributes,
+  attachments: readonly TerraformAttributes[],
 ): RegionInventory['scalingGroups']['items'][number] {
   const name = asString(attributes['name']);
-  const attached = attachments.map(
+  const attachedGroupArns = attachments.map(
     (attachment) => asString(attachment['lb_target_group_arn']) || asString(attachment['alb_target_group_arn']),
   );
   const sources = asBlocks(attributes['traffic_source']).map((each) => asString(each['identifier']));
@@ -174,10 +177,12 @@ function toScalingGroup(
     min: asNumber(attributes['min_size']),
     desired: asNumber(attributes['desired_capacity']),
     max: asNumber(attributes['max_size']),
-    targetGroupArns: distinctNonEmpty([...asStrings(attributes['target_group_arns']), ...attached, ...sources]).filter(
-      (arn) => arn.includes(':targetgroup/'),
-    ),
-    suspended: asStrings(attributes['suspended_processes']),
+    targetGroupArns: distinctNonEmpty([
+      ...asStrings(attributes['target_group_arns']),
+      ...attachedGroupArns,
+      ...sources,
+    ]).filter((arn) => arn.includes(':targetgroup/')),
+    suspendedProcesses: asStrings(attributes['suspended_processes']),
   };
 }
 
@@ -194,7 +199,7 @@ function listTriggers(byType: ResourcesByType): readonly Trigger[] {
     ...byType('aws_lambda_event_source_mapping').map((attributes) => ({
       kind: 'event-source-mapping' as const,
       name: getFunctionName(asString(attributes['function_arn']) || asString(attributes['function_name'])),
-      source: getSourceName(asString(attributes['event_source_arn'])),
+      source: getEventSourceName(asString(attributes['event_source_arn'])),
       uuid: asString(attributes['uuid']) || asString(attributes['id']),
       enabled: attributes['enabled'] !== false,
     })),
@@ -202,7 +207,7 @@ function listTriggers(byType: ResourcesByType): readonly Trigger[] {
 }
 
 /** Returns the resources of types that Muster does not move. Aurora's clusters are judged by their global clusters. */
-export const listUnmoved = (resources: readonly TerraformResource[]): readonly UnmovedResource[] =>
+export const listUnmovedTerraformResources = (resources: readonly TerraformResource[]): readonly UnmovedResource[] =>
   resources.flatMap(({ type, attributes }) =>
     isUnmovedKind(type) && type !== 'aws_rds_cluster'
       ? [
@@ -221,8 +226,7 @@ export const listUnmoved = (resources: readonly TerraformResource[]): readonly U
       : [],
   );
 
-/** Returns the attributes of these resources by type. */
-export function indexTypes(resources: readonly TerraformResource[]): ResourcesByType {
+export function indexResourcesByType(resources: readonly TerraformResource[]): ResourcesByType {
   const byType = groupBy(resources, (resource) => resource.type);
   const attributesByType = new Map([...byType].map(([type, each]) => [type, each.map(({ attributes }) => attributes)]));
   return (type) => attributesByType.get(type) ?? [];

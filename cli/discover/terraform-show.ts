@@ -25,7 +25,7 @@ const ShowOutputSchema = v.object({
  * Returns the output of `terraform show -json` in the format of a state file, and any other JSON as it is (Terraform,
  * "JSON Output Format"). That output names no alias of a provider, so the module stands in for it.
  */
-export function convertShowOutput(json: unknown): unknown {
+export function convertTerraformShowOutput(json: unknown): unknown {
   const parsed = v.safeParse(ShowOutputSchema, json);
   if (!parsed.success) return json;
   const modules: unknown[] = [parsed.output.values.root_module];

@@ -36,12 +36,12 @@ function listReplicatedBuckets(
   resources: readonly TerraformResource[],
   { home, standby }: RegionPair,
 ): readonly StoreConfig[] {
-  const regions = new Map(
+  const regionByBucket = new Map(
     resources
       .filter(({ type }) => type === 'aws_s3_bucket')
       .map(({ attributes, region }) => [asString(attributes['bucket']), region]),
   );
-  const copies = resources
+  const replications = resources
     .filter(({ type }) => type === 'aws_s3_bucket_replication_configuration' || type === 'aws_s3_bucket')
     .flatMap(({ attributes, region }) => {
       const rules = [
@@ -54,30 +54,29 @@ function listReplicatedBuckets(
         .flatMap((rule) => asBlocks(rule['destination']))
         .map((each) => ({
           from,
-          at: regions.get(from) ?? region,
+          sourceRegion: regionByBucket.get(from) ?? region,
           to: asString(each['bucket']).replace(/^arn:.*:::/, ''),
         }));
     });
-  return pairBuckets(copies, (bucket) => regions.get(bucket), { home, standby });
+  return pairBuckets(replications, (bucket) => regionByBucket.get(bucket), { home, standby });
 }
 
 interface BucketReplication {
   readonly from: string;
-  /** The region of `from`. */
-  readonly at: string | undefined;
+  readonly sourceRegion: string | undefined;
   readonly to: string;
 }
 
 /** A rule may copy from the standby, too: a pair is written once. */
 export function pairBuckets(
-  copies: readonly BucketReplication[],
+  replications: readonly BucketReplication[],
   regionOf: (bucket: string) => string | undefined,
   { home, standby }: RegionPair,
 ): readonly StoreConfig[] {
-  const pairs = copies.flatMap(({ from, at, to }) => {
+  const pairs = replications.flatMap(({ from, sourceRegion, to }) => {
     const destinationRegion = regionOf(to);
-    if (at === home && (destinationRegion ?? standby) === standby) return [{ home: from, standby: to }];
-    return at === standby && (destinationRegion ?? home) === home ? [{ home: to, standby: from }] : [];
+    if (sourceRegion === home && (destinationRegion ?? standby) === standby) return [{ home: from, standby: to }];
+    return sourceRegion === standby && (destinationRegion ?? home) === home ? [{ home: to, standby: from }] : [];
   });
   const firstByHomeBucket = new Map(pairs.toReversed().map((pair) => [pair.home, pair]));
   return [...firstByHomeBucket.values()].toReversed().map((each) => ({ kind: 's3-bucket', ...each }));

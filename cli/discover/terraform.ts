@@ -1,6 +1,5 @@
 import { type RegionPair, UsageError } from '../usage.ts';
 import {
-  type Attributes,
   asBlocks,
   asNumber,
   asString,
@@ -8,14 +7,15 @@ import {
   distinctNonEmpty,
   getResourceArn,
   type ResourcesByType,
+  type TerraformAttributes,
 } from './attributes.ts';
 import { listTerraformCaches } from './caches.ts';
 import { type ControlCluster, type Inventory, normalizeRdsId, plainHost } from './inventory.ts';
 import { partialListing } from './search-result.ts';
-import { readState, type TerraformResource, type TerraformState } from './state-file.ts';
+import { readTerraformStateFile, type TerraformResource, type TerraformState } from './state-file.ts';
 import { getControlPanelArn } from './strategy.ts';
 import { listTerraformEdges } from './terraform-edges.ts';
-import { indexTypes, listUnmoved, toRegionInventory } from './terraform-region.ts';
+import { indexResourcesByType, listUnmovedTerraformResources, toRegionInventory } from './terraform-region.ts';
 import { listTerraformStores } from './terraform-stores.ts';
 
 /**
@@ -26,8 +26,8 @@ import { listTerraformStores } from './terraform-stores.ts';
 export async function readTerraform(files: readonly string[], { home, standby }: RegionPair): Promise<Inventory> {
   const states = await readStates(files);
   const resources = distinctResources(states.flatMap((state) => state.resources));
-  const all = indexTypes(resources);
-  const zones = all('aws_route53_zone').map((attributes) => ({
+  const byType = indexResourcesByType(resources);
+  const zones = byType('aws_route53_zone').map((attributes) => ({
     id: asString(attributes['zone_id']),
     name: plainHost(asString(attributes['name'])),
     isPrivate: asBlocks(attributes['vpc']).length > 0 || attributes['private_zone'] === true,
@@ -43,38 +43,38 @@ export async function readTerraform(files: readonly string[], { home, standby }:
     account: accounts.length === 1 ? accounts[0] : undefined,
     home: toRegionInventory(home, resources),
     standby: toRegionInventory(standby, resources),
-    globalClusters: partialListing(all('aws_rds_global_cluster').map(toGlobalCluster)),
+    globalClusters: partialListing(byType('aws_rds_global_cluster').map(toGlobalCluster)),
     zones: partialListing(zones),
-    records: partialListing(toAliasRecords(all('aws_route53_record'), zones)),
+    records: partialListing(toAliasRecords(byType('aws_route53_record'), zones)),
     healthChecks: partialListing(
-      all('aws_route53_health_check').map((attributes) => ({
+      byType('aws_route53_health_check').map((attributes) => ({
         id: asString(attributes['id']),
         host: asString(attributes['fqdn']) || undefined,
         path: asString(attributes['resource_path']) || undefined,
         interval_s: asNumber(attributes['request_interval']) || 30,
         threshold: asNumber(attributes['failure_threshold']) || 3,
         inverted: attributes['invert_healthcheck'] === true,
-        control: asString(attributes['routing_control_arn']) || undefined,
+        routingControlArn: asString(attributes['routing_control_arn']) || undefined,
         calculated:
           asString(attributes['type']) === 'CALCULATED'
             ? {
                 children: asStrings(attributes['child_healthchecks']),
-                needed: asNumber(attributes['child_health_threshold']),
+                healthThreshold: asNumber(attributes['child_health_threshold']),
               }
             : undefined,
       })),
     ),
-    controlClusters: partialListing(listControlClusters(all)),
+    controlClusters: partialListing(listControlClusters(byType)),
     buckets: partialListing(
-      all('aws_s3_bucket').map((attributes) => ({
+      byType('aws_s3_bucket').map((attributes) => ({
         name: asString(attributes['bucket']),
         region: asString(attributes['region']) || undefined,
       })),
     ),
     stores: partialListing(listTerraformStores(resources, { home, standby })),
     caches: partialListing(listTerraformCaches(resources, { home, standby })),
-    edges: listTerraformEdges(all),
-    unmoved: listUnmoved(resources.filter((resource) => resource.region === undefined)),
+    edges: listTerraformEdges(byType),
+    unmoved: listUnmovedTerraformResources(resources.filter((resource) => resource.region === undefined)),
     notes: [
       ...states.flatMap((state) => state.notes),
       ...listAccountNotes(accounts),
@@ -84,7 +84,7 @@ export async function readTerraform(files: readonly string[], { home, standby }:
 }
 
 async function readStates(files: readonly string[]): Promise<readonly TerraformState[]> {
-  const results = await Promise.allSettled([...new Set(files)].map(readState));
+  const results = await Promise.allSettled([...new Set(files)].map(readTerraformStateFile));
   const errors = results.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []));
   const [first, ...others] = errors;
   if (others.length > 0 && errors.every((each) => each instanceof UsageError)) {
@@ -122,32 +122,34 @@ function listRegionNotes(pair: readonly string[], resources: readonly TerraformR
   return [`the Terraform state has nothing in ${pair.join(' or ')}: its resources are in ${[...regions].join(', ')}`];
 }
 
-function toGlobalCluster(attributes: Attributes): Inventory['globalClusters']['items'][number] {
+function toGlobalCluster(attributes: TerraformAttributes): Inventory['globalClusters']['items'][number] {
   const members = asBlocks(attributes['global_cluster_members']);
-  const listClusterArns = (memberBlocks: readonly Attributes[]) =>
+  const listClusterArns = (memberBlocks: readonly TerraformAttributes[]) =>
     memberBlocks.map((each) => asString(each['db_cluster_arn']));
   const source = asString(attributes['source_db_cluster_identifier']);
-  const [writer] = listClusterArns(members.filter((member) => member['is_writer'] === true));
+  const [writerArn] = listClusterArns(members.filter((member) => member['is_writer'] === true));
   return {
     id: normalizeRdsId(asString(attributes['global_cluster_identifier'])),
     engine: asString(attributes['engine']),
     version: asString(attributes['engine_version_actual']) || asString(attributes['engine_version']),
-    members: partialListing(distinctNonEmpty([...listClusterArns(members), source.startsWith('arn:') ? source : ''])),
-    writer,
+    memberArns: partialListing(
+      distinctNonEmpty([...listClusterArns(members), source.startsWith('arn:') ? source : '']),
+    ),
+    writerArn,
   };
 }
 
 /** Routing controls and control panels name their cluster, and only the cluster has the endpoints. */
-function listControlClusters(all: ResourcesByType): readonly ControlCluster[] {
-  const parts = [
-    ...all('aws_route53recoverycontrolconfig_control_panel'),
-    ...all('aws_route53recoverycontrolconfig_routing_control'),
+function listControlClusters(byType: ResourcesByType): readonly ControlCluster[] {
+  const panelsAndControls = [
+    ...byType('aws_route53recoverycontrolconfig_control_panel'),
+    ...byType('aws_route53recoverycontrolconfig_routing_control'),
   ];
-  return all('aws_route53recoverycontrolconfig_cluster').map((attributes) => ({
+  return byType('aws_route53recoverycontrolconfig_cluster').map((attributes) => ({
     arn: getResourceArn(attributes),
     endpoints: asBlocks(attributes['cluster_endpoints']).map((each) => asString(each['endpoint'])),
-    panels: distinctNonEmpty(
-      parts
+    controlPanelArns: distinctNonEmpty(
+      panelsAndControls
         .filter((part) => asString(part['cluster_arn']) === getResourceArn(attributes))
         .map((part) => getControlPanelArn(getResourceArn(part))),
     ),
@@ -164,34 +166,37 @@ const ROUTING_POLICIES = {
   cidr_routing_policy: 'IP-based',
 };
 
-function toAliasRecords(all: readonly Attributes[], zones: Inventory['zones']['items']): Inventory['records']['items'] {
+function toAliasRecords(
+  records: readonly TerraformAttributes[],
+  zones: Inventory['zones']['items'],
+): Inventory['records']['items'] {
   const zoneNames = new Map(zones.map(({ id, name }) => [id, name]));
-  const nameOf = (attributes: Attributes): string => {
+  const nameOf = (attributes: TerraformAttributes): string => {
     const declaredName = plainHost(asString(attributes['fqdn']) || asString(attributes['name']));
     const zone = zoneNames.get(asString(attributes['zone_id']));
     if (zone === undefined || declaredName === zone || declaredName.endsWith(`.${zone}`)) return declaredName;
     return declaredName === '' ? zone : `${declaredName}.${zone}`;
   };
-  const keyOf = (attributes: Attributes): string => `${asString(attributes['zone_id'])} ${nameOf(attributes)}`;
-  const withIpv6 = new Set(all.filter((attributes) => asString(attributes['type']) === 'AAAA').map(keyOf));
-  return all.flatMap((attributes) => {
+  const keyOf = (attributes: TerraformAttributes): string => `${asString(attributes['zone_id'])} ${nameOf(attributes)}`;
+  const keysWithIpv6 = new Set(records.filter((attributes) => asString(attributes['type']) === 'AAAA').map(keyOf));
+  return records.flatMap((attributes) => {
     const [alias] = asBlocks(attributes['alias']);
-    const [host] = asString(attributes['type']) === 'CNAME' ? asStrings(attributes['records']) : [];
-    if (host === undefined && (alias === undefined || asString(attributes['type']) !== 'A')) return [];
-    const [policy] = asBlocks(attributes['failover_routing_policy']);
-    const [weighted] = asBlocks(attributes['weighted_routing_policy']);
+    const [cnameTarget] = asString(attributes['type']) === 'CNAME' ? asStrings(attributes['records']) : [];
+    if (cnameTarget === undefined && (alias === undefined || asString(attributes['type']) !== 'A')) return [];
+    const [failoverPolicy] = asBlocks(attributes['failover_routing_policy']);
+    const [weightedPolicy] = asBlocks(attributes['weighted_routing_policy']);
     return [
       {
         zoneId: asString(attributes['zone_id']),
         name: nameOf(attributes),
-        target: plainHost(host ?? asString(alias?.['name'])),
+        target: plainHost(cnameTarget ?? asString(alias?.['name'])),
         targetZoneId: asString(alias?.['zone_id']),
-        ttl_s: host === undefined ? undefined : asNumber(attributes['ttl']),
-        ipv6: withIpv6.has(keyOf(attributes)),
+        ttl_s: cnameTarget === undefined ? undefined : asNumber(attributes['ttl']),
+        ipv6: keysWithIpv6.has(keyOf(attributes)),
         setIdentifier: asString(attributes['set_identifier']) || undefined,
-        failover: policy === undefined ? undefined : asString(policy['type']),
+        failover: failoverPolicy === undefined ? undefined : asString(failoverPolicy['type']),
         routing: Object.entries(ROUTING_POLICIES).find(([key]) => asBlocks(attributes[key]).length > 0)?.[1],
-        weight: weighted && asNumber(weighted['weight']),
+        weight: weightedPolicy && asNumber(weightedPolicy['weight']),
         healthCheckId: asString(attributes['health_check_id']) || undefined,
       },
     ];

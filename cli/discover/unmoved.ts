@@ -10,12 +10,12 @@ const getClusterKind = (engine: string): UnmovedKind =>
   engine === 'docdb' ? 'aws_docdb_cluster' : engine === 'neptune' ? 'aws_neptune_cluster' : 'aws_rds_cluster';
 
 /** Returns what Muster cannot move in both regions, each once, with its region in its name. */
-const listUnmoved = memoize((inventory: Inventory): readonly UnmovedResource[] => {
-  const usable = listUsableDatabases(inventory);
+const listUnmovedResources = memoize((inventory: Inventory): readonly UnmovedResource[] => {
+  const usableDatabases = listUsableDatabases(inventory);
   const listIn = (side: 'home' | 'standby'): readonly UnmovedResource[] => {
     const { region, clusters, unmoved }: RegionInventory = inventory[side];
     const members = new Set(
-      usable.map((draft) => draft[side]).flatMap((id) => (id.kind === 'known' ? [id.value] : [])),
+      usableDatabases.map((draft) => draft[side]).flatMap((id) => (id.kind === 'known' ? [id.value] : [])),
     );
     const cacheIds = new Set(inventory.caches.items.map((item) => item[side]));
     return [
@@ -33,12 +33,14 @@ const listUnmoved = memoize((inventory: Inventory): readonly UnmovedResource[] =
 
 /** Returns one note for each type. */
 export const listUnmovedNotes = (inventory: Inventory): readonly string[] =>
-  [...groupBy(listUnmoved(inventory), (each) => each.kind)].map(([kind, resources]) => {
+  [...groupBy(listUnmovedResources(inventory), (each) => each.kind)].map(([kind, resources]) => {
     const { label, why } = UNMOVED_TYPES[kind];
     return `Muster does not move the ${label}${resources.length > 1 ? 's' : ''} ${formatNameList(resources.map((each) => each.name))}: ${why}`;
   });
 
 /** Returns the databases that Muster cannot move, for people. Empty if none was seen. */
 export const formatUnmovedDatabases = memoize((inventory: Inventory): string =>
-  formatNameList(listUnmoved(inventory).flatMap(({ kind, name }) => (UNMOVED_TYPES[kind].isDatabase ? [name] : []))),
+  formatNameList(
+    listUnmovedResources(inventory).flatMap(({ kind, name }) => (UNMOVED_TYPES[kind].isDatabase ? [name] : [])),
+  ),
 );

@@ -3,18 +3,18 @@ import {
   findBalancersForGroups,
   findCounterpartBalancer,
   findOnlyPublicBalancer,
-  findTargetGroups,
-  listGroupsBehind,
+  findTargetGroupsByArn,
+  listTargetGroupArnsBehind,
   suggestAllBalancers,
 } from './balancers.ts';
-import { findOnlyEnd, findSets, getGatewayRegion } from './chains.ts';
+import { findRecordSetsByExactName, findSingleRegionChainEnd, getGatewayRegion } from './chains.ts';
 import { listEdgeNames } from './edges.ts';
-import { type Front, type TrafficDraft, toTargetResult } from './front.ts';
+import { type DiscoveredApp, type TrafficDraft, toTargetResult } from './front.ts';
 import type { Inventory, LoadBalancer, Zone } from './inventory.ts';
 import { indexBy, memoize } from './lookup.ts';
 import { listWordRuns, toNameStem } from './names.ts';
-import { type Listing, type SearchResult, toKnownResult, undetermined } from './search-result.ts';
-import { findByCluster } from './services.ts';
+import { type Listing, type SearchResult, toKnownResult, toNotSeenResult } from './search-result.ts';
+import { findServicesByCluster } from './services.ts';
 
 /** Services that run together in home: an ECS cluster, or the Auto Scaling groups behind a load balancer. */
 interface Workload {
@@ -27,50 +27,55 @@ interface Workload {
  * Applications without a record that was seen. Beside others that have one, only those with a load balancer in both regions
  * count: the rest may be anything.
  */
-export function findUnrecordedFronts(inventory: Inventory, recordedFronts: readonly Front[]): readonly Front[] {
-  const claimedBalancers = new Set(recordedFronts.flatMap((front) => front.loadBalancerArn ?? []));
-  const fronts = listWorkloads(inventory)
+export function findAppsWithoutRecord(
+  inventory: Inventory,
+  appsWithRecord: readonly DiscoveredApp[],
+): readonly DiscoveredApp[] {
+  const claimedBalancers = new Set(appsWithRecord.flatMap((app) => app.loadBalancerArn ?? []));
+  const apps = listWorkloads(inventory)
     .filter(({ balancers }) => !balancers.some((balancer) => claimedBalancers.has(balancer.arn)))
-    .map((workload) => createFront(workload, inventory));
-  if (recordedFronts.length > 0) {
-    const inBoth = fronts.filter(({ traffic: { home, standby } }) => home.kind === 'known' && standby.kind === 'known');
-    return withUniqueRecordNames(inBoth, recordedFronts);
+    .map((workload) => createAppFromWorkload(workload, inventory));
+  if (appsWithRecord.length > 0) {
+    const appsInBothRegions = apps.filter(
+      ({ traffic: { home, standby } }) => home.kind === 'known' && standby.kind === 'known',
+    );
+    return withUniqueRecordNames(appsInBothRegions, appsWithRecord);
   }
-  if (fronts.length > 0) return withUniqueRecordNames(fronts, []);
+  if (apps.length > 0) return withUniqueRecordNames(apps, []);
   const title = inventory.globalClusters.items[0]?.id ?? 'app';
-  return [createFront({ title, clusters: [], balancers: [] }, inventory)];
+  return [createAppFromWorkload({ title, clusters: [], balancers: [] }, inventory)];
 }
 
 /**
  * Gives each API whose integrations were not seen the services behind an internal load balancer: those that its domain
  * names, or the only ones for the only API.
  */
-export function attachWorkloads(fronts: readonly Front[], inventory: Inventory): readonly Front[] {
-  const isUnattachedGateway = ({ traffic: { home }, loadBalancerArn }: Front): boolean =>
+export function attachWorkloads(apps: readonly DiscoveredApp[], inventory: Inventory): readonly DiscoveredApp[] {
+  const isUnattachedGateway = ({ traffic: { home }, loadBalancerArn }: DiscoveredApp): boolean =>
     loadBalancerArn === undefined &&
     home.kind === 'known' &&
-    getGatewayRegion(findOnlyEnd(inventory, home.value.target)?.host ?? '') !== undefined;
-  const claimedBalancers = new Set(fronts.map((front) => front.loadBalancerArn));
+    getGatewayRegion(findSingleRegionChainEnd(inventory, home.value.target)?.host ?? '') !== undefined;
+  const claimedBalancers = new Set(apps.map((app) => app.loadBalancerArn));
   const internalWorkloads = listWorkloads(inventory).filter(
     ({ balancers }) =>
       balancers.length > 0 && balancers.every((balancer) => balancer.isInternal && !claimedBalancers.has(balancer.arn)),
   );
   const findByTitle = indexBy(internalWorkloads, (workload) => workload.title);
-  const isOnlyGateway = fronts.filter(isUnattachedGateway).length === 1;
-  return fronts.map((front) => {
-    const { record } = front.traffic;
-    if (!isUnattachedGateway(front) || record.kind !== 'known') return front;
+  const isOnlyGateway = apps.filter(isUnattachedGateway).length === 1;
+  return apps.map((app) => {
+    const { record } = app.traffic;
+    if (!isUnattachedGateway(app) || record.kind !== 'known') return app;
     const namedWorkloads = findByTitle(listWordRuns(record.value));
     const [workload, ...others] = namedWorkloads.length === 0 && isOnlyGateway ? internalWorkloads : namedWorkloads;
-    if (workload === undefined || others.length > 0) return front;
+    if (workload === undefined || others.length > 0) return app;
     return {
-      ...front,
-      title: isOnlyGateway ? workload.title : front.title,
+      ...app,
+      title: isOnlyGateway ? workload.title : app.title,
       clusters: workload.clusters,
       loadBalancerArn: workload.balancers[0]?.arn,
-      targetGroupArns: workload.balancers.flatMap(({ arn }) => listGroupsBehind(arn, inventory.home)),
+      targetGroupArns: workload.balancers.flatMap(({ arn }) => listTargetGroupArnsBehind(arn, inventory.home)),
       notes: [
-        ...front.notes,
+        ...app.notes,
         `the integrations of ${record.value} were not seen: check that they lead to the services below, which are behind an internal load balancer`,
       ],
     };
@@ -79,35 +84,40 @@ export function attachWorkloads(fronts: readonly Front[], inventory: Inventory):
 
 const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[] => {
   const titleOf = (name: string): string => toNameStem(name, [home.region, standby.region]) || name;
-  const clusters = [...new Set(home.services.items.map((service) => service.cluster))].map((cluster): Workload => {
-    const clusterServices = findByCluster(home.services.items, cluster);
+  const ecsWorkloads = [...new Set(home.services.items.map((service) => service.cluster))].map((cluster): Workload => {
+    const clusterServices = findServicesByCluster(home.services.items, cluster);
     const balancers = findBalancersForGroups(
       clusterServices.flatMap((service) => service.targetGroupArns),
       home,
     );
     return { title: titleOf(cluster), clusters: [cluster], balancers };
   });
-  const claimedBalancers = new Set(clusters.flatMap((cluster) => cluster.balancers));
-  const groups = new Map<string, Workload>();
+  const claimedBalancers = new Set(ecsWorkloads.flatMap((cluster) => cluster.balancers));
+  const ec2WorkloadsByBalancer = new Map<string, Workload>();
   for (const group of home.scalingGroups.items) {
     const balancers = findBalancersForGroups(group.targetGroupArns, home);
     const [first] = balancers;
-    if (first === undefined || balancers.some((balancer) => claimedBalancers.has(balancer)) || groups.has(first.arn))
+    if (
+      first === undefined ||
+      balancers.some((balancer) => claimedBalancers.has(balancer)) ||
+      ec2WorkloadsByBalancer.has(first.arn)
+    )
       continue;
-    groups.set(first.arn, { title: titleOf(group.name), clusters: [], balancers });
+    ec2WorkloadsByBalancer.set(first.arn, { title: titleOf(group.name), clusters: [], balancers });
   }
-  return [...clusters, ...groups.values()];
+  return [...ecsWorkloads, ...ec2WorkloadsByBalancer.values()];
 });
 
-function createFront({ title, clusters, balancers }: Workload, inventory: Inventory): Front {
+function createAppFromWorkload({ title, clusters, balancers }: Workload, inventory: Inventory): DiscoveredApp {
   const { home, standby } = inventory;
   const balancer = findOnlyPublicBalancer(balancers);
-  const targetGroupArns = balancer === undefined ? [] : listGroupsBehind(balancer.arn, home);
-  const hosts = findTargetGroups(home.targetGroups.items, targetGroupArns).flatMap((group) => group.hosts ?? []);
-  const certificateName = findCertifiedName(balancer, hosts);
+  const targetGroupArns = balancer === undefined ? [] : listTargetGroupArnsBehind(balancer.arn, home);
+  const hosts = findTargetGroupsByArn(home.targetGroups.items, targetGroupArns).flatMap((group) => group.hosts ?? []);
+  const certificateName = findNameOnCertificate(balancer, hosts);
   // Its record leads elsewhere, or is a region's own: a move must not replace it.
-  const isTaken = (host: string): boolean => findSets(inventory, host).length > 0 || listEdgeNames(inventory).has(host);
-  const name = certificateName.kind === 'known' && isTaken(certificateName.value) ? undetermined() : certificateName;
+  const isTaken = (host: string): boolean =>
+    findRecordSetsByExactName(inventory, host).length > 0 || listEdgeNames(inventory).has(host);
+  const name = certificateName.kind === 'known' && isTaken(certificateName.value) ? toNotSeenResult() : certificateName;
   return {
     title: name.kind === 'known' ? (name.value.split('.')[0] ?? title) : title,
     clusters,
@@ -115,7 +125,7 @@ function createFront({ title, clusters, balancers }: Workload, inventory: Invent
     targetGroupArns,
     traffic: {
       record: name,
-      isCertified: name.kind === 'known',
+      isRecordFromCertificate: name.kind === 'known',
       names: [],
       zoneId: findHostedZone(balancer, inventory.zones),
       home: toTargetResult(balancer === undefined ? suggestAllBalancers(home) : toKnownResult(balancer)),
@@ -140,12 +150,12 @@ function createFront({ title, clusters, balancers }: Workload, inventory: Invent
  * Returns the name that the certificate was made for. Of several names that have nothing in common, none is the
  * application's for sure; those of the listener's rules are candidates, too.
  */
-function findCertifiedName(balancer: LoadBalancer | undefined, hosts: readonly string[]): SearchResult<string> {
+function findNameOnCertificate(balancer: LoadBalancer | undefined, hosts: readonly string[]): SearchResult<string> {
   const names = (balancer?.certificates?.names ?? []).filter((name) => !name.startsWith('*.'));
   const [first, ...others] = names.toSorted((a, b) => a.length - b.length);
   return first !== undefined && others.every((each) => each === `www.${first}`)
     ? toKnownResult(first)
-    : undetermined([...new Set([...names, ...hosts])]);
+    : toNotSeenResult([...new Set([...names, ...hosts])]);
 }
 
 /** The zone that proved the certificate's domain, or else the smallest public zone that its names are in. */
@@ -156,25 +166,31 @@ function findHostedZone(balancer: LoadBalancer | undefined, zones: Listing<Zone>
   const matchingZones = publicZones.filter((zone) =>
     names.some((name) => name === zone.name || name.replace(/^\*/, '').endsWith(`.${zone.name}`)),
   );
-  const length = Math.max(...matchingZones.map((zone) => zone.name.length));
-  const [bestZone, ...others] = matchingZones.filter((zone) => zone.name.length === length);
+  const longestNameLength = Math.max(...matchingZones.map((zone) => zone.name.length));
+  const [bestZone, ...others] = matchingZones.filter((zone) => zone.name.length === longestNameLength);
   if (bestZone !== undefined && others.length === 0) return toKnownResult(bestZone.id);
-  return undetermined(
+  return toNotSeenResult(
     (matchingZones.length > 0 ? matchingZones : publicZones).map((zone) => `${zone.name} ${zone.id}`),
   );
 }
 
 /** One name cannot be two applications': if a certificate is used for both, a person decides. */
-function withUniqueRecordNames(fronts: readonly Front[], others: readonly Front[]): readonly Front[] {
+function withUniqueRecordNames(
+  apps: readonly DiscoveredApp[],
+  otherApps: readonly DiscoveredApp[],
+): readonly DiscoveredApp[] {
   const namesOf = ({ record, names }: TrafficDraft): readonly string[] =>
     record.kind === 'known' ? [record.value, ...names] : names;
   const usesByName = groupBy(
-    [...fronts, ...others].flatMap((front) => namesOf(front.traffic)),
+    [...apps, ...otherApps].flatMap((app) => namesOf(app.traffic)),
     (name) => name,
   );
-  return fronts.map((front) => {
-    const { record } = front.traffic;
-    if (record.kind !== 'known' || usesByName.get(record.value)?.length === 1) return front;
-    return { ...front, traffic: { ...front.traffic, record: undetermined([record.value]), isCertified: false } };
+  return apps.map((app) => {
+    const { record } = app.traffic;
+    if (record.kind !== 'known' || usesByName.get(record.value)?.length === 1) return app;
+    return {
+      ...app,
+      traffic: { ...app.traffic, record: toNotSeenResult([record.value]), isRecordFromCertificate: false },
+    };
   });
 }

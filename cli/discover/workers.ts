@@ -1,7 +1,7 @@
 import type { Inventory, RegionInventory, Schedule, Trigger } from './inventory.ts';
 import { memoize } from './lookup.ts';
 import { findCounterpart } from './names.ts';
-import { scheduleName } from './schedules.ts';
+import { getQualifiedScheduleName } from './schedules.ts';
 import { formatNameList } from './yaml.ts';
 
 /** Something that starts work by itself, and that `workers` can name. */
@@ -18,7 +18,7 @@ const listWorkers = ({ schedules, triggers }: RegionInventory): readonly Worker[
 ];
 
 export const formatWorker = (worker: Worker): string => {
-  if (worker.kind === 'schedule') return scheduleName(worker);
+  if (worker.kind === 'schedule') return getQualifiedScheduleName(worker);
   return worker.kind === 'eventbridge-rule' ? `${worker.bus}/${worker.name}` : `${worker.name}/${worker.source}`;
 };
 
@@ -34,18 +34,21 @@ export const pairWorkers = memoize(({ home, standby }: Inventory) => {
       home.region,
       standby.region,
     ]);
-  const sorted = { pairs: [] as WorkerPair[], inBoth: [] as Worker[], homeOnly: [] as Worker[] };
+  const classifiedWorkers = { pairs: [] as WorkerPair[], inBoth: [] as Worker[], homeOnly: [] as Worker[] };
   for (const worker of listWorkers(home).filter((each) => each.enabled)) {
     const disabledCounterpart = findStandbyWorker(worker, false);
-    if (disabledCounterpart !== undefined) sorted.pairs.push({ home: worker, standby: disabledCounterpart });
-    else (findStandbyWorker(worker, true) === undefined ? sorted.homeOnly : sorted.inBoth).push(worker);
+    if (disabledCounterpart !== undefined) classifiedWorkers.pairs.push({ home: worker, standby: disabledCounterpart });
+    else
+      (findStandbyWorker(worker, true) === undefined ? classifiedWorkers.homeOnly : classifiedWorkers.inBoth).push(
+        worker,
+      );
   }
-  return sorted;
+  return classifiedWorkers;
 });
 
 /** Returns notes on what is on in home and is no application's worker. */
 export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlySet<Worker>): readonly string[] {
-  const { pairs, inBoth, homeOnly } = pairWorkers(inventory);
+  const { pairs, inBoth: enabledInBothRegions, homeOnly } = pairWorkers(inventory);
   const format = (workers: readonly Worker[], why: string): readonly string[] =>
     workers.length === 0
       ? []
@@ -56,7 +59,7 @@ export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlyS
       'on in home and off in the standby, but named after no application. CHECK: add each to the workers of its own',
     ),
     ...format(
-      inBoth,
+      enabledInBothRegions,
       'on in both regions, so not switched. CHECK: what must run once, turn off in the standby and add to workers',
     ),
     ...format(
@@ -67,7 +70,7 @@ export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlyS
 }
 
 /** `arn:aws:sqs:...:orders` and `arn:aws:dynamodb:...:table/orders/stream/<time>` are both `orders`. */
-export function getSourceName(arn: string): string {
+export function getEventSourceName(arn: string): string {
   const [first = '', second] = (arn.split(':')[5] ?? '').split('/');
   return second ?? first;
 }

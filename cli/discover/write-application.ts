@@ -49,7 +49,8 @@ export function renderServices({ services, unclaimedServices }: ApplicationDraft
 function renderService(service: ServiceDraft, pair: RegionPair): string[] {
   const formatLocation = (location: ServiceDraft['at']['home']): string => {
     const { targetGroupArns } = location;
-    const group = targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
+    const targetGroupText =
+      targetGroupArns[0] === undefined ? '' : `, targetGroupArn: ${toYamlScalar(targetGroupArns[0])}`;
     const isSwapped = 'isSwapped' in location && location.isSwapped;
     const groupNote = isSwapped
       ? ' # blue/green: this one served when it was read'
@@ -60,7 +61,7 @@ function renderService(service: ServiceDraft, pair: RegionPair): string[] {
       'cluster' in location
         ? `cluster: ${toYamlScalar(location.cluster)}, service: ${toYamlScalar(location.name)}`
         : `group: ${toYamlScalar(location.name)}`;
-    return `{ ${identifiers}${group} }${groupNote}`;
+    return `{ ${identifiers}${targetGroupText} }${groupNote}`;
   };
   const placeholderForm = service.kind === 'ecs' ? '{ cluster: ..., service: ... }' : '{ group: ... }';
   const standby: SearchResult<ServiceDraft['at']['home']> = service.at.standby;
@@ -96,8 +97,8 @@ function renderCapacity(key: string, capacity: SearchResult<Capacity>, sourceNot
   if (capacity.kind !== 'known')
     return renderFillIn(key, `{ min: ..., desired: ..., max: ... }, ${sourceNote}${why}`, 8);
   const { min, desired, max, isFixed } = capacity.value;
-  const check = isFixed === true ? '; CHECK: there is no scaling target' : '';
-  return `        ${key}: { min: ${min}, desired: ${desired}, max: ${max} } # ${sourceNote}${check}`;
+  const checkNote = isFixed === true ? '; CHECK: there is no scaling target' : '';
+  return `        ${key}: { min: ${min}, desired: ${desired}, max: ${max} } # ${sourceNote}${checkNote}`;
 }
 
 export function renderWorker({ name, ...location }: WorkerDraft, index: number): string[] {
@@ -126,11 +127,11 @@ export function renderWorker({ name, ...location }: WorkerDraft, index: number):
 }
 
 /** `none` is written only where nothing can have been missed, and offered only if no database was seen. */
-export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmovedDatabases = ''): string[] {
-  const unsupported = `Muster cannot move ${unmovedDatabases}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
+export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmovedDatabasesText = ''): string[] {
+  const unsupportedNote = `Muster cannot move ${unmovedDatabasesText}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
   if (database.kind === 'absent') {
-    if (unmovedDatabases !== '')
-      return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupported}`, 4)];
+    if (unmovedDatabasesText !== '')
+      return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupportedNote}`, 4)];
     return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
   }
   const isReplica =
@@ -157,11 +158,11 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
   }
   if (database.kind === 'not seen') {
     const noneHint = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
-    const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedDatabases === '' ? noneHint : `. ${unsupported}`}`;
-    const members = (['home', 'standby'] as const).map((key) =>
+    const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedDatabasesText === '' ? noneHint : `. ${unsupportedNote}`}`;
+    const memberLines = (['home', 'standby'] as const).map((key) =>
       renderFillIn(key, `the identifier of its cluster in ${pair[key]}`, 6),
     );
-    return renderDatabaseBlock([renderFillIn('globalCluster', hint, 6), ...members], lossHint);
+    return renderDatabaseBlock([renderFillIn('globalCluster', hint, 6), ...memberLines], lossHint);
   }
   const { globalCluster, home, standby } = database.value;
   const renderMember = (key: 'home' | 'standby', id: SearchResult<string>): string =>
@@ -171,22 +172,24 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
       formatValue: toYamlScalar,
     });
   const names = { home: home.kind === 'known' ? home.value : '' };
-  const unpermitted = listUnpermittedInstances(names, database.value.instances ?? []);
+  const unpermittedInstances = listUnpermittedInstances(names, database.value.instances ?? []);
   return renderDatabaseBlock(
     [
       ...(isReplica ? [] : [`      globalCluster: ${toYamlScalar(globalCluster)}`]),
       renderMember('home', home),
       renderMember('standby', standby),
-      ...(unpermitted.length === 0
+      ...(unpermittedInstances.length === 0
         ? []
-        : [`      ${formatHomeInstancesSetting(names, unpermitted)} # home's instances that are not called after it`]),
+        : [
+            `      ${formatHomeInstancesSetting(names, unpermittedInstances)} # home's instances that are not called after it`,
+          ]),
     ],
     lossHint,
   );
 }
 
 /** Whether it stores nothing else only a person knows, so `data: []` is never written. */
-export function renderData({ stores }: ApplicationDraft): string[] {
+export function renderDataStores({ stores }: ApplicationDraft): string[] {
   if (stores.length === 0)
     return [
       '    # data: [] # add it if nothing is stored beside the database: reports can then say that no write was lost',

@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import { Principal } from '../../core/base/config/values.ts';
-import { DEFAULT_PREFIX, topicName } from '../../core/base/names.ts';
+import { DEFAULT_PREFIX, pagingTopicName } from '../../core/base/names.ts';
 import { findUnprovenSessionRole } from '../../core/base/people.ts';
 import type { ApplicationDraft } from './draft.ts';
-import { type Inventory, TEST_LABEL } from './inventory.ts';
+import { type Inventory, TEST_RECORD_PREFIX } from './inventory.ts';
 import { toYamlScalar } from './yaml.ts';
 
 /** Returns why the caller's ARN cannot stand for a person, or undefined if it can. */
@@ -17,10 +17,10 @@ export function findIdentityProblem(arn: string | undefined): string | undefined
   );
 }
 
-export function renderPaging({ account, standby }: Inventory, caller = 'arn:aws'): string[] {
-  const arn = `arn:${caller.split(':')[1]}:sns:${standby.region}:${account ?? 'ACCOUNT'}:${topicName(DEFAULT_PREFIX)}`;
-  const key = `paging: { topicArn: ${arn} } # the deployment creates this topic; its subscribers are paged`;
-  return [account === undefined ? `# ${key}` : key, ''];
+export function renderPaging({ account, standby }: Inventory, callerArn = 'arn:aws'): string[] {
+  const arn = `arn:${callerArn.split(':')[1]}:sns:${standby.region}:${account ?? 'ACCOUNT'}:${pagingTopicName(DEFAULT_PREFIX)}`;
+  const pagingLine = `paging: { topicArn: ${arn} } # the deployment creates this topic; its subscribers are paged`;
+  return [account === undefined ? `# ${pagingLine}` : pagingLine, ''];
 }
 
 /** A drill writes and deletes its test record, so the name is proposed only where the zone was seen not to have it. */
@@ -30,8 +30,8 @@ export function renderDrill(
   healthUrl: string | undefined,
 ): string[] {
   if (record.kind !== 'known' || healthUrl === undefined) return [];
-  const name = `${TEST_LABEL}${record.value.replace(/^\*\./, '')}`;
-  const usedTestNames = zones.items.find(({ id }) => zoneId.kind === 'known' && id === zoneId.value)?.testNames;
+  const name = `${TEST_RECORD_PREFIX}${record.value.replace(/^\*\./, '')}`;
+  const usedTestNames = zones.items.find(({ id }) => zoneId.kind === 'known' && id === zoneId.value)?.testRecordNames;
   return [
     '    drill:',
     usedTestNames === undefined || usedTestNames.includes(name)

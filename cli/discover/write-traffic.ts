@@ -1,6 +1,6 @@
 import { hasSharedAddresses } from '../../core/aws/alias.ts';
 import { parseFlagPath } from '../../core/aws/flag-path.ts';
-import { type ByKind, bindKind } from '../../core/base/by-kind.ts';
+import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
 import type { RegionPair } from '../usage.ts';
 import { listRegionalNames } from './chains.ts';
 import type { TrafficDraft } from './front.ts';
@@ -21,12 +21,12 @@ const listZoneIds = memoize(({ zones }: Inventory) => new Set(zones.items.map((i
 /** Returns the lines for an application's traffic strategy. */
 export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory: Inventory): string[] {
   const { dependentNames = [], strategyDraft } = traffic;
-  const strategyLines = bindKind(STRATEGY_LINES, 'strategy', strategyDraft, traffic, pair, inventory);
+  const strategyLines = dispatchByKind(STRATEGY_LINE_RENDERERS, 'strategy', strategyDraft, traffic, pair, inventory);
   const isGateway = traffic.home.kind === 'known' && hasSharedAddresses(traffic.home.value.target);
   const targetDescription = isGateway
     ? "the custom domain's execute-api name and its hosted zone id"
     : "the load balancer's DNS name and its canonical hosted zone id";
-  const isZoneKnown = traffic.zoneId.kind === 'known' && listZoneIds(inventory).has(traffic.zoneId.value);
+  const wasZoneRead = traffic.zoneId.kind === 'known' && listZoneIds(inventory).has(traffic.zoneId.value);
   const target = (side: 'home' | 'standby', hintSuffix: string): string =>
     foundLine(side, traffic[side], {
       label: `{ target: ..., zoneId: ... }: ${targetDescription} in ${pair[side]}${hintSuffix}`,
@@ -41,7 +41,7 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
     foundLine('record', traffic.record, {
       label: 'the name that users resolve',
       indent: 6,
-      formatValue: (name) => `${toYamlScalar(name)}${traffic.isCertified ? ` ${certificateHint}` : ''}`,
+      formatValue: (name) => `${toYamlScalar(name)}${traffic.isRecordFromCertificate ? ` ${certificateHint}` : ''}`,
     }),
     ...(traffic.names.length === 0
       ? []
@@ -54,7 +54,7 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
       label: 'the public zone of that name',
       indent: 6,
       formatValue: (id) =>
-        `${toYamlScalar(id)}${isZoneKnown ? '' : ' # CHECK: it was not read, and must be the public zone'}`,
+        `${toYamlScalar(id)}${wasZoneRead ? '' : ' # CHECK: it was not read, and must be the public zone'}`,
     }),
     traffic.ttl_s === undefined
       ? "      ttl_s: 60 # an alias to a load balancer is answered with the load balancer's 60 s"
@@ -72,29 +72,30 @@ type StrategyLines = Readonly<Record<'first' | 'afterNames' | 'last', readonly s
 const ROUTE_53_AT_HOME_NOTE =
   "      # NOTE: Route 53's record changes are served from us-east-1: with home there, `stop` is what survives it.";
 
-const STRATEGY_LINES: ByKind<StrategyDraft, 'strategy', StrategyLines, [TrafficDraft, RegionPair, Inventory]> = {
-  record: (_, { routing = 'simple' }, pair) => ({
-    first: [
-      ...(pair.home === 'us-east-1' ? [ROUTE_53_AT_HOME_NOTE] : []),
-      '      strategy: record # `stop` needs no control plane during a promote: docs/configuration.md',
-    ],
-    afterNames:
-      routing === 'simple'
-        ? []
-        : [`      routing: ${routing} # the shape of your record sets, which \`muster rehearse --config\` simulates`],
-    last: [],
-  }),
-  stop: (strategyDraft, _traffic, _pair, inventory) => ({
-    first: ['      strategy: stop # the failover pair and the inverted health check are there'],
-    afterNames: [],
-    last: renderFlag(strategyDraft, inventory),
-  }),
-  arc: (strategyDraft, _traffic, _pair, inventory) => ({
-    first: ['      strategy: arc # a routing control decides about the record set of home'],
-    afterNames: [],
-    last: renderControls(strategyDraft, inventory),
-  }),
-};
+const STRATEGY_LINE_RENDERERS: ByKind<StrategyDraft, 'strategy', StrategyLines, [TrafficDraft, RegionPair, Inventory]> =
+  {
+    record: (_, { routing = 'simple' }, pair) => ({
+      first: [
+        ...(pair.home === 'us-east-1' ? [ROUTE_53_AT_HOME_NOTE] : []),
+        '      strategy: record # `stop` needs no control plane during a promote: docs/configuration.md',
+      ],
+      afterNames:
+        routing === 'simple'
+          ? []
+          : [`      routing: ${routing} # the shape of your record sets, which \`muster rehearse --config\` simulates`],
+      last: [],
+    }),
+    stop: (strategyDraft, _traffic, _pair, inventory) => ({
+      first: ['      strategy: stop # the failover pair and the inverted health check are there'],
+      afterNames: [],
+      last: renderFlag(strategyDraft, inventory),
+    }),
+    arc: (strategyDraft, _traffic, _pair, inventory) => ({
+      first: ['      strategy: arc # a routing control decides about the record set of home'],
+      afterNames: [],
+      last: renderControls(strategyDraft, inventory),
+    }),
+  };
 
 function renderControls({ controls }: Extract<StrategyDraft, { strategy: 'arc' }>, inventory: Inventory): string[] {
   const renderControl = (side: 'home' | 'standby'): string =>

@@ -1,6 +1,6 @@
-import { storeName } from '../../core/base/config/data-rules.ts';
+import { getStoreName } from '../../core/base/config/data-rules.ts';
 import { findBalancersForGroups } from './balancers.ts';
-import { findOnlyEnd, listRegionalNames } from './chains.ts';
+import { findSingleRegionChainEnd, listRegionalNames } from './chains.ts';
 import { formatDatabaseName, listUsableDatabases } from './database.ts';
 import type { ApplicationDraft } from './draft.ts';
 import { listEdgeNotes } from './edges.ts';
@@ -11,7 +11,10 @@ import { listWorkerNotes } from './workers.ts';
 import { formatNameList } from './yaml.ts';
 
 /** Returns the notes on what holds data, receives users or starts work, and is in no application. */
-export function listNotes(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
+export function listUnmovedAndUnclaimedNotes(
+  drafts: readonly ApplicationDraft[],
+  inventory: Inventory,
+): readonly string[] {
   const movedNames = drafts.flatMap(({ traffic: { record, names, dependentNames = [] } }) =>
     record.kind === 'known' ? [record.value, ...names, ...dependentNames] : [],
   );
@@ -20,11 +23,11 @@ export function listNotes(drafts: readonly ApplicationDraft[], inventory: Invent
       .flatMap(({ traffic }) => [traffic.home, traffic.standby])
       .map((result) => result.kind === 'known' && result.value.target),
   );
-  const regional = [...listRegionalNames(inventory)].filter((name) => !targets.has(name));
+  const regionalNames = [...listRegionalNames(inventory)].filter((name) => !targets.has(name));
   return [
-    ...(regional.length === 0
+    ...(regionalNames.length === 0
       ? []
-      : [`a region's own name is not moved, and these count as such: ${formatNameList(regional)}`]),
+      : [`a region's own name is not moved, and these count as such: ${formatNameList(regionalNames)}`]),
     ...listEdgeNotes(inventory, new Set(movedNames)),
     ...listUnmovedNotes(inventory),
     ...listWorkerNotes(inventory, new Set(drafts.flatMap((draft) => draft.workers.map((worker) => worker.home)))),
@@ -32,16 +35,16 @@ export function listNotes(drafts: readonly ApplicationDraft[], inventory: Invent
 }
 
 /** Returns home's load balancers, API domains and Auto Scaling groups that no application has. */
-function listUnclaimedFronts(
+function listUnclaimedResourceNames(
   drafts: readonly ApplicationDraft[],
   inventory: Inventory,
 ): readonly (readonly [string, readonly string[]])[] {
   const { home } = inventory;
   const services = drafts.flatMap((draft) => draft.services.items);
-  const hosts = new Set([
+  const claimedHosts = new Set([
     ...drafts
       .map(({ traffic }) => traffic.home)
-      .map((result) => result.kind === 'known' && findOnlyEnd(inventory, result.value.target)?.host),
+      .map((result) => result.kind === 'known' && findSingleRegionChainEnd(inventory, result.value.target)?.host),
     ...findBalancersForGroups(
       services.flatMap((service) => service.at.home.targetGroupArns),
       home,
@@ -49,55 +52,72 @@ function listUnclaimedFronts(
       .filter((balancer) => balancer.isInternal)
       .map((balancer) => balancer.host),
   ]);
-  const groups = new Set(services.filter((service) => service.kind === 'ec2').map((service) => service.at.home.name));
+  const claimedGroupNames = new Set(
+    services.filter((service) => service.kind === 'ec2').map((service) => service.at.home.name),
+  );
   return [
-    ['load balancers', home.loadBalancers.items.filter((item) => !hosts.has(item.host)).map((item) => item.name)],
-    ['domains of API Gateway', home.gateways.items.filter((item) => !hosts.has(item.host)).map((item) => item.domain)],
-    ['Auto Scaling groups', home.scalingGroups.items.map((item) => item.name).filter((name) => !groups.has(name))],
+    [
+      'load balancers',
+      home.loadBalancers.items.filter((item) => !claimedHosts.has(item.host)).map((item) => item.name),
+    ],
+    [
+      'domains of API Gateway',
+      home.gateways.items.filter((item) => !claimedHosts.has(item.host)).map((item) => item.domain),
+    ],
+    [
+      'Auto Scaling groups',
+      home.scalingGroups.items.map((item) => item.name).filter((name) => !claimedGroupNames.has(name)),
+    ],
   ];
 }
 
 /** Returns notes on further resources. `muster.yaml` has no key for them, but a standby without them may not work. */
 export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inventory): string[] {
   const { home, standby, buckets } = inventory;
-  const replicatedNames = new Set(inventory.stores.items.map(storeName));
+  const replicatedNames = new Set(inventory.stores.items.map(getStoreName));
   const isReplicated = (name: string): boolean => replicatedNames.has(name);
   const claimedStores = new Set(drafts.flatMap((draft) => draft.stores));
-  const stores = inventory.stores.items.filter((item) => !claimedStores.has(item)).map(storeName);
+  const unclaimedStoreNames = inventory.stores.items.filter((item) => !claimedStores.has(item)).map(getStoreName);
   const claimedCaches = new Set(drafts.flatMap((draft) => draft.caches));
-  const caches = inventory.caches.items.filter((item) => !claimedCaches.has(item)).map((item) => item.globalDatastore);
+  const unclaimedCacheNames = inventory.caches.items
+    .filter((item) => !claimedCaches.has(item))
+    .map((item) => item.globalDatastore);
   const renderMissing = (label: string, names: readonly string[], standbyListing: Listing<string>): string[] => {
     const standbyNames = new Set(standbyListing.items);
-    const lacking = names.filter((name) => !standbyNames.has(name));
+    const namesMissingInStandby = names.filter((name) => !standbyNames.has(name));
     const locationText = standbyListing.isComplete
       ? `in ${home.region} only`
       : `in ${home.region}, not seen in ${standby.region}`;
-    return lacking.length === 0 ? [] : [`#   ${label} ${locationText}: ${formatNameList(lacking)}`];
+    return namesMissingInStandby.length === 0
+      ? []
+      : [`#   ${label} ${locationText}: ${formatNameList(namesMissingInStandby)}`];
   };
   const homeBuckets = buckets.items
     .filter((item) => item.region === home.region && !isReplicated(item.name))
     .map((item) => item.name);
-  const tables = new Set(standby.tables.items);
-  const unreplicatedTables = home.tables.items.filter((name) => tables.has(name) && !isReplicated(name));
+  const standbyTableNames = new Set(standby.tables.items);
+  const unreplicatedTables = home.tables.items.filter((name) => standbyTableNames.has(name) && !isReplicated(name));
   const unclaimedServices = drafts[0]?.unclaimedServices ?? [];
-  const databases = listUnclaimedDatabases(drafts, inventory);
+  const unclaimedDatabaseNames = listUnclaimedDatabases(drafts, inventory);
   const lines = [
-    ...(databases.length === 0
+    ...(unclaimedDatabaseNames.length === 0
       ? []
-      : [`#   Aurora global clusters that are in no application above: ${formatNameList(databases)}`]),
+      : [`#   Aurora global clusters that are in no application above: ${formatNameList(unclaimedDatabaseNames)}`]),
     ...(unclaimedServices.length === 0
       ? []
       : [`#   ECS services that are in no application above: ${formatNameList(unclaimedServices)}`]),
-    ...listUnclaimedFronts(drafts, inventory).flatMap(([label, names]) =>
+    ...listUnclaimedResourceNames(drafts, inventory).flatMap(([label, names]) =>
       names.length === 0 ? [] : [`#   ${label} that are in no application above: ${formatNameList(names)}`],
     ),
     ...renderMissing('secrets', home.secrets.items, standby.secrets),
-    ...(stores.length === 0
+    ...(unclaimedStoreNames.length === 0
       ? []
-      : [`#   tables and buckets that AWS copies, and that are in no application above: ${formatNameList(stores)}`]),
-    ...(caches.length === 0
+      : [
+          `#   tables and buckets that AWS copies, and that are in no application above: ${formatNameList(unclaimedStoreNames)}`,
+        ]),
+    ...(unclaimedCacheNames.length === 0
       ? []
-      : [`#   ElastiCache Global Datastores that are in no application above: ${formatNameList(caches)}`]),
+      : [`#   ElastiCache Global Datastores that are in no application above: ${formatNameList(unclaimedCacheNames)}`]),
     ...renderMissing(
       'DynamoDB tables',
       home.tables.items.filter((name) => !isReplicated(name)),

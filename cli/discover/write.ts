@@ -10,24 +10,24 @@ import { formatUnmovedDatabases } from './unmoved.ts';
 import {
   renderAccount,
   renderCaches,
-  renderData,
   renderDatabase,
+  renderDataStores,
   renderServices,
   renderWorker,
 } from './write-application.ts';
 import { findIdentityProblem, renderDrill, renderPaging } from './write-for-init.ts';
 import { renderTraffic } from './write-traffic.ts';
-import { listNotes, renderFooter } from './write-unmoved.ts';
+import { listUnmovedAndUnclaimedNotes, renderFooter } from './write-unmoved.ts';
 import { collapseWhitespace, renderFillIn, renderKey, toYamlScalar } from './yaml.ts';
 
 /** The answers that no AWS account can give. An undefined one is left to fill in. */
 export interface InitAnswers {
-  readonly team: string | undefined;
-  readonly app: string | undefined;
-  readonly channel: string | undefined;
+  readonly slackTeamId: string | undefined;
+  readonly slackAppId: string | undefined;
+  readonly slackChannelId: string | undefined;
   readonly people: readonly ApproverAnswer[];
-  /** Only from `muster init`, which also writes paging and drills. `me` is the caller's key in `people`, or empty. */
-  readonly init?: { readonly me: string; readonly email: string | undefined };
+  /** Only from `muster init`, which also writes paging and drills. `callerPersonId` is the caller's key in `people`, or empty. */
+  readonly init?: { readonly callerPersonId: string; readonly email: string | undefined };
 }
 export interface ApproverAnswer {
   readonly id: string;
@@ -35,7 +35,12 @@ export interface ApproverAnswer {
   readonly slack: readonly string[];
 }
 
-export const NO_ANSWERS: InitAnswers = { team: undefined, app: undefined, channel: undefined, people: [] };
+export const NO_ANSWERS: InitAnswers = {
+  slackTeamId: undefined,
+  slackAppId: undefined,
+  slackChannelId: undefined,
+  people: [],
+};
 
 export interface RenderedConfig {
   readonly text: string;
@@ -75,7 +80,9 @@ export function renderConfig(
   ];
   const result = parseConfig(body.join('\n'));
   const problems = result.ok ? [] : result.failure;
-  const noteLines = listNotes(drafts, sources.inventory).map((note) => `# NOTE: ${collapseWhitespace(note)}`);
+  const noteLines = listUnmovedAndUnclaimedNotes(drafts, sources.inventory).map(
+    (note) => `# NOTE: ${collapseWhitespace(note)}`,
+  );
   const text = [
     ...renderHeader(sources, problems),
     ...noteLines,
@@ -121,11 +128,13 @@ function renderNewRegions({ home, standby }: RegionPair): string[] {
 }
 
 function renderTopLevel(
-  { team, app, channel, people, init }: InitAnswers,
+  { slackTeamId, slackAppId, slackChannelId, people, init }: InitAnswers,
   { account, callerArn = '', inventory, pair }: DiscoverySources,
 ): string[] {
   const formatAwsIdentity = (id: string): string =>
-    id === init?.me && findIdentityProblem(callerArn) === undefined ? `, aws: [${toYamlScalar(callerArn)}]` : '';
+    id === init?.callerPersonId && findIdentityProblem(callerArn) === undefined
+      ? `, aws: [${toYamlScalar(callerArn)}]`
+      : '';
   return [
     'version: 1',
     '',
@@ -144,12 +153,17 @@ function renderTopLevel(
     'slack:',
     renderKey(
       'team_id',
-      team,
+      slackTeamId,
       "the workspace's id, such as T024BE7LD (Slack in a browser: app.slack.com/client/T...)",
       2,
     ),
-    renderKey('app_id', app, "the app's id, such as A024BE7LF (api.slack.com/apps, Basic Information)", 2),
-    renderKey('channel', channel, "the channel's id, such as C024BE7LR (the channel's details, at the bottom)", 2),
+    renderKey('app_id', slackAppId, "the app's id, such as A024BE7LF (api.slack.com/apps, Basic Information)", 2),
+    renderKey(
+      'channel',
+      slackChannelId,
+      "the channel's id, such as C024BE7LR (the channel's details, at the bottom)",
+      2,
+    ),
     '',
     '# The authority on who may approve. All Slack accounts of one person are one vote.',
     '# To approve while Slack is down, each also needs  aws: [the Arn that `aws sts get-caller-identity` prints]',
@@ -179,7 +193,7 @@ function renderApplication(draft: ApplicationDraft, { pair, inventory }: Discove
     `    standby: ${pair.standby}`,
     ...renderAccount(draft, inventory.account),
     ...renderDatabase(draft, pair, formatUnmovedDatabases(inventory)),
-    ...renderData(draft),
+    ...renderDataStores(draft),
     ...renderServices(draft, pair),
     ...draft.workers.flatMap(renderWorker),
     ...renderCaches(draft),

@@ -2,12 +2,12 @@ import { stringify } from 'yaml';
 import type { SearchResult } from './search-result.ts';
 
 /** How the written `muster.yaml` is put together, line by line, so that every key can have its comment. */
-const MAX_LISTED = 20;
+const MAX_LISTED_NAMES = 20;
 
 export const formatNameList = (names: readonly string[]): string =>
-  names.length <= MAX_LISTED
+  names.length <= MAX_LISTED_NAMES
     ? names.join(', ')
-    : `${names.slice(0, MAX_LISTED).join(', ')} and ${names.length - MAX_LISTED} more`;
+    : `${names.slice(0, MAX_LISTED_NAMES).join(', ')} and ${names.length - MAX_LISTED_NAMES} more`;
 export const formatCandidates = (names: readonly string[]): string =>
   names.length === 0 ? '' : `; there are: ${formatNameList(names)}`;
 export const collapseWhitespace = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
@@ -33,6 +33,6 @@ export function renderSearchResult<T>(
 
 /** A scalar as YAML needs it in a flow mapping, quoted only where it must be. */
 export const toYamlScalar = (text: string): string => {
-  const written = stringify(text, { lineWidth: 0 }).trim();
-  return /[{}[\],]/.test(text) && !/^["']/.test(written) ? JSON.stringify(text) : written;
+  const yamlText = stringify(text, { lineWidth: 0 }).trim();
+  return /[{}[\],]/.test(text) && !/^["']/.test(yamlText) ? JSON.stringify(text) : yamlText;
 };

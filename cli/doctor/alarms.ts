@@ -1,45 +1,45 @@
 import { CloudWatchClient, DescribeAlarmsCommand } from '@aws-sdk/client-cloudwatch';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { type DoctorFinding, ok, runCheck, warn } from './finding.ts';
+import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 type PendingChecks = readonly Promise<readonly DoctorFinding[]>[];
 
 /** The alarms that a verification reads, in the application's account. */
-export const verifyAlarmChecks = (area: string, app: ApplicationConfig): PendingChecks =>
-  alarmChecks(area, app, {
-    key: 'verify.alarms',
+export const startVerificationAlarmChecks = (area: string, app: ApplicationConfig): PendingChecks =>
+  startAlarmChecks(area, app, {
+    configKey: 'verify.alarms',
     names: app.verify.alarms,
     means: 'the verification passes without them, whatever they watch',
   });
 
 /** The alarms that offer people a promote. Their events reach Muster in its own account alone. */
-export const triggerAlarmChecks = ({ applications }: Config): PendingChecks =>
+export const startTriggerAlarmChecks = ({ applications }: Config): PendingChecks =>
   Object.entries(applications).flatMap(([name, app]) =>
-    alarmChecks(`application ${name}`, app, {
-      key: 'alarms',
+    startAlarmChecks(`application ${name}`, app, {
+      configKey: 'alarms',
       names: app.alarms,
       means: 'they never ring, so they offer no promote',
     }),
   );
 
 interface AlarmList {
-  readonly key: string;
+  readonly configKey: string;
   readonly names: readonly string[];
   /** The consequence if some do not exist. */
   readonly means: string;
 }
 
-function alarmChecks(
+function startAlarmChecks(
   area: string,
   { home, standby }: ApplicationConfig,
-  { key, names, means }: AlarmList,
+  { configKey, names, means }: AlarmList,
 ): PendingChecks {
   if (names.length === 0) return [];
-  const todo = `fix ${key} in muster.yaml, or create them in ${standby}`;
-  const pendingFindings = runCheck({
+  const todo = `fix ${configKey} in muster.yaml, or create them in ${standby}`;
+  const pendingFindings = runAwsCheck({
     area,
-    resource: `alarms of ${key}`,
+    resource: `alarms of ${configKey}`,
     region: standby,
     action: 'cloudwatch:DescribeAlarms',
     read: async () => {
@@ -50,9 +50,11 @@ function alarmChecks(
       return { missing, atHome: missing.filter((name) => !missingInBothRegions.includes(name)) };
     },
     evaluate: ({ missing, atHome }) => {
-      if (missing.length === 0) return [ok(area, `all alarms of ${key} are in ${standby}: ${names.join(', ')}`)];
+      if (missing.length === 0) return [ok(area, `all alarms of ${configKey} are in ${standby}: ${names.join(', ')}`)];
       const homeHint = atHome.length === 0 ? '' : `; ${home} has ${atHome.join(', ')}`;
-      return [warn(area, { what: `${standby} has no alarm ${missing.join(', ')} (${key})${homeHint}`, means, todo })];
+      return [
+        warn(area, { what: `${standby} has no alarm ${missing.join(', ')} (${configKey})${homeHint}`, means, todo }),
+      ];
     },
     whenAbsent: { means, todo },
   });
@@ -72,6 +74,6 @@ async function listMissingAlarms(region: string, names: readonly string[]): Prom
       MaxRecords: 100,
     }),
   );
-  const pendingFindings = [...MetricAlarms, ...CompositeAlarms].map((each) => each.AlarmName);
-  return names.filter((name) => !pendingFindings.includes(name));
+  const existingNames = [...MetricAlarms, ...CompositeAlarms].map((each) => each.AlarmName);
+  return names.filter((name) => !existingNames.includes(name));
 }

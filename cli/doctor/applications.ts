@@ -1,21 +1,21 @@
-import type { GroupOwners } from '../../core/aws/block-rules.ts';
-import { accessStackName } from '../../core/base/access.ts';
+import type { TargetGroupOwners } from '../../core/aws/block-rules.ts';
+import { getAccessStackName } from '../../core/base/access.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
-import { getOtherGroupOwners } from '../../core/plan/neighbours.ts';
-import { triggerAlarmChecks, verifyAlarmChecks } from './alarms.ts';
-import { createDoctorReader, runChecks } from './checks.ts';
-import { fenceChecks } from './fence.ts';
+import { getOtherTargetGroupOwners } from '../../core/plan/neighbours.ts';
+import { startTriggerAlarmChecks, startVerificationAlarmChecks } from './alarms.ts';
+import { createDoctorReader, runReadinessChecks } from './checks.ts';
+import { startFenceChecks } from './fence.ts';
 import { collectFindings, type DoctorFinding, type DoctorProblem, skipped, unknown } from './finding.ts';
-import { listenerChecks, pagingChecks, workerChecks } from './workers.ts';
+import { startListenerChecks, startPagingChecks, startWorkerChecks } from './workers.ts';
 
 /**
  * Whether what `muster.yaml` names is there, in both regions, by calls that change nothing. Only what lives in
- * `account`, whose credentials these are: of another account nothing can be seen, and unseen is not the same as absent.
+ * `callerAccount`, whose credentials these are: of another account nothing can be seen, and unseen is not the same as absent.
  * Before a deployment, its paging topic may not exist yet, and a pipeline has credentials of one account only.
  */
 export async function checkApplications(
   config: Config,
-  account: string,
+  callerAccount: string,
   isBeforeDeploy = false,
 ): Promise<readonly DoctorFinding[]> {
   const findings: DoctorFinding[] = [];
@@ -24,25 +24,28 @@ export async function checkApplications(
   // One application after the other: together they could be throttled.
   for (const [name, app] of Object.entries(config.applications)) {
     const area = `application ${name}`;
-    const appAccount = app.account?.id ?? config.account ?? account;
+    const appAccount = app.account?.id ?? config.account ?? callerAccount;
     findings.push(
-      ...(appAccount === account
+      ...(appAccount === callerAccount
         ? [
-            ...(await runChecks(area, { ...baseContext, name, app })),
-            ...(await checkApplication(area, app, getOtherGroupOwners(config, name))),
+            ...(await runReadinessChecks(area, { ...baseContext, name, app })),
+            ...(await checkApplication(area, app, getOtherTargetGroupOwners(config, name))),
           ]
         : [
             (isBeforeDeploy ? skipped : unknown)(
               area,
-              describeOtherAccount(name, appAccount, account, app.account !== undefined),
+              describeOtherAccount(name, appAccount, callerAccount, app.account !== undefined),
             ),
           ]),
     );
   }
-  return isMusterAccount(config, account)
+  return isMusterAccount(config, callerAccount)
     ? [
         ...findings,
-        ...(await collectFindings([...triggerAlarmChecks(config), ...(isBeforeDeploy ? [] : pagingChecks(config))])),
+        ...(await collectFindings([
+          ...startTriggerAlarmChecks(config),
+          ...(isBeforeDeploy ? [] : startPagingChecks(config)),
+        ])),
       ]
     : findings;
 }
@@ -53,21 +56,21 @@ export const isMusterAccount = (config: Config, account: string): boolean => (co
 function describeOtherAccount(
   name: string,
   appAccount: string,
-  account: string,
+  callerAccount: string,
   hasOwnAccount: boolean,
 ): DoctorProblem {
   return {
-    what: `${name} lives in account ${appAccount}, and these credentials are of ${account}`,
+    what: `${name} lives in account ${appAccount}, and these credentials are of ${callerAccount}`,
     means: 'what muster.yaml names in that account was not checked',
-    todo: `run npx muster doctor with credentials of account ${appAccount} as well${hasOwnAccount ? `; its stack ${accessStackName(appAccount)} gives Muster access` : ''}`,
+    todo: `run npx muster doctor with credentials of account ${appAccount} as well${hasOwnAccount ? `; its stack ${getAccessStackName(appAccount)} gives Muster access` : ''}`,
   };
 }
 
 function checkApplication(
   area: string,
   app: ApplicationConfig,
-  neighbours: GroupOwners,
+  otherGroupOwners: TargetGroupOwners,
 ): Promise<readonly DoctorFinding[]> {
-  const checks = [workerChecks, listenerChecks, fenceChecks, verifyAlarmChecks];
-  return collectFindings(checks.flatMap((listChecks) => listChecks(area, app, neighbours)));
+  const checks = [startWorkerChecks, startListenerChecks, startFenceChecks, startVerificationAlarmChecks];
+  return collectFindings(checks.flatMap((startChecks) => startChecks(area, app, otherGroupOwners)));
 }

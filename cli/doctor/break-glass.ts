@@ -1,12 +1,12 @@
 import { GetRoleCommand, IAMClient } from '@aws-sdk/client-iam';
 import { loadSharedConfigFiles } from '@smithy/core/config';
-import { type Connection, RemoteCommandError, sendForm } from '../../client/connection.ts';
+import { type MusterConnection, RemoteCommandError, sendForm } from '../../client/connection.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { findIdentity } from '../../core/base/people.ts';
 import { refuseUnknownPrincipal } from '../../core/engine/principals.ts';
 import { encodeCommandForm } from '../../lambdas/slack/slack-forms.ts';
 import { createCliClientConfig, describeAwsError, NoCredentials, readCallerIdentity } from '../aws-account.ts';
-import { bad, type DoctorFinding, ok, runCheck, warn } from './finding.ts';
+import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 import { createDoctorReport, type DoctorReport } from './report.ts';
 import { checkSignInRegions, evaluateTrustPolicy } from './sign-in.ts';
 
@@ -14,18 +14,18 @@ import { checkSignInRegions, evaluateTrustPolicy } from './sign-in.ts';
 export async function checkBreakGlass(
   config: Config,
   region: string,
-  connect: () => Promise<Connection>,
+  connect: () => Promise<MusterConnection>,
 ): Promise<DoctorReport> {
-  const homes = [...new Set(Object.values(config.applications).map(({ home }) => home))];
+  const homeRegions = [...new Set(Object.values(config.applications).map(({ home }) => home))];
   const { configFile, credentialsFile } = await loadSharedConfigFiles();
-  const names = new Set([...Object.keys(configFile), ...Object.keys(credentialsFile)]);
+  const profileNames = new Set([...Object.keys(configFile), ...Object.keys(credentialsFile)]);
   const profiles = Object.fromEntries(
-    [...names].map((name) => [name, { ...configFile[name], ...credentialsFile[name] }]),
+    [...profileNames].map((name) => [name, { ...configFile[name], ...credentialsFile[name] }]),
   );
   const findings = [
     ...(await checkIdentity(config, region)),
     await checkMusterAnswers(region, connect),
-    ...checkSignInRegions(profiles, process.env, homes),
+    ...checkSignInRegions(profiles, process.env, homeRegions),
     ...(await checkSessionRoles(config, region)),
   ];
   return createDoctorReport(
@@ -61,7 +61,7 @@ async function checkIdentity(config: Config, region: string): Promise<readonly D
 }
 
 /** Asks what only reads: the whole way, with the function behind the URL. */
-async function checkMusterAnswers(region: string, connect: () => Promise<Connection>): Promise<DoctorFinding> {
+async function checkMusterAnswers(region: string, connect: () => Promise<MusterConnection>): Promise<DoctorFinding> {
   try {
     const connection = await connect();
     await sendForm(connection, encodeCommandForm({ text: 'may-deploy', triggerId: connection.newId() }));
@@ -79,7 +79,7 @@ export async function checkSessionRoles(config: Config, region: string): Promise
   const iam = new IAMClient(createCliClientConfig(region));
   const roles = config.breakGlass?.rolesWithNamedSessions ?? [];
   const checks = roles.map((RoleName) =>
-    runCheck({
+    runAwsCheck({
       area: 'roles',
       resource: `role ${RoleName}`,
       region,

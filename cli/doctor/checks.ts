@@ -2,12 +2,12 @@ import { VERDICTS } from '../../core/base/verdicts.ts';
 import {
   type CheckContext,
   type CheckOutcome,
-  isDenial,
+  isPermissionDenied,
   type ReadAws,
   type ReadinessCheck,
-  runSafely,
+  runCheckSafely,
 } from '../../core/checks/check.ts';
-import { listChecks } from '../../core/features/readiness/checks.ts';
+import { listReadinessChecks } from '../../core/features/readiness/checks.ts';
 import { createCachedReader } from '../../lambdas/checks/cached-reader.ts';
 import { createSdkReader } from '../../lambdas/checks/reads.ts';
 import { createCliClientConfig } from '../aws-account.ts';
@@ -22,7 +22,7 @@ export function createDoctorReader(): ReadAws {
   return createCachedReader({
     send: endpointOverride ? ({ endpoint: _, ...call }) => send(call) : send,
     rateLimiter: null,
-    until_ms: Number.POSITIVE_INFINITY,
+    deadline_ms: Number.POSITIVE_INFINITY,
     suggestPermissionFix: (action, region) =>
       `allow ${action} in ${region} to your identity, or use credentials that allow it`,
     suggestRetry: (region) => `check the state of ${region} (status.aws), then run npx muster doctor again`,
@@ -30,22 +30,22 @@ export function createDoctorReader(): ReadAws {
 }
 
 /** Runs the checks of readiness, and those that only doctor has. A cause that several of them meet is one finding. */
-export async function runChecks(
+export async function runReadinessChecks(
   area: string,
   context: CheckContext,
-  checks = listChecks(context.app),
+  checks = listReadinessChecks(context.app),
 ): Promise<readonly DoctorFinding[]> {
   const { leaveOut = [] } = context.app.readiness ?? {};
   const results = await Promise.all(
     checks
       .filter(({ id }) => leaveOut.every(({ check }) => check !== id))
-      .map(async (check) => ({ check, outcomes: await runSafely(() => check.run(context)) })),
+      .map(async (check) => ({ check, outcomes: await runCheckSafely(() => check.run(context)) })),
   );
   const findings = results.flatMap(({ check, outcomes }) =>
     outcomes.flatMap((outcome) => toFinding(area, check, outcome)),
   );
   const countedFindings = findings.filter(({ status }) => status !== 'skipped');
-  const ordered = [...countedFindings, ...findings.filter((finding) => !countedFindings.includes(finding))];
+  const findingsSkippedLast = [...countedFindings, ...findings.filter((finding) => !countedFindings.includes(finding))];
   const failingCheckIds = results
     .filter(({ outcomes }) => outcomes.some(({ verdict }) => verdict !== 'pass'))
     .map(({ check }) => check.id);
@@ -55,7 +55,9 @@ export async function runChecks(
     ),
   );
   return [
-    ...ordered.filter((finding, index) => ordered.findIndex(({ what }) => what === finding.what) === index),
+    ...findingsSkippedLast.filter(
+      (finding, index) => findingsSkippedLast.findIndex(({ what }) => what === finding.what) === index,
+    ),
     ...(passedCheckIds.size === 0 ? [] : [ok(area, `readiness checks that pass: ${[...passedCheckIds].join(', ')}`)]),
     ...leaveOut.map(({ check, why }) =>
       skipped(area, {
@@ -71,7 +73,7 @@ function toFinding(area: string, { id, why }: ReadinessCheck, outcome: CheckOutc
   if (outcome.verdict === 'pass') return outcome.what === undefined ? [] : [ok(area, outcome.what)];
   const { verdict, what, fix: todo } = outcome;
   // Readiness runs such a check with Muster's own role. No one else runs a check without an id, so that one counts.
-  if (isDenial(outcome) && id !== null)
+  if (isPermissionDenied(outcome) && id !== null)
     return [
       skipped(area, {
         what,

@@ -8,7 +8,7 @@ import { readAllPages, withMarker } from '../discover/reader.ts';
 
 /** Returns the names of the deployment's parts. */
 export const getDeployedNames = (prefix: string) => ({
-  table: names.tableName(prefix),
+  table: names.ledgerTableName(prefix),
   macKey: `alias/${names.macKeyName(prefix)}`,
   machine: (kind: OperationKind): string => names.stateMachineName(prefix, kind),
   function: (name: string): string => names.functionName(prefix, name),
@@ -24,16 +24,16 @@ export interface DeploymentTarget {
 export const DEPLOY_COMMAND = 'npx cdk deploy Muster';
 
 /** The consequence of a missing part. */
-export const NOT_DEPLOYED = { means: 'Muster is not (wholly) deployed', todo: DEPLOY_COMMAND };
+export const NOT_DEPLOYED_ADVICE = { means: 'Muster is not (wholly) deployed', todo: DEPLOY_COMMAND };
 
 /** The functions of Muster that are in a region. */
 export async function listDeployedFunctions(region: string, prefix: string): Promise<readonly FunctionConfiguration[]> {
   const lambda = new LambdaClient(createCliClientConfig(region));
-  const found = await readAllPages(async (marker) => {
+  const allFunctions = await readAllPages(async (marker) => {
     const page = await lambda.send(new ListFunctionsCommand(withMarker('Marker', marker)));
     return { items: page.Functions, next: page.NextMarker };
   });
-  return found.filter((configuration) => configuration.FunctionName?.startsWith(`${prefix}-`));
+  return allFunctions.filter((configuration) => configuration.FunctionName?.startsWith(`${prefix}-`));
 }
 
 /** Whether anything of Muster may be in its region: false only if it surely has neither functions nor a ledger. */

@@ -2,8 +2,8 @@ import { type FunctionConfiguration, GetFunctionUrlConfigCommand, LambdaClient }
 import { DescribeStateMachineCommand, ListStateMachinesCommand, SFNClient } from '@aws-sdk/client-sfn';
 import type { Config } from '../../core/base/config/schema.ts';
 import { listChangedSections } from '../../core/base/config/stamp.ts';
-import { KINDS, type OperationKind } from '../../core/base/kinds.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { OPERATION_KINDS, type OperationKind } from '../../core/base/kinds.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages, withMarker } from '../discover/reader.ts';
 import {
@@ -11,11 +11,11 @@ import {
   type DeploymentTarget,
   getDeployedNames,
   listDeployedFunctions,
-  NOT_DEPLOYED,
+  NOT_DEPLOYED_ADVICE,
 } from './deployment-target.ts';
-import { bad, collectFindings, type DoctorFinding, ok, runCheck, warn } from './finding.ts';
-import { ledgerChecks } from './ledger.ts';
-import { checkLimits } from './limits.ts';
+import { bad, collectFindings, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
+import { startLedgerChecks } from './ledger.ts';
+import { checkAccountLimits } from './limits.ts';
 import { checkSelfTest } from './self-test.ts';
 
 const AREA = 'deployment';
@@ -23,11 +23,11 @@ const AREA = 'deployment';
 /** Whether all of Muster is there, where it belongs, and as `muster.yaml` has it now. */
 export function checkDeployment(config: Config, deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   return collectFindings([
-    checkLimits(config, deployment),
+    checkAccountLimits(config, deployment),
     checkFunctions(config, deployment),
     checkReceiverUrl(deployment),
-    ...KINDS.map((kind) => checkStateMachine(deployment, kind)),
-    ...ledgerChecks(deployment),
+    ...OPERATION_KINDS.map((kind) => checkStateMachine(deployment, kind)),
+    ...startLedgerChecks(deployment),
     checkSelfTest(deployment),
     ...deployment.homeRegions.map((home) => checkNotDeployedAtHome(deployment, home)),
   ]);
@@ -40,27 +40,27 @@ export async function checkBeforeFirstDeploy(
   deployment: DeploymentTarget,
 ): Promise<readonly DoctorFinding[]> {
   const { region, homeRegions } = deployment;
-  const missing = bad(AREA, {
+  const notDeployedFinding = bad(AREA, {
     what: `Muster is not deployed in ${region}`,
     means: 'nothing answers Slack',
     todo: `run npx muster setup. By hand: npx cdk bootstrap aws://${account}/${region}, if that was never done there, then ${DEPLOY_COMMAND}`,
   });
   const findings = await collectFindings([
-    checkLimits(config, deployment),
+    checkAccountLimits(config, deployment),
     ...homeRegions.map((home) => checkNotDeployedAtHome(deployment, home)),
   ]);
-  return [...findings, missing];
+  return [...findings, notDeployedFinding];
 }
 
 function checkFunctions(config: Config, { prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: 'list of functions',
     region,
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(region, prefix),
-    evaluate: (found) => evaluateFunctions(config, prefix, region, found),
-    whenAbsent: NOT_DEPLOYED,
+    evaluate: (deployedFunctions) => evaluateFunctions(config, prefix, region, deployedFunctions),
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
@@ -68,23 +68,23 @@ export function evaluateFunctions(
   config: Config,
   prefix: string,
   region: string,
-  found: readonly FunctionConfiguration[],
+  deployedFunctions: readonly FunctionConfiguration[],
 ): readonly DoctorFinding[] {
-  const names = new Set(found.map((configuration) => configuration.FunctionName));
-  const expectedNames = FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name));
-  const missing = expectedNames.filter((name) => !names.has(name));
-  if (missing.length === expectedNames.length)
+  const names = new Set(deployedFunctions.map((configuration) => configuration.FunctionName));
+  const expectedNames = MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name));
+  const missingNames = expectedNames.filter((name) => !names.has(name));
+  if (missingNames.length === expectedNames.length)
     return [
       bad(AREA, { what: `Muster is not deployed in ${region}`, means: 'nothing answers Slack', todo: DEPLOY_COMMAND }),
     ];
-  if (missing.length > 0) {
-    const what = `${missing.length} of ${expectedNames.length} functions are missing in ${region}: ${missing.join(', ')}`;
+  if (missingNames.length > 0) {
+    const what = `${missingNames.length} of ${expectedNames.length} functions are missing in ${region}: ${missingNames.join(', ')}`;
     return [bad(AREA, { what, means: 'operations would stop at them', todo: DEPLOY_COMMAND })];
   }
-  const failed = found.filter(
+  const failedFunctions = deployedFunctions.filter(
     (configuration) => configuration.State === 'Failed' || configuration.LastUpdateStatus === 'Failed',
   );
-  const failureFindings = failed.map((configuration) =>
+  const failureFindings = failedFunctions.map((configuration) =>
     bad(AREA, {
       what: `the function ${configuration.FunctionName} is in state Failed`,
       means: 'operations would stop at it',
@@ -94,7 +94,7 @@ export function evaluateFunctions(
   return [
     ok(AREA, `all ${expectedNames.length} functions are in ${region}`),
     ...failureFindings,
-    ...checkDeployedConfig(config, prefix, found),
+    ...checkDeployedConfig(config, prefix, deployedFunctions),
   ];
 }
 
@@ -102,18 +102,18 @@ export function evaluateFunctions(
 function checkDeployedConfig(
   config: Config,
   prefix: string,
-  found: readonly FunctionConfiguration[],
+  deployedFunctions: readonly FunctionConfiguration[],
 ): readonly DoctorFinding[] {
   const getVariables = (name: string): Readonly<Record<string, string>> =>
-    found.find((configuration) => configuration.FunctionName === getDeployedNames(prefix).function(name))?.Environment
-      ?.Variables ?? {};
-  const receiver = getVariables('slack');
+    deployedFunctions.find((configuration) => configuration.FunctionName === getDeployedNames(prefix).function(name))
+      ?.Environment?.Variables ?? {};
+  const receiverVariables = getVariables('slack');
   const mismatchedKeys = [
-    ...(receiver['MUSTER_SLACK_APP_ID'] === config.slack.app_id ? [] : ['slack.app_id']),
-    ...(receiver['MUSTER_SLACK_TEAM_ID'] === config.slack.team_id ? [] : ['slack.team_id']),
+    ...(receiverVariables['MUSTER_SLACK_APP_ID'] === config.slack.app_id ? [] : ['slack.app_id']),
+    ...(receiverVariables['MUSTER_SLACK_TEAM_ID'] === config.slack.team_id ? [] : ['slack.team_id']),
   ];
-  const changed = listChangedSections(getVariables('deploy-guard')['MUSTER_CONFIGURATION'], config);
-  if (changed === undefined) {
+  const changedSections = listChangedSections(getVariables('deploy-guard')['MUSTER_CONFIGURATION'], config);
+  if (changedSections === undefined) {
     const what = 'the deployment does not say what it was made from';
     return [warn(AREA, { what, means: 'it may differ from muster.yaml', todo: DEPLOY_COMMAND })];
   }
@@ -123,24 +123,24 @@ function checkDeployedConfig(
     return [
       bad(AREA, { what: what(mismatchedKeys), means: 'every command from Slack is refused', todo: DEPLOY_COMMAND }),
     ];
-  if (changed.length === 0) return [ok(AREA, 'it was deployed with muster.yaml as it is now')];
-  const means = changed.includes('people')
+  if (changedSections.length === 0) return [ok(AREA, 'it was deployed with muster.yaml as it is now')];
+  const means = changedSections.includes('people')
     ? 'who was added cannot act yet, and who was removed still can'
     : 'Muster goes by what was deployed';
-  return [warn(AREA, { what: what(changed), means, todo: DEPLOY_COMMAND })];
+  return [warn(AREA, { what: what(changedSections), means, todo: DEPLOY_COMMAND })];
 }
 
 /** Nothing in home may be needed when home is lost: a Muster deployed there is lost with it. */
 function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Promise<readonly DoctorFinding[]> {
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: 'list of functions',
     region: home,
     action: 'lambda:ListFunctions',
     read: () => listDeployedFunctions(home, prefix),
-    evaluate: (found) => {
-      const musterNames = new Set(FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name)));
-      if (!found.some((configuration) => musterNames.has(configuration.FunctionName ?? ''))) return [];
+    evaluate: (deployedFunctions) => {
+      const musterNames = new Set(MAIN_FUNCTIONS.map((spec) => getDeployedNames(prefix).function(spec.name)));
+      if (!deployedFunctions.some((configuration) => musterNames.has(configuration.FunctionName ?? ''))) return [];
       const what = `Muster's functions are in ${home}, which is home`;
       return [
         bad(AREA, {
@@ -150,20 +150,20 @@ function checkNotDeployedAtHome({ prefix }: DeploymentTarget, home: string): Pro
         }),
       ];
     },
-    whenAbsent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
 /** Returns the URL that Slack posts to, or undefined if doctor could not read it. */
-export async function findRequestUrl({ prefix, region }: DeploymentTarget): Promise<string | undefined> {
+export async function findSlackRequestUrl({ prefix, region }: DeploymentTarget): Promise<string | undefined> {
   try {
-    return (await readUrl(prefix, region)).FunctionUrl;
+    return (await readReceiverUrlConfig(prefix, region)).FunctionUrl;
   } catch {
     return undefined;
   }
 }
 
-async function readUrl(prefix: string, region: string) {
+async function readReceiverUrlConfig(prefix: string, region: string) {
   const lambda = new LambdaClient(createCliClientConfig(region));
   const FunctionName = getDeployedNames(prefix).function('slack');
   try {
@@ -177,12 +177,12 @@ async function readUrl(prefix: string, region: string) {
 }
 
 function checkReceiverUrl({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: 'function URL of the receiver',
     region,
     action: 'lambda:GetFunctionUrlConfig',
-    read: () => readUrl(prefix, region),
+    read: () => readReceiverUrlConfig(prefix, region),
     evaluate: ({ FunctionUrl, AuthType }) =>
       AuthType === 'NONE'
         ? [ok(AREA, `Slack's request URL is ${FunctionUrl}`)]
@@ -193,7 +193,7 @@ function checkReceiverUrl({ prefix, region }: DeploymentTarget): Promise<readonl
               todo: DEPLOY_COMMAND,
             }),
           ],
-    whenAbsent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
@@ -201,11 +201,11 @@ function checkStateMachine(
   { prefix, region }: DeploymentTarget,
   kind: OperationKind,
 ): Promise<readonly DoctorFinding[]> {
-  const machine = getDeployedNames(prefix).machine(kind);
+  const machineName = getDeployedNames(prefix).machine(kind);
   const sfn = new SFNClient(createCliClientConfig(region));
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
-    resource: `state machine ${machine}`,
+    resource: `state machine ${machineName}`,
     region,
     action: 'states:DescribeStateMachine',
     read: async () => {
@@ -213,13 +213,13 @@ function checkStateMachine(
         const page = await sfn.send(new ListStateMachinesCommand(withMarker('nextToken', marker)));
         return { items: page.stateMachines, next: page.nextToken };
       });
-      const stateMachineArn = machines.find((item) => item.name === machine)?.stateMachineArn;
+      const stateMachineArn = machines.find((item) => item.name === machineName)?.stateMachineArn;
       return stateMachineArn === undefined ? undefined : sfn.send(new DescribeStateMachineCommand({ stateMachineArn }));
     },
-    evaluate: (found) =>
-      found?.status === 'ACTIVE'
-        ? [ok(AREA, `the state machine ${machine} is active`)]
-        : [bad(AREA, { what: `there is no active state machine ${machine} in ${region}`, ...NOT_DEPLOYED })],
-    whenAbsent: NOT_DEPLOYED,
+    evaluate: (stateMachine) =>
+      stateMachine?.status === 'ACTIVE'
+        ? [ok(AREA, `the state machine ${machineName} is active`)]
+        : [bad(AREA, { what: `there is no active state machine ${machineName} in ${region}`, ...NOT_DEPLOYED_ADVICE })],
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }

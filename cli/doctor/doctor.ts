@@ -6,12 +6,12 @@ import { withSlashCommand } from '../../core/base/slash-command.ts';
 import type { ConfigResult } from '../../core/config/parse.ts';
 import { formatSingleApproverWarning } from '../../core/engine/approvals.ts';
 import { type AwsIdentity, describeAwsError, NoCredentials, readCallerIdentity } from '../aws-account.ts';
-import { checkConfig, readConfig } from '../config-file.ts';
-import { connect } from '../remote.ts';
-import { withUsage } from '../usage.ts';
+import { checkConfigAndPrintWarnings, readConfig } from '../config-file.ts';
+import { connectToMuster } from '../remote.ts';
+import { withUsageErrors } from '../usage.ts';
 import { checkApplications, isMusterAccount } from './applications.ts';
 import { checkBreakGlass, checkSessionRoles } from './break-glass.ts';
-import { checkBeforeFirstDeploy, checkDeployment, findRequestUrl } from './deployment.ts';
+import { checkBeforeFirstDeploy, checkDeployment, findSlackRequestUrl } from './deployment.ts';
 import { type DeploymentTarget, isPossiblyDeployed } from './deployment-target.ts';
 import { bad, type DoctorFinding, ok, skipped, unknown, warn } from './finding.ts';
 import { createDoctorReport, type DoctorReport, formatDoctorReport } from './report.ts';
@@ -32,7 +32,7 @@ const USAGE = `usage: muster doctor [--break-glass | --before-deploy] [--config 
 exit status: 0 ready, 1 something is wrong or could not be checked, 2 wrong usage or a wrong muster.yaml`;
 
 export function doctorCommand(args: readonly string[]): Promise<number> {
-  return withUsage('doctor', USAGE, async () => {
+  return withUsageErrors('doctor', USAGE, async () => {
     const { values } = parseArgs({
       args: [...args],
       options: {
@@ -59,7 +59,7 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
       const config = await readConfig(file);
       return printReport(await runBreakGlassChecks(config, prefix), config);
     }
-    const configResult = checkConfig(file);
+    const configResult = checkConfigAndPrintWarnings(file);
     const status = printReport(
       await runDoctor(configResult, file, prefix, values['before-deploy']),
       configResult.ok ? configResult.value.config : undefined,
@@ -70,7 +70,7 @@ export function doctorCommand(args: readonly string[]): Promise<number> {
 
 async function runBreakGlassChecks(config: Config, prefix: string): Promise<DoctorReport> {
   const { region } = toDeploymentTarget(config, prefix);
-  return checkBreakGlass(config, region, () => connect({ region, prefix }));
+  return checkBreakGlass(config, region, () => connectToMuster({ region, prefix }));
 }
 
 /** Everything, in the order in which a set-up goes. */
@@ -97,17 +97,17 @@ export async function runDoctor(
   const initialFindings = [
     ok('configuration', `${file}: ${Object.keys(config.applications).join(', ')}`),
     ...checkSingleApprover(config),
-    ...checkSoloApproval(config),
+    ...checkAloneAfterTimeout(config),
     ...checkApproversWithoutSlack(config),
     ...findings,
   ];
   // They come last, because the deployment and the secrets are the earlier steps.
-  const placeholders = checkPlaceholders(config);
+  const placeholderFindings = checkPlaceholders(config);
   if (account === undefined || findings.some((finding) => finding.status === 'bad'))
-    return createDoctorReport([...initialFindings, ...placeholders], '');
+    return createDoctorReport([...initialFindings, ...placeholderFindings], '');
   const applicationFindings = [...initialFindings, ...(await checkApplications(config, account, isBeforeDeploy))];
   if (isBeforeDeploy) {
-    const placeholderWarnings = placeholders.map((placeholder) => ({ ...placeholder, status: 'warn' as const }));
+    const placeholderWarnings = placeholderFindings.map((placeholder) => ({ ...placeholder, status: 'warn' as const }));
     return createDoctorReport(
       [...applicationFindings, ...placeholderWarnings, DEPLOYMENT_SKIPPED],
       'deploy, then run npx muster doctor',
@@ -117,10 +117,13 @@ export async function runDoctor(
     ...applicationFindings,
     ...(isMusterAccount(config, account)
       ? await checkMusterAccount(config, account, deployment)
-      : [reportOtherAccount(config, account)]),
+      : [createOtherAccountFinding(config, account)]),
   ];
   return createDoctorReport(
-    [...allFindings, ...placeholders.filter(({ what }) => !allFindings.some((finding) => finding.what === what))],
+    [
+      ...allFindings,
+      ...placeholderFindings.filter(({ what }) => !allFindings.some((finding) => finding.what === what)),
+    ],
     'type /dr status in Slack, then rehearse a promote with your team: npx muster rehearse. If another app answers, give Muster its own command: set slack.command in muster.yaml, deploy, and paste the new manifest (npx muster manifest) into the Slack app',
   );
 }
@@ -147,7 +150,7 @@ export const checkSingleApprover = (config: Config): readonly DoctorFinding[] =>
   });
 
 /** One person may go on without the others. */
-const checkSoloApproval = ({ approvals: { promote } }: Config): readonly DoctorFinding[] =>
+const checkAloneAfterTimeout = ({ approvals: { promote } }: Config): readonly DoctorFinding[] =>
   promote.alone_after_minutes === undefined
     ? []
     : [
@@ -186,7 +189,7 @@ async function checkMusterAccount(
   ];
 }
 
-const reportOtherAccount = (config: Config, account: string): DoctorFinding =>
+const createOtherAccountFinding = (config: Config, account: string): DoctorFinding =>
   unknown('deployment', {
     what: `Muster is in account ${config.account}, and these credentials are of ${account}`,
     means: 'the deployment, the ledger, the secrets and Slack were not checked',
@@ -227,20 +230,20 @@ async function checkCredentials(
 const MAX_SKEW_MS = 5 * 60_000;
 const WARN_SKEW_MS = 30_000;
 
-function checkClock({ skew_ms }: AwsIdentity): DoctorFinding {
+function checkClock({ clockSkew_ms }: AwsIdentity): DoctorFinding {
   const area = 'credentials';
-  if (skew_ms === undefined)
+  if (clockSkew_ms === undefined)
     return unknown(area, {
       what: 'AWS did not say what time it is',
       means: "this machine's clock may be off",
       todo: 'compare it with a time server',
     });
-  const skew_s = Math.round(Math.abs(skew_ms) / 1000);
-  if (Math.abs(skew_ms) < WARN_SKEW_MS)
+  const skew_s = Math.round(Math.abs(clockSkew_ms) / 1000);
+  if (Math.abs(clockSkew_ms) < WARN_SKEW_MS)
     return ok(area, `this machine's clock agrees with AWS within ${Math.max(1, skew_s)} s`);
-  const what = `this machine's clock is ${skew_s} s ${skew_ms > 0 ? 'behind' : 'ahead of'} AWS's`;
+  const what = `this machine's clock is ${skew_s} s ${clockSkew_ms > 0 ? 'behind' : 'ahead of'} AWS's`;
   const todo = 'set it by NTP';
-  if (Math.abs(skew_ms) < MAX_SKEW_MS)
+  if (Math.abs(clockSkew_ms) < MAX_SKEW_MS)
     return warn(area, { what, means: 'times shown here and in Slack disagree', todo });
   return bad(area, {
     what,
@@ -250,7 +253,7 @@ function checkClock({ skew_ms }: AwsIdentity): DoctorFinding {
 }
 
 async function checkSecretsAndSlack(config: Config, deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
-  const { findings, token, isTokenDenied } = await checkSecrets(deployment, await findRequestUrl(deployment));
+  const { findings, token, isTokenDenied } = await checkSecrets(deployment, await findSlackRequestUrl(deployment));
   if (token !== undefined) return [...findings, ...(await checkSlack(config, createSlackCaller(token)))];
   const means = 'token, scopes, channel and people could not be checked';
   if (isTokenDenied) {

@@ -55,7 +55,7 @@ export interface AwsCheck<T> {
 }
 
 /** Never throws: whatever goes wrong is a finding. */
-export async function runCheck<T>({
+export async function runAwsCheck<T>({
   area,
   resource,
   region,

@@ -4,13 +4,13 @@ import { LambdaClient, ListEventSourceMappingsCommand } from '@aws-sdk/client-la
 import { isKeyUsable } from '../../core/aws/key-state.ts';
 import { isTableServing } from '../../core/data/dynamodb-table/table.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { DEPLOY_COMMAND, type DeploymentTarget, getDeployedNames, NOT_DEPLOYED } from './deployment-target.ts';
-import { bad, type DoctorFinding, type DoctorProblem, ok, runCheck, warn } from './finding.ts';
+import { DEPLOY_COMMAND, type DeploymentTarget, getDeployedNames, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
+import { bad, type DoctorFinding, type DoctorProblem, ok, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'deployment';
 
 /** The record of every operation: its table, what protects it, the key that signs it, and who is informed of it. */
-export const ledgerChecks = (deployment: DeploymentTarget): readonly Promise<readonly DoctorFinding[]>[] => [
+export const startLedgerChecks = (deployment: DeploymentTarget): readonly Promise<readonly DoctorFinding[]>[] => [
   checkTable(deployment),
   checkBackups(deployment),
   checkMacKey(deployment),
@@ -20,7 +20,7 @@ export const ledgerChecks = (deployment: DeploymentTarget): readonly Promise<rea
 function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const { table } = getDeployedNames(prefix);
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: `table ${table}`,
     region,
@@ -50,24 +50,24 @@ function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly Doct
             }),
           ]),
     ],
-    whenAbsent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
 function evaluateProtection(
   isOn: boolean,
-  what: string,
-  means: string,
+  protectionName: string,
+  consequence: string,
   todo = DEPLOY_COMMAND,
 ): readonly DoctorFinding[] {
-  if (isOn) return [ok(AREA, `the ledger has ${what}`)];
-  return [bad(AREA, { what: `the ledger has no ${what}`, means, todo })];
+  if (isOn) return [ok(AREA, `the ledger has ${protectionName}`)];
+  return [bad(AREA, { what: `the ledger has no ${protectionName}`, means: consequence, todo })];
 }
 
 function checkBackups({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const { table } = getDeployedNames(prefix);
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: `backups of the table ${table}`,
     region,
@@ -79,15 +79,15 @@ function checkBackups({ prefix, region }: DeploymentTarget): Promise<readonly Do
         'point-in-time recovery',
         'a damaged ledger could not be brought back',
       ),
-    whenAbsent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
 function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const { macKey } = getDeployedNames(prefix);
   const kms = new KMSClient(createCliClientConfig(region));
-  const means = 'no event can be signed, so nothing runs';
-  return runCheck({
+  const consequence = 'no event can be signed, so nothing runs';
+  return runAwsCheck({
     area: AREA,
     resource: `key ${macKey}`,
     region,
@@ -98,19 +98,19 @@ function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly Doc
       if (isUsable) return [ok(AREA, `the ledger's key ${macKey} is enabled`)];
       const problem: DoctorProblem = {
         what: `the key ${macKey} is ${description?.KeyState}, for ${description?.KeyUsage}`,
-        means,
+        means: consequence,
         todo: 'enable it, or cancel its deletion, in the KMS console',
       };
       return [bad(AREA, problem)];
     },
-    whenAbsent: { means, todo: DEPLOY_COMMAND },
+    whenAbsent: { means: consequence, todo: DEPLOY_COMMAND },
   });
 }
 
 function checkStream({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const FunctionName = getDeployedNames(prefix).function('notify');
   const lambda = new LambdaClient(createCliClientConfig(region));
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: `stream mapping of ${FunctionName}`,
     region,
@@ -126,6 +126,6 @@ function checkStream({ prefix, region }: DeploymentTarget): Promise<readonly Doc
       };
       return [state === undefined ? bad(AREA, problem) : warn(AREA, problem)];
     },
-    whenAbsent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }

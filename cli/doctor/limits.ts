@@ -1,47 +1,55 @@
 import { GetAccountSummaryCommand, IAMClient } from '@aws-sdk/client-iam';
 import { GetAccountSettingsCommand, LambdaClient } from '@aws-sdk/client-lambda';
 import type { Config } from '../../core/base/config/schema.ts';
-import { KINDS } from '../../core/base/kinds.ts';
+import { OPERATION_KINDS } from '../../core/base/kinds.ts';
 import {
   ALL_FUNCTIONS,
-  AWAIT_CHECK,
-  FLAG_ENDPOINT,
-  FUNCTIONS,
+  AWAIT_CHECK_FUNCTION,
+  FLAG_ENDPOINT_FUNCTION,
   type FunctionSpec,
-  WEBHOOK,
+  MAIN_FUNCTIONS,
+  WEBHOOK_FUNCTION,
 } from '../../core/operations/functions.ts';
 import { listStopApplications } from '../../core/traffic/stop/rules.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { type DeploymentTarget, getDeployedNames, listDeployedFunctions, NOT_DEPLOYED } from './deployment-target.ts';
-import { bad, collectFindings, type DoctorFinding, ok, runCheck, warn } from './finding.ts';
+import {
+  type DeploymentTarget,
+  getDeployedNames,
+  listDeployedFunctions,
+  NOT_DEPLOYED_ADVICE,
+} from './deployment-target.ts';
+import { bad, collectFindings, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'account';
 /** Lambda keeps so many for functions that reserve none (Lambda developer guide, "Configuring reserved concurrency"). */
-const MIN_UNRESERVED = 100;
+const MIN_UNRESERVED_CONCURRENCY = 100;
 const TOTAL_RESERVED_CONCURRENCY = ALL_FUNCTIONS.reduce(
   (sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency,
   0,
 );
 
 /** Whether the account has room for what a deployment of `muster.yaml` adds: CloudFormation finds out half-way. */
-export const checkLimits = (
+export const checkAccountLimits = (
   config: Config,
   { prefix, region }: DeploymentTarget,
 ): Promise<readonly DoctorFinding[]> => {
   const flagEndpoints = listStopApplications(config)
     .filter(([name]) => config.applications[name]?.account === undefined)
-    .map(([name]) => ({ ...FLAG_ENDPOINT, name: `${FLAG_ENDPOINT.name}-${name}` }));
-  const missing = listDeployedFunctions(region, prefix).then((found) => {
-    const names = new Set(found.map((configuration) => configuration.FunctionName));
-    const planned = [
-      ...FUNCTIONS,
+    .map(([name]) => ({ ...FLAG_ENDPOINT_FUNCTION, name: `${FLAG_ENDPOINT_FUNCTION.name}-${name}` }));
+  const missingFunctions = listDeployedFunctions(region, prefix).then((deployedFunctions) => {
+    const deployedNames = new Set(deployedFunctions.map((configuration) => configuration.FunctionName));
+    const plannedFunctions = [
+      ...MAIN_FUNCTIONS,
       ...flagEndpoints,
-      ...(flagEndpoints.length === 0 ? [] : [AWAIT_CHECK]),
-      ...(config.deployment.webhooks ? [WEBHOOK] : []),
+      ...(flagEndpoints.length === 0 ? [] : [AWAIT_CHECK_FUNCTION]),
+      ...(config.deployment.webhooks ? [WEBHOOK_FUNCTION] : []),
     ];
-    return planned.filter(({ name }) => !names.has(getDeployedNames(prefix).function(name)));
+    return plannedFunctions.filter(({ name }) => !deployedNames.has(getDeployedNames(prefix).function(name)));
   });
-  return collectFindings([checkConcurrency(config, region, missing), checkRoleQuota(region, missing)]);
+  return collectFindings([
+    checkConcurrency(config, region, missingFunctions),
+    checkRoleQuota(region, missingFunctions),
+  ]);
 };
 
 type MissingFunctions = Promise<readonly FunctionSpec[]>;
@@ -49,54 +57,57 @@ type MissingFunctions = Promise<readonly FunctionSpec[]>;
 function checkConcurrency(
   { deployment }: Config,
   region: string,
-  missing: MissingFunctions,
+  missingFunctions: MissingFunctions,
 ): Promise<readonly DoctorFinding[]> {
   const lambda = new LambdaClient(createCliClientConfig(region));
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: 'limits of Lambda',
     region,
     action: 'lambda:GetAccountSettings',
     read: async () => ({
       limits: (await lambda.send(new GetAccountSettingsCommand({}))).AccountLimit,
-      more: await missing,
+      more: await missingFunctions,
     }),
-    evaluate: ({ limits, more }) => {
+    evaluate: ({ limits, more: newFunctions }) => {
       const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreserved = 0 } = limits ?? {};
-      const planned = more.reduce((sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency, 0);
+      const plannedConcurrency = newFunctions.reduce(
+        (sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency,
+        0,
+      );
       // Provisioned concurrency counts like reserved concurrency, unless its function has some.
-      const warmConcurrency = deployment.warmReceiver && more.some(({ name }) => name === 'slack') ? 1 : 0;
-      const required = deployment.reserveConcurrency ? planned : warmConcurrency;
-      const shortfall = required === 0 ? 0 : required + MIN_UNRESERVED - unreserved;
-      const has = `Lambda in ${region} may run ${limit} functions at once`;
+      const warmConcurrency = deployment.warmReceiver && newFunctions.some(({ name }) => name === 'slack') ? 1 : 0;
+      const requiredConcurrency = deployment.reserveConcurrency ? plannedConcurrency : warmConcurrency;
+      const shortfall = requiredConcurrency === 0 ? 0 : requiredConcurrency + MIN_UNRESERVED_CONCURRENCY - unreserved;
+      const limitText = `Lambda in ${region} may run ${limit} functions at once`;
       const quotaCommand = `aws service-quotas request-service-quota-increase --region ${region} --service-code lambda --quota-code L-B99A9384 --desired-value ${Math.max(1_000, limit + shortfall)}`;
       if (shortfall > 0) {
-        const keys = [
+        const settingsToTurnOff = [
           ...(deployment.reserveConcurrency ? ['deployment.reserveConcurrency: false'] : []),
           ...(deployment.warmReceiver ? ['deployment.warmReceiver: false'] : []),
         ];
         return [
           bad(AREA, {
-            what: `${has}; ${unreserved} are not reserved, and Muster reserves ${required} of those`,
-            means: `the deployment fails: AWS keeps ${MIN_UNRESERVED} for functions that reserve none`,
-            todo: `set ${keys.join(' and ')} in muster.yaml until AWS has raised the limit: ${quotaCommand}`,
+            what: `${limitText}; ${unreserved} are not reserved, and Muster reserves ${requiredConcurrency} of those`,
+            means: `the deployment fails: AWS keeps ${MIN_UNRESERVED_CONCURRENCY} for functions that reserve none`,
+            todo: `set ${settingsToTurnOff.join(' and ')} in muster.yaml until AWS has raised the limit: ${quotaCommand}`,
           }),
         ];
       }
-      if (deployment.reserveConcurrency) return [ok(AREA, `${has}, which is enough`)];
+      if (deployment.reserveConcurrency) return [ok(AREA, `${limitText}, which is enough`)];
       const enableHint = 'remove deployment.reserveConcurrency from muster.yaml, and deploy';
       return [
         warn(AREA, {
-          what: `${has}, and Muster reserves none of them`,
+          what: `${limitText}, and Muster reserves none of them`,
           means: 'in an outage, other functions can crowd out Muster, and Slack’s clicks are lost',
           todo:
-            unreserved >= TOTAL_RESERVED_CONCURRENCY + MIN_UNRESERVED
+            unreserved >= TOTAL_RESERVED_CONCURRENCY + MIN_UNRESERVED_CONCURRENCY
               ? enableHint
               : `raise the limit, then ${enableHint}: ${quotaCommand}`,
         }),
       ];
     },
-    whenAbsent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }
 
@@ -104,28 +115,32 @@ function checkConcurrency(
 const countRoles = (functions: readonly FunctionSpec[]): number =>
   functions.length === 0
     ? 0
-    : functions.length + functions.filter(({ schedule }) => schedule !== undefined).length + KINDS.length;
+    : functions.length + functions.filter(({ schedule }) => schedule !== undefined).length + OPERATION_KINDS.length;
 
-function checkRoleQuota(region: string, missing: MissingFunctions): Promise<readonly DoctorFinding[]> {
+function checkRoleQuota(region: string, missingFunctions: MissingFunctions): Promise<readonly DoctorFinding[]> {
   const iam = new IAMClient(createCliClientConfig(region));
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: 'quotas of IAM',
     region,
     action: 'iam:GetAccountSummary',
-    read: async () => ({ counts: (await iam.send(new GetAccountSummaryCommand({}))).SummaryMap, more: await missing }),
-    evaluate: ({ counts, more }) => {
-      const { Roles: has = 0, RolesQuota: quota = 0 } = counts ?? {};
-      const required = countRoles(more);
-      if (has + required <= quota) return [ok(AREA, `IAM has room for roles: ${has} of ${quota} are there`)];
+    read: async () => ({
+      counts: (await iam.send(new GetAccountSummaryCommand({}))).SummaryMap,
+      more: await missingFunctions,
+    }),
+    evaluate: ({ counts, more: newFunctions }) => {
+      const { Roles: existingRoleCount = 0, RolesQuota: quota = 0 } = counts ?? {};
+      const newRoleCount = countRoles(newFunctions);
+      if (existingRoleCount + newRoleCount <= quota)
+        return [ok(AREA, `IAM has room for roles: ${existingRoleCount} of ${quota} are there`)];
       return [
         bad(AREA, {
-          what: `the account has ${has} of ${quota} IAM roles, and Muster makes ${required} more`,
+          what: `the account has ${existingRoleCount} of ${quota} IAM roles, and Muster makes ${newRoleCount} more`,
           means: 'the deployment fails half-way and rolls back',
-          todo: `remove unused roles, or: aws service-quotas request-service-quota-increase --region us-east-1 --service-code iam --quota-code L-FE177D64 --desired-value ${has + required + 100}`,
+          todo: `remove unused roles, or: aws service-quotas request-service-quota-increase --region us-east-1 --service-code iam --quota-code L-FE177D64 --desired-value ${existingRoleCount + newRoleCount + 100}`,
         }),
       ];
     },
-    whenAbsent: NOT_DEPLOYED,
+    whenAbsent: NOT_DEPLOYED_ADVICE,
   });
 }

@@ -14,13 +14,13 @@ export async function checkOnCall(config: Config, call: SlackCall): Promise<read
     const todo = 'fix the group in Slack, or slack.onCallGroup in muster.yaml';
     return [warn('Slack', { what, means: 'its mention may notify no one', todo })];
   }
-  const unlisted: string[] = [];
+  const unlistedMembers: string[] = [];
   for (const user of members.filter((member) => findIdentity(config, member) === undefined)) {
     const account = (await call('users.info', { user })).body['user'] as { name?: string } | undefined;
-    unlisted.push(account?.name === undefined ? user : `@${account.name} (${user})`);
+    unlistedMembers.push(account?.name === undefined ? user : `@${account.name} (${user})`);
   }
-  if (unlisted.length === 0) return [ok('Slack', `people lists every member of the on-call group ${usergroup}`)];
-  const what = `in the on-call group ${usergroup}, but not in people: ${unlisted.join(', ')}`;
+  if (unlistedMembers.length === 0) return [ok('Slack', `people lists every member of the on-call group ${usergroup}`)];
+  const what = `in the on-call group ${usergroup}, but not in people: ${unlistedMembers.join(', ')}`;
   const todo = 'add them to people in muster.yaml, then deploy';
   return [warn('Slack', { what, means: 'they are notified, but can neither request nor approve a move', todo })];
 }

@@ -16,13 +16,15 @@ const STATUS_SYMBOLS: Readonly<Record<FindingStatus, string>> = {
 };
 
 /** Ready only if nothing is wrong and nothing was left unchecked: decisions fail closed. */
-export function createDoctorReport(findings: readonly DoctorFinding[], whenReady: string): DoctorReport {
-  const worst =
+export function createDoctorReport(findings: readonly DoctorFinding[], nextActionIfReady: string): DoctorReport {
+  const worstFinding =
     findings.find((finding) => finding.status === 'bad') ?? findings.find((finding) => finding.status === 'unknown');
   // What to do may begin with a command, which has no capital letter.
   const next =
-    worst === undefined ? whenReady : `${worst.what.replace(/\.$/, '')}. What to do: ${worst.todo ?? 'fix it'}`;
-  return { ready: worst === undefined, next, findings };
+    worstFinding === undefined
+      ? nextActionIfReady
+      : `${worstFinding.what.replace(/\.$/, '')}. What to do: ${worstFinding.todo ?? 'fix it'}`;
+  return { ready: worstFinding === undefined, next, findings };
 }
 
 export function formatDoctorReport({ ready, next, findings }: DoctorReport): string {
@@ -32,10 +34,11 @@ export function formatDoctorReport({ ready, next, findings }: DoctorReport): str
     capitalize(area),
     ...findings.filter((finding) => finding.area === area).flatMap(formatFinding),
   ]);
-  const count = (status: FindingStatus): number => findings.filter((finding) => finding.status === status).length;
-  const skips = count('skipped') === 0 ? '' : `  ${count('skipped')} - (skipped)`;
-  const counts = `${count('ok')} ✓  ${count('warn')} !  ${count('bad')} ✗  ${count('unknown')} ? (could not be checked)${skips}`;
-  return [...lines, '', counts, `${ready ? 'READY.' : 'NOT READY.'} Next: ${next}`].join('\n').trimStart();
+  const countFindings = (status: FindingStatus): number =>
+    findings.filter((finding) => finding.status === status).length;
+  const skippedText = countFindings('skipped') === 0 ? '' : `  ${countFindings('skipped')} - (skipped)`;
+  const countsLine = `${countFindings('ok')} ✓  ${countFindings('warn')} !  ${countFindings('bad')} ✗  ${countFindings('unknown')} ? (could not be checked)${skippedText}`;
+  return [...lines, '', countsLine, `${ready ? 'READY.' : 'NOT READY.'} Next: ${next}`].join('\n').trimStart();
 }
 
 function formatFinding({ status, what, means, todo }: DoctorFinding): string[] {

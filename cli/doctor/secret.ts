@@ -1,8 +1,8 @@
 import { GetSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
-import { isBareSecret, type Secret, secretName } from '../../core/base/secrets.ts';
+import { isBareSecret, type SecretKind, secretName } from '../../core/base/secrets.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import type { DeploymentTarget } from './deployment-target.ts';
-import { bad, type DoctorFinding, type DoctorProblem, ok, runCheck } from './finding.ts';
+import { bad, type DoctorFinding, type DoctorProblem, ok, runAwsCheck } from './finding.ts';
 
 const AREA = 'secret';
 
@@ -15,17 +15,22 @@ export interface SecretsResult {
 }
 
 /** The secrets that a person enters after the first deployment. */
-export const SLACK_SECRETS = ['signing', 'botToken'] as const satisfies readonly Secret[];
+export const SLACK_SECRETS = ['signing', 'botToken'] as const satisfies readonly SecretKind[];
 export type SlackSecret = (typeof SLACK_SECRETS)[number];
 
 /** The secrets are there, and what is in them came from Slack and not from the deployment. Nothing of it is ever printed. */
-export async function checkSecrets(deployment: DeploymentTarget, url: string | undefined): Promise<SecretsResult> {
+export async function checkSecrets(
+  deployment: DeploymentTarget,
+  receiverUrl: string | undefined,
+): Promise<SecretsResult> {
   const createAppHint =
-    url === undefined ? '' : `make the app from what this prints: npx muster manifest --url ${url} ; then `;
+    receiverUrl === undefined
+      ? ''
+      : `make the app from what this prints: npx muster manifest --url ${receiverUrl} ; then `;
   const results = await Promise.all(SLACK_SECRETS.map((secret) => checkSecret(deployment, secret, createAppHint)));
-  const [, botToken] = results;
-  const isTokenDenied = botToken?.findings.some(({ status }) => status === 'skipped') === true;
-  return { findings: results.flatMap(({ findings }) => findings), token: botToken?.word, isTokenDenied };
+  const [, botTokenResult] = results;
+  const isTokenDenied = botTokenResult?.findings.some(({ status }) => status === 'skipped') === true;
+  return { findings: results.flatMap(({ findings }) => findings), token: botTokenResult?.word, isTokenDenied };
 }
 
 export const readSecret = ({ prefix, region }: DeploymentTarget, secret: SlackSecret) =>
@@ -38,25 +43,29 @@ async function checkSecret(deployment: DeploymentTarget, secret: SlackSecret, cr
   const id = secretName(prefix, secret);
   const storeCommand =
     `aws secretsmanager put-secret-value --region ${region} --secret-id ${id} ` +
-    `--secret-string file:///dev/stdin ; then paste ${EXAMPLES[secret]}, Enter, Ctrl-D`;
-  let value: string | undefined;
-  const findings = await runCheck({
+    `--secret-string file:///dev/stdin ; then paste ${PASTE_HINTS[secret]}, Enter, Ctrl-D`;
+  let validSecret: string | undefined;
+  const findings = await runAwsCheck({
     area: AREA,
     resource: `secret ${id}`,
     region,
     action: 'secretsmanager:GetSecretValue',
     read: () => readSecret(deployment, secret),
     evaluate: ({ SecretString = '' }) => {
-      const setup = `npx muster setup${isGeneratedPlaceholder(SecretString.trim()) ? '' : ' --secrets'}`;
-      const problem = findSecretProblem(secret, SecretString, `run ${setup}. By hand: ${createAppHint}${storeCommand}`);
+      const setupCommand = `npx muster setup${isGeneratedPlaceholder(SecretString.trim()) ? '' : ' --secrets'}`;
+      const problem = findSecretProblem(
+        secret,
+        SecretString,
+        `run ${setupCommand}. By hand: ${createAppHint}${storeCommand}`,
+      );
       if (problem !== undefined) return [bad(AREA, { ...problem, what: `the secret ${id} ${problem.what}` })];
-      value = SecretString.trim();
+      validSecret = SecretString.trim();
       return [ok(AREA, `the secret ${id} holds ${SECRET_LABELS[secret]}`)];
     },
     whenAbsent: { means: CONSEQUENCES[secret], todo: 'npx cdk deploy Muster, which makes it' },
     whenDenied: { means: `it is not known whether it holds ${SECRET_LABELS[secret]}`, todo: DENIED_HINT },
   });
-  return { findings, word: value };
+  return { findings, word: validSecret };
 }
 
 /** The signing secret can forge any approval, and the bot token speaks as Muster. */
@@ -64,7 +73,7 @@ const DENIED_HINT =
   'nothing: a read-only role or a pipeline must not read it. The person who stores it runs npx muster doctor';
 
 export const SECRET_LABELS = { signing: 'a signing secret', botToken: 'a bot token' } as const;
-const EXAMPLES = { signing: 'its 32 characters', botToken: 'it, xoxb-...' } as const;
+const PASTE_HINTS = { signing: 'its 32 characters', botToken: 'it, xoxb-...' } as const;
 const CONSEQUENCES = {
   signing: 'every request of Slack is refused',
   botToken: 'Muster cannot post to Slack; with a user token (xoxp-) it would post as that person',
@@ -76,10 +85,10 @@ export const isGeneratedPlaceholder = (value: string): boolean => /^[0-9A-Za-z]{
 /** Returns the trouble with a secret, or undefined if it is in order. */
 export function findSecretProblem(secret: SlackSecret, text: string, todo: string): DoctorProblem | undefined {
   const value = text.trim();
-  const means = CONSEQUENCES[secret];
-  if (isGeneratedPlaceholder(value)) return { what: 'is still the placeholder', means, todo };
-  if (!isBareSecret(value)) return { what: 'is not one bare word (no JSON, no quotes)', means, todo };
+  const consequence = CONSEQUENCES[secret];
+  if (isGeneratedPlaceholder(value)) return { what: 'is still the placeholder', means: consequence, todo };
+  if (!isBareSecret(value)) return { what: 'is not one bare word (no JSON, no quotes)', means: consequence, todo };
   return SECRET_PATTERNS[secret].test(value)
     ? undefined
-    : { what: `is not ${SECRET_LABELS[secret]} of Slack`, means, todo };
+    : { what: `is not ${SECRET_LABELS[secret]} of Slack`, means: consequence, todo };
 }

@@ -2,25 +2,25 @@ import { SELF_TEST } from '../../core/base/kinds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { SELF_TEST_OVERDUE_HOURS } from '../../core/features/self-test/self-test.ts';
 import { createLedger, loadOperation } from '../../lambdas/engine/ledger.ts';
-import { type DeploymentTarget, getDeployedNames, NOT_DEPLOYED } from './deployment-target.ts';
-import { bad, type DoctorFinding, ok, runCheck, warn } from './finding.ts';
+import { type DeploymentTarget, getDeployedNames, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
+import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'self-test';
 /** An older failure that has been fixed since does not matter now. */
-const MAX_RECENT = 3;
+const MAX_RECENT_SELF_TESTS = 3;
 
 /** Returns findings about the results of the daily self-tests, from the ledger. */
 export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const { prefix, region } = deployment;
   const { table } = getDeployedNames(prefix);
-  return runCheck({
+  return runAwsCheck({
     area: AREA,
     resource: `table ${table}`,
     region,
     action: 'dynamodb:Query',
     read: () => loadRecentSelfTests(region, table),
-    evaluate: (recent) => [evaluateSelfTests(recent, Date.now(), formatRunHint(deployment))],
-    whenAbsent: NOT_DEPLOYED,
+    evaluate: (recentSelfTests) => [evaluateSelfTests(recentSelfTests, Date.now(), formatRunHint(deployment))],
+    whenAbsent: NOT_DEPLOYED_ADVICE,
     // Reading the ledger also needs kms:Decrypt on its key.
     whenDenied: { means: 'the result of the self-test is not known', todo: 'nothing: an alarm rings if it fails' },
   });
@@ -32,25 +32,26 @@ const formatRunHint = ({ prefix, region }: DeploymentTarget): string =>
 /** Newest first. */
 export async function loadRecentSelfTests(region: string, table: string): Promise<readonly Operation[]> {
   const secrets = { signing: '', botToken: '', selfTest: '' };
-  const ledger = createLedger({ prefix: '', region, table, macKeyId: '', secrets, machines: '' });
-  const startRecords = await ledger.readNewest(ledger.app(SELF_TEST), MAX_RECENT);
+  const ledger = createLedger({ prefix: '', region, table, macKeyId: '', secrets, stateMachineArnPrefix: '' });
+  const startRecords = await ledger.readNewest(ledger.app(SELF_TEST), MAX_RECENT_SELF_TESTS);
   const ids = startRecords.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
   const tests = await Promise.all(ids.toReversed().map((id) => loadOperation(ledger, id)));
   return tests.filter((test) => test !== undefined);
 }
 
-/** `recent`: newest first. Pure. */
-export function evaluateSelfTests(recent: readonly Operation[], now_ms: number, todo: string): DoctorFinding {
-  const means = 'it is not known whether Muster works';
-  const lastEnd = recent.find((operation) => operation.ended !== undefined)?.ended;
-  if (lastEnd === undefined) return warn(AREA, { what: 'no self-test has run to its end yet', means, todo });
+/** `recentSelfTests`: newest first. Pure. */
+export function evaluateSelfTests(recentSelfTests: readonly Operation[], now_ms: number, todo: string): DoctorFinding {
+  const consequence = 'it is not known whether Muster works';
+  const lastEnd = recentSelfTests.find((operation) => operation.ended !== undefined)?.ended;
+  if (lastEnd === undefined)
+    return warn(AREA, { what: 'no self-test has run to its end yet', means: consequence, todo });
   if (lastEnd.outcome !== 'succeeded') {
     const what = `the self-test of ${lastEnd.at.slice(0, 16)} UTC failed: ${lastEnd.why}`;
     return bad(AREA, { what, means: 'Muster may not work', todo: `fix that, then ${todo}` });
   }
   const age_h = (now_ms - Date.parse(lastEnd.at)) / 3_600_000;
   if (age_h > SELF_TEST_OVERDUE_HOURS) {
-    return bad(AREA, { what: `no self-test has passed for ${Math.round(age_h)} hours`, means, todo });
+    return bad(AREA, { what: `no self-test has passed for ${Math.round(age_h)} hours`, means: consequence, todo });
   }
   return ok(AREA, `the self-test of ${lastEnd.at.slice(0, 16)} UTC passed`);
 }

@@ -6,14 +6,14 @@ const area = 'signing in';
 
 /**
  * Returns findings about the regions that the sign-in needs, by the environment and ~/.aws/config (AWS SDKs and tools
- * reference guide, "Shared config and credentials files"). `homes` are the regions that may be lost. Pure.
+ * reference guide, "Shared config and credentials files"). `homeRegions` are the regions that may be lost. Pure.
  */
 export function checkSignInRegions(
   profiles: Readonly<Record<string, Settings>>,
   environment: Settings,
-  homes: readonly string[],
+  homeRegions: readonly string[],
 ): readonly DoctorFinding[] {
-  const name = environment['AWS_PROFILE'] ?? 'default';
+  const profileName = environment['AWS_PROFILE'] ?? 'default';
   if (environment['AWS_PROFILE'] === undefined && environment['AWS_ACCESS_KEY_ID'] !== undefined) {
     return [
       environment['AWS_SESSION_TOKEN'] === undefined
@@ -25,43 +25,46 @@ export function checkSignInRegions(
           }),
     ];
   }
-  return checkProfile(profiles, name, environment, homes, []);
+  return checkProfile(profiles, profileName, environment, homeRegions, []);
 }
 
 function checkProfile(
   profiles: Readonly<Record<string, Settings>>,
-  name: string,
+  profileName: string,
   environment: Settings,
-  homes: readonly string[],
-  visited: readonly string[],
+  homeRegions: readonly string[],
+  visitedProfiles: readonly string[],
 ): readonly DoctorFinding[] {
-  const profile = profiles[name];
-  if (profile === undefined || visited.includes(name))
-    return [reportUnknownSignIn(`there is no profile ${name} in ~/.aws/config`)];
-  const { role_arn: role, source_profile: source } = profile;
+  const profile = profiles[profileName];
+  if (profile === undefined || visitedProfiles.includes(profileName))
+    return [createUnknownSignInFinding(`there is no profile ${profileName} in ~/.aws/config`)];
+  const { role_arn: role, source_profile: sourceProfile } = profile;
   if (role !== undefined) {
     const region = environment['AWS_REGION'] ?? profile['region'] ?? 'us-east-1';
     const stsFinding = evaluateRegionDependency(
-      `the profile ${name} assumes ${role} through STS in ${region}`,
+      `the profile ${profileName} assumes ${role} through STS in ${region}`,
       region,
-      homes,
+      homeRegions,
       {
         means: 'while that region is gone, no one gets a session of this role',
-        todo: `set region in the profile ${name} to the one that Muster runs in`,
+        todo: `set region in the profile ${profileName} to the one that Muster runs in`,
       },
     );
-    return source === undefined || source === name
+    return sourceProfile === undefined || sourceProfile === profileName
       ? [stsFinding]
-      : [stsFinding, ...checkProfile(profiles, source, environment, homes, [...visited, name])];
+      : [
+          stsFinding,
+          ...checkProfile(profiles, sourceProfile, environment, homeRegions, [...visitedProfiles, profileName]),
+        ];
   }
   const session = profile['sso_session'];
   const ssoRegion = session === undefined ? profile['sso_region'] : profiles[`sso-session.${session}`]?.['sso_region'];
   if (ssoRegion !== undefined) {
     return [
       evaluateRegionDependency(
-        `the profile ${name} signs in through IAM Identity Center in ${ssoRegion}`,
+        `the profile ${profileName} signs in through IAM Identity Center in ${ssoRegion}`,
         ssoRegion,
-        homes,
+        homeRegions,
         {
           means: 'while that region is gone, no one can sign in, and only open sessions can approve',
           todo: 'give two approvers an IAM user for emergencies, with its own line in people.<name>.aws, and keep its keys safe',
@@ -70,19 +73,19 @@ function checkProfile(
     ];
   }
   if (profile['aws_access_key_id'] !== undefined)
-    return [ok(area, `the profile ${name} has keys of its own: they lean on no region`)];
-  return [reportUnknownSignIn(`the profile ${name} does not say how it gets its credentials`)];
+    return [ok(area, `the profile ${profileName} has keys of its own: they lean on no region`)];
+  return [createUnknownSignInFinding(`the profile ${profileName} does not say how it gets its credentials`)];
 }
 
 const evaluateRegionDependency = (
   what: string,
   region: string,
-  homes: readonly string[],
+  homeRegions: readonly string[],
   consequence: { readonly means: string; readonly todo: string },
 ): DoctorFinding =>
-  homes.includes(region) ? warn(area, { what: `${what}, which may be lost`, ...consequence }) : ok(area, what);
+  homeRegions.includes(region) ? warn(area, { what: `${what}, which may be lost`, ...consequence }) : ok(area, what);
 
-const reportUnknownSignIn = (what: string): DoctorFinding =>
+const createUnknownSignInFinding = (what: string): DoctorFinding =>
   unknown(area, {
     what,
     means: 'it is unknown whether you can sign in while a region is gone',

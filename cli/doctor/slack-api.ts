@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isPlatformError } from '../../core/slack/platform-errors.ts';
+import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
 
 /** Slack's Web API, read only. SLACK_API_URL can name another one, such as the sandbox's. */
 const SLACK_API_BASE_URL = 'https://slack.com/api/';
@@ -23,11 +23,14 @@ export class SlackUnavailableError extends Error {
 
 export type SlackCall = (method: string, args?: Readonly<Record<string, string>>) => Promise<SlackApiResponse>;
 
-export function createSlackCaller(token: string, base = process.env['SLACK_API_URL'] ?? SLACK_API_BASE_URL): SlackCall {
-  const root = base.endsWith('/') ? base : `${base}/`;
+export function createSlackCaller(
+  token: string,
+  baseUrl = process.env['SLACK_API_URL'] ?? SLACK_API_BASE_URL,
+): SlackCall {
+  const baseUrlWithSlash = baseUrl.endsWith('/') ? baseUrl : `${baseUrl}/`;
   const call = async (method: string, args = {}, attempt = 1): Promise<SlackApiResponse> => {
     try {
-      const response = await fetch(new URL(method, root), {
+      const response = await fetch(new URL(method, baseUrlWithSlash), {
         method: 'POST',
         headers: { authorization: `Bearer ${token}`, 'content-type': 'application/x-www-form-urlencoded' },
         body: new URLSearchParams(args).toString(),
@@ -41,12 +44,14 @@ export function createSlackCaller(token: string, base = process.env['SLACK_API_U
       if (response.status !== 200) throw new Error(`HTTP ${response.status}: ${text.slice(0, 100)}`);
       const body = JSON.parse(text) as Readonly<Record<string, unknown>>;
       const error = String(body['error'] ?? '');
-      if (isPlatformError(error)) throw new Error(error);
+      if (isTransientSlackError(error)) throw new Error(error);
       const scopes = (response.headers.get('x-oauth-scopes') ?? '').split(',').map((scope) => scope.trim());
       return { ok: body['ok'] === true, error, body, scopes };
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      throw new SlackUnavailableError(`Slack's ${method} at ${new URL(root).host}: ${why}`, { cause: error });
+      throw new SlackUnavailableError(`Slack's ${method} at ${new URL(baseUrlWithSlash).host}: ${why}`, {
+        cause: error,
+      });
     }
   };
   return call;

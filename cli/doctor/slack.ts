@@ -1,8 +1,8 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { findIneligibility, getOrganisationId, parseSlackAccount } from '../../core/base/slack-account.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
-import { SCOPES } from '../manifest.ts';
-import { findPlaceholders, formatKey, isPlaceholder } from '../placeholders.ts';
+import { SLACK_BOT_SCOPES } from '../manifest.ts';
+import { findPlaceholders, formatSlackIdKey, isPlaceholder } from '../placeholders.ts';
 import { bad, type DoctorFinding, type DoctorProblem, ok, unknown, warn } from './finding.ts';
 import { checkOnCall } from './on-call.ts';
 import { type SlackApiResponse, type SlackCall, SlackUnavailableError } from './slack-api.ts';
@@ -17,9 +17,13 @@ export async function checkSlack(config: Config, call: SlackCall): Promise<reado
     return await runSlackChecks(config, call);
   } catch (error) {
     if (!(error instanceof SlackUnavailableError)) throw error;
-    const means = 'the token, the channel and the people could not be checked';
+    const consequence = 'the token, the channel and the people could not be checked';
     return [
-      unknown(AREA, { what: error.message, means, todo: 'check slack-status.com, then run npx muster doctor again' }),
+      unknown(AREA, {
+        what: error.message,
+        means: consequence,
+        todo: 'check slack-status.com, then run npx muster doctor again',
+      }),
     ];
   }
 }
@@ -32,16 +36,16 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
       bad(AREA, { what: `Slack refuses the bot token: ${authTest.error}`, means: 'Muster cannot post to Slack', todo }),
     ];
   }
-  const team = String(authTest.body['team_id']);
+  const teamId = String(authTest.body['team_id']);
   const { app, error } = await findAppId(call, authTest);
   const resolvedConfig = isPlaceholder(config.slack.team_id)
-    ? { ...config, slack: { ...config.slack, team_id: team } }
+    ? { ...config, slack: { ...config.slack, team_id: teamId } }
     : config;
   return [
     checkTeam(resolvedConfig, authTest),
     checkScopes(authTest),
     ...(isPlaceholder(config.slack.app_id) ? [] : [checkApp(config, app, error)]),
-    ...checkPlaceholders(config, { 'slack.team_id': team, 'slack.app_id': app }),
+    ...checkPlaceholders(config, { 'slack.team_id': teamId, 'slack.app_id': app }),
     ...(await checkChannels(config, call)),
     ...(await checkPeopleAccounts(resolvedConfig, call, getOrganisationId(authTest.body))),
     ...(await checkApproverGroup(resolvedConfig, call)),
@@ -49,30 +53,30 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
   ];
 }
 
-/** Names each placeholder. `ids` has what Slack has said about some of their keys. */
+/** Names each placeholder. `slackIdsByKey` has what Slack has said about some of their keys. */
 export const checkPlaceholders = (
   config: Config,
-  ids: Readonly<Record<string, string | undefined>> = {},
+  slackIdsByKey: Readonly<Record<string, string | undefined>> = {},
 ): readonly DoctorFinding[] =>
   findPlaceholders(config)
-    .map(formatKey)
+    .map(formatSlackIdKey)
     .map((key) =>
       bad(AREA, {
         what: `${key} is still the placeholder`,
         means: key.startsWith('people.')
           ? 'Muster does not know this person in Slack'
           : 'Muster does not work in Slack',
-        todo: `run npx muster setup. By hand: write ${ids[key] ?? 'the id'} there, then npx cdk deploy Muster`,
+        todo: `run npx muster setup. By hand: write ${slackIdsByKey[key] ?? 'the id'} there, then npx cdk deploy Muster`,
       }),
     );
 
 function checkTeam(config: Config, authTest: SlackApiResponse): DoctorFinding {
-  const organisation = getOrganisationId(authTest.body);
+  const organisationId = getOrganisationId(authTest.body);
   if (authTest.body['is_enterprise_install'] === true)
-    return ok(AREA, `the bot token is good in all workspaces of the organisation ${organisation}`);
-  const team = String(authTest.body['team_id']);
-  if (team === config.slack.team_id) return ok(AREA, `the bot token is good in workspace ${team}`);
-  const what = `the bot token is of workspace ${team}, slack.team_id is ${config.slack.team_id}`;
+    return ok(AREA, `the bot token is good in all workspaces of the organisation ${organisationId}`);
+  const teamId = String(authTest.body['team_id']);
+  if (teamId === config.slack.team_id) return ok(AREA, `the bot token is good in workspace ${teamId}`);
+  const what = `the bot token is of workspace ${teamId}, slack.team_id is ${config.slack.team_id}`;
   return bad(AREA, {
     what,
     means: 'every command is refused',
@@ -81,9 +85,9 @@ function checkTeam(config: Config, authTest: SlackApiResponse): DoctorFinding {
 }
 
 function checkScopes(authTest: SlackApiResponse): DoctorFinding {
-  const missing = SCOPES.filter((scope) => !authTest.scopes.includes(scope));
-  if (missing.length === 0) return ok(AREA, `the token has all ${SCOPES.length} scopes`);
-  const what = `the token lacks the scopes ${missing.join(', ')}`;
+  const missingScopes = SLACK_BOT_SCOPES.filter((scope) => !authTest.scopes.includes(scope));
+  if (missingScopes.length === 0) return ok(AREA, `the token has all ${SLACK_BOT_SCOPES.length} scopes`);
+  const what = `the token lacks the scopes ${missingScopes.join(', ')}`;
   return bad(AREA, { what, means: 'what needs them fails in the middle of an operation', todo: REINSTALL_HINT });
 }
 
@@ -97,18 +101,18 @@ export async function findAppId(
   return { app: (body['bot'] as { app_id?: string } | undefined)?.app_id, error };
 }
 
-function checkApp({ slack }: Config, app: string | undefined, error: string): DoctorFinding {
-  if (app === undefined)
+function checkApp({ slack }: Config, tokenAppId: string | undefined, error: string): DoctorFinding {
+  if (tokenAppId === undefined)
     return unknown(AREA, {
       what: `bots.info does not say which app this is (${error})`,
       means: 'slack.app_id may be wrong',
       todo: REINSTALL_HINT,
     });
-  if (app === slack.app_id) return ok(AREA, `it is the app ${app}`);
+  if (tokenAppId === slack.app_id) return ok(AREA, `it is the app ${tokenAppId}`);
   return bad(AREA, {
-    what: `slack.app_id is ${slack.app_id}, the token is of ${app}`,
+    what: `slack.app_id is ${slack.app_id}, the token is of ${tokenAppId}`,
     means: 'every command is refused: it names another app',
-    todo: `write slack.app_id: ${app} into muster.yaml, then: npx cdk deploy Muster`,
+    todo: `write slack.app_id: ${tokenAppId} into muster.yaml, then: npx cdk deploy Muster`,
   });
 }
 
@@ -130,24 +134,30 @@ async function checkChannel(
   call: SlackCall,
   key: 'channel' | 'selfTestChannel',
   id: string,
-  means: string,
+  consequence: string,
 ): Promise<readonly DoctorFinding[]> {
   if (isPlaceholder(id)) return [];
   const answer = await call('conversations.info', { channel: id });
   if (!answer.ok) {
     const todo = `invite Muster to the channel if it is private (${INVITE_COMMAND}), or fix slack.${key} in muster.yaml`;
-    return [bad(AREA, { what: `the channel ${id} cannot be seen: ${answer.error}`, means, todo })];
+    return [bad(AREA, { what: `the channel ${id} cannot be seen: ${answer.error}`, means: consequence, todo })];
   }
   const channel = answer.body['channel'] as { name?: string; is_member?: boolean };
-  const name = `the channel #${channel.name ?? id}`;
+  const channelLabel = `the channel #${channel.name ?? id}`;
   const refusal = findChannelRefusal(channel);
   if (refusal !== undefined)
-    return [bad(AREA, { what: `${name} ${refusal.state}`, means, todo: `name another in slack.${key}, then deploy` })];
-  if (channel.is_member === true) return [ok(AREA, `Muster is a member of ${name}`)];
+    return [
+      bad(AREA, {
+        what: `${channelLabel} ${refusal.state}`,
+        means: consequence,
+        todo: `name another in slack.${key}, then deploy`,
+      }),
+    ];
+  if (channel.is_member === true) return [ok(AREA, `Muster is a member of ${channelLabel}`)];
   return [
     bad(AREA, {
-      what: `Muster is no member of ${name}`,
-      means,
+      what: `Muster is no member of ${channelLabel}`,
+      means: consequence,
       todo: `type in #${channel.name ?? id}: ${INVITE_COMMAND}`,
     }),
   ];
@@ -157,13 +167,13 @@ async function checkChannel(
 async function checkPeopleAccounts(
   config: Config,
   call: SlackCall,
-  organisation: string | undefined,
+  organisationId: string | undefined,
 ): Promise<readonly DoctorFinding[]> {
   const findings: DoctorFinding[] = [];
   const approvers = Object.entries(config.people).filter(([, person]) => person.approver);
   for (const [id, person] of approvers) {
     for (const account of person.slack.filter((each) => !isPlaceholder(each))) {
-      const problem = findAccountProblem(config, account, await call('users.info', { user: account }), organisation);
+      const problem = findAccountProblem(config, account, await call('users.info', { user: account }), organisationId);
       if (problem !== undefined)
         findings.push(
           bad(AREA, {
@@ -204,12 +214,16 @@ function findAccountProblem(
   config: Config,
   accountId: string,
   answer: SlackApiResponse,
-  organisation: string | undefined,
+  organisationId: string | undefined,
 ): Omit<DoctorProblem, 'todo'> | undefined {
-  const means = 'its vote is refused: the quorum may not be reached';
-  if (!answer.ok) return { what: `is not known to Slack (${answer.error})`, means };
-  const account = parseSlackAccount(accountId, answer.body['user'] as Readonly<Record<string, unknown>>, organisation);
-  const why = findIneligibility(account, config.slack.team_id);
-  if (why !== undefined) return { what: `is ${why}`, means };
-  return account.user === accountId ? undefined : { what: `is now ${account.user} in Slack`, means };
+  const consequence = 'its vote is refused: the quorum may not be reached';
+  if (!answer.ok) return { what: `is not known to Slack (${answer.error})`, means: consequence };
+  const account = parseSlackAccount(
+    accountId,
+    answer.body['user'] as Readonly<Record<string, unknown>>,
+    organisationId,
+  );
+  const ineligibility = findIneligibility(account, config.slack.team_id);
+  if (ineligibility !== undefined) return { what: `is ${ineligibility}`, means: consequence };
+  return account.user === accountId ? undefined : { what: `is now ${account.user} in Slack`, means: consequence };
 }

@@ -6,24 +6,24 @@ import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import type { ApplicationConfig, Config, WorkerConfig } from '../../core/base/config/schema.ts';
 import { parseRoleName } from '../../lambdas/aws/workers.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { bad, type DoctorFinding, ok, runCheck, warn } from './finding.ts';
+import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 
 type PendingChecks = readonly Promise<readonly DoctorFinding[]>[];
 
-export function workerChecks(area: string, app: ApplicationConfig): PendingChecks {
+export function startWorkerChecks(area: string, app: ApplicationConfig): PendingChecks {
   return app.workers.flatMap((worker) =>
     (['home', 'standby'] as const).map((side) => {
       const { action, readState } = createWorkerRead(worker, side, app[side]);
       const resource = `${worker.kind} ${worker.name}`;
-      return runCheck({
+      return runAwsCheck({
         area,
         resource,
         region: app[side],
         action,
         read: readState,
-        evaluate: ({ current, blocker }) =>
+        evaluate: ({ status, blocker }) =>
           blocker === undefined
-            ? [ok(area, `${resource} in ${app[side]}: ${current ?? '?'}`)]
+            ? [ok(area, `${resource} in ${app[side]}: ${status ?? '?'}`)]
             : [
                 bad(area, {
                   what: `${resource} in ${app[side]}: ${blocker.what}`,
@@ -45,19 +45,19 @@ interface WorkerRead {
   readonly readState: () => Promise<WorkerState>;
 }
 interface WorkerState {
-  readonly current: string | undefined;
+  readonly status: string | undefined;
   readonly blocker?: { readonly what: string; readonly todo: string };
 }
 
 function createWorkerRead(worker: WorkerConfig, side: 'home' | 'standby', region: string): WorkerRead {
-  const settings = createCliClientConfig(region);
+  const clientConfig = createCliClientConfig(region);
   switch (worker.kind) {
     case 'eventbridge-rule': {
       const { name, bus } = worker[side];
       const command = new DescribeRuleCommand({ Name: name, EventBusName: bus });
       return {
         action: 'events:DescribeRule',
-        readState: async () => ({ current: (await new EventBridgeClient(settings).send(command)).State }),
+        readState: async () => ({ status: (await new EventBridgeClient(clientConfig).send(command)).State }),
       };
     }
     case 'schedule': {
@@ -66,12 +66,12 @@ function createWorkerRead(worker: WorkerConfig, side: 'home' | 'standby', region
       return {
         action: 'scheduler:GetSchedule',
         readState: async () => {
-          const { State: status, Target } = await new SchedulerClient(settings).send(command);
+          const { State: status, Target } = await new SchedulerClient(clientConfig).send(command);
           const actualRole = parseRoleName(Target?.RoleArn);
-          if (actualRole === roleName) return { current: status };
+          if (actualRole === roleName) return { status };
           const what = `it has the role ${actualRole ?? 'of no name'}, not ${roleName}`;
           const todo = `fix ${side}.roleName of the worker ${worker.name} in muster.yaml, and deploy Muster again`;
-          return { current: status, blocker: { what, todo } };
+          return { status, blocker: { what, todo } };
         },
       };
     }
@@ -79,17 +79,17 @@ function createWorkerRead(worker: WorkerConfig, side: 'home' | 'standby', region
       const command = new GetEventSourceMappingCommand({ UUID: worker[side].uuid });
       return {
         action: 'lambda:GetEventSourceMapping',
-        readState: async () => ({ current: (await new LambdaClient(settings).send(command)).State }),
+        readState: async () => ({ status: (await new LambdaClient(clientConfig).send(command)).State }),
       };
     }
   }
 }
 
-export function listenerChecks(area: string, { listener, standby }: ApplicationConfig): PendingChecks {
+export function startListenerChecks(area: string, { listener, standby }: ApplicationConfig): PendingChecks {
   if (listener === undefined) return [];
   const elb = new ElasticLoadBalancingV2Client(createCliClientConfig(standby));
   return [
-    runCheck({
+    runAwsCheck({
       area,
       resource: `listener ${listener.arn}`,
       region: standby,
@@ -114,22 +114,22 @@ export function listenerChecks(area: string, { listener, standby }: ApplicationC
   ];
 }
 
-export function pagingChecks(config: Config): PendingChecks {
+export function startPagingChecks(config: Config): PendingChecks {
   const area = 'paging';
   const topic = config.paging?.topicArn;
   if (topic === undefined) {
     const what = 'muster.yaml names no paging topic';
-    const means = 'if no one answers a request in Slack, no one is paged';
+    const consequence = 'if no one answers a request in Slack, no one is paged';
     return [
       Promise.resolve([
-        warn(area, { what, means, todo: "add paging.topicArn: the deployment's output PagesTopicArn" }),
+        warn(area, { what, means: consequence, todo: "add paging.topicArn: the deployment's output PagesTopicArn" }),
       ]),
     ];
   }
   const region = topic.split(':')[3] ?? '';
   const sns = new SNSClient(createCliClientConfig(region));
   return [
-    runCheck({
+    runAwsCheck({
       area,
       resource: `SNS topic ${topic}`,
       region,

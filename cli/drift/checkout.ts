@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { FILE_LIMITS, formatTooLarge, isJsonTooDeep, TOO_DEEP_TEXT } from '../../core/base/file-limits.ts';
-import { readLimited } from '../../infra/read-limited.ts';
+import { readFileWithinLimit } from '../../infra/read-limited.ts';
 import { exists } from '../files.ts';
 import { UsageError } from '../usage.ts';
 import { getCodeFileKind } from './values.ts';
@@ -24,7 +24,7 @@ export async function readCodeFiles(folder: string): Promise<readonly CodeFile[]
   const files = await listCodeFiles(resolve(folder));
   return files.flatMap((file) => {
     const path = relative(repositoryRoot, file).split(sep).join('/');
-    const text = readLimited(file, FILE_LIMITS.code_bytes)?.toString('utf8');
+    const text = readFileWithinLimit(file, FILE_LIMITS.code_bytes)?.toString('utf8');
     if (text !== undefined && !(file.endsWith('.json') && isJsonTooDeep(text))) return [{ path, text }];
     // One generated file must not keep people from the patch for the others.
     const why = text === undefined ? formatTooLarge(FILE_LIMITS.code_bytes) : TOO_DEEP_TEXT;

@@ -3,7 +3,7 @@ import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts
 import { type CodeVariable, listCodeVariables } from '../../core/plan/infrastructure-code.ts';
 import { observeTraffic } from '../../lambdas/aws/traffic.ts';
 import { readConfig } from '../config-file.ts';
-import { UsageError, withUsage } from '../usage.ts';
+import { UsageError, withUsageErrors } from '../usage.ts';
 import { readCodeFiles } from './checkout.ts';
 import { findCodeDrift } from './patch.ts';
 
@@ -21,7 +21,7 @@ const USAGE = `usage: muster drift DIR [--app NAME] [--active REGION] [--config 
 exit status: 0 nothing differs, 1 something differs, 2 wrong usage`;
 
 export function driftCommand(args: readonly string[]): Promise<number> {
-  return withUsage('drift', USAGE, async () => {
+  return withUsageErrors('drift', USAGE, async () => {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
@@ -39,8 +39,8 @@ export function driftCommand(args: readonly string[]): Promise<number> {
     const [folder, ...extraArgs] = positionals;
     if (folder === undefined) throw new UsageError('name the folder with the infrastructure code');
     if (extraArgs.length > 0) throw new UsageError(`one folder at a time, and not '${extraArgs.join(' ')}' too`);
-    const file = values.config ?? 'muster.yaml';
-    const variables = await listExpectedVariables(await readConfig(file), file, values.app, values.active);
+    const configFile = values.config ?? 'muster.yaml';
+    const variables = await listExpectedVariables(await readConfig(configFile), configFile, values.app, values.active);
     const { patch, unexpected, missing } = findCodeDrift(await readCodeFiles(folder), variables);
     if (missing.length > 0) {
       throw new UsageError(`no file in ${folder} gives a value to ${missing.join(', ')}: is it the right folder?`);
@@ -55,14 +55,14 @@ export function driftCommand(args: readonly string[]): Promise<number> {
 /** Returns the values that the code must have, for all applications or for one. */
 async function listExpectedVariables(
   config: Config,
-  file: string,
+  configFile: string,
   onlyApplication: string | undefined,
-  active: string | undefined,
+  activeRegion: string | undefined,
 ): Promise<readonly CodeVariable[]> {
   const { applications } = config;
   if (onlyApplication !== undefined && !Object.hasOwn(applications, onlyApplication)) {
     throw new UsageError(
-      `${file} has no application '${onlyApplication}': there is ${Object.keys(applications).join(', ')}`,
+      `${configFile} has no application '${onlyApplication}': there is ${Object.keys(applications).join(', ')}`,
     );
   }
   const selectedApps = Object.entries(applications).filter(
@@ -70,12 +70,12 @@ async function listExpectedVariables(
   );
   if (selectedApps.length === 0)
     throw new UsageError(
-      `${file} names no variables of the infrastructure code`,
+      `${configFile} names no variables of the infrastructure code`,
       'Add applications.<name>.infrastructureCode.variables (docs/configuration.md), then run it again.',
     );
   const variablesByName = new Map<string, CodeVariable>();
   for (const [name, app] of selectedApps) {
-    for (const variable of listCodeVariables(app, await findActiveRegion(name, app, active))) {
+    for (const variable of listCodeVariables(app, await findActiveRegion(name, app, activeRegion))) {
       const existing = variablesByName.get(variable.name);
       if (existing !== undefined && existing.newValue !== variable.newValue) {
         throw new UsageError(
@@ -88,11 +88,15 @@ async function listExpectedVariables(
   return [...variablesByName.values()];
 }
 
-async function findActiveRegion(name: string, app: ApplicationConfig, requested: string | undefined): Promise<string> {
-  if (requested !== undefined) {
-    if (requested === app.home || requested === app.standby) return requested;
+async function findActiveRegion(
+  name: string,
+  app: ApplicationConfig,
+  requestedRegion: string | undefined,
+): Promise<string> {
+  if (requestedRegion !== undefined) {
+    if (requestedRegion === app.home || requestedRegion === app.standby) return requestedRegion;
     throw new UsageError(
-      `${name} is never active in ${requested}: write --active ${app.home} or --active ${app.standby}`,
+      `${name} is never active in ${requestedRegion}: write --active ${app.home} or --active ${app.standby}`,
     );
   }
   const traffic = await observeTraffic(app);

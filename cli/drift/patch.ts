@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type { CodeVariable } from '../../core/plan/infrastructure-code.ts';
 import type { CodeFile } from './checkout.ts';
-import { unifiedDiff } from './unified-diff.ts';
-import { type Assignment, type CodeFileKind, findAssignments, getCodeFileKind, toLiteral } from './values.ts';
+import { formatUnifiedDiff } from './unified-diff.ts';
+import { type Assignment, type CodeFileKind, findAssignments, getCodeFileKind, toCodeLiteral } from './values.ts';
 
 export interface CodeDrift {
   /** Corrects every variable that has the other region's value. Empty if none has. */
@@ -29,7 +29,7 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
   const effectiveFiles = allFiles.map((fileAssignments) => ({
     ...fileAssignments,
     assignments: fileAssignments.assignments.filter(
-      (assignment) => !isOverridden(assignment, fileAssignments, allFiles),
+      (assignment) => !isDefaultOverridden(assignment, fileAssignments, allFiles),
     ),
   }));
   const unexpectedValues: string[] = [];
@@ -41,26 +41,28 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
       if (variable === undefined || assignment.value === variable.newValue) continue;
       if (assignment.value === variable.oldValue)
         text =
-          text.slice(0, assignment.from) + toLiteral(variable.newValue, assignment, kind) + text.slice(assignment.to);
+          text.slice(0, assignment.from) +
+          toCodeLiteral(variable.newValue, assignment, kind) +
+          text.slice(assignment.to);
       else
         unexpectedValues.push(
           `${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.newValue}`,
         );
     }
-    return unifiedDiff(file.path, file.text, text);
+    return formatUnifiedDiff(file.path, file.text, text);
   });
-  const assigned = new Set(
+  const assignedNames = new Set(
     effectiveFiles.flatMap((fileAssignments) => fileAssignments.assignments.map(({ name }) => name)),
   );
   return {
     patch: patches.join(''),
     unexpected: unexpectedValues,
-    missing: names.filter((name) => !assigned.has(name)),
+    missing: names.filter((name) => !assignedNames.has(name)),
   };
 }
 
 /** A default says nothing where a file of values beside it gives the variable (Terraform language, "Input variables"). */
-const isOverridden = (
+const isDefaultOverridden = (
   { name }: Assignment,
   { file, kind }: FileAssignments,
   allFiles: readonly FileAssignments[],

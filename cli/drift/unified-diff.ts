@@ -1,7 +1,7 @@
 const CONTEXT_LINES = 3;
 
 /** Returns a unified diff of two texts with equally many lines, as `git apply` takes it. Empty if the texts are equal. */
-export function unifiedDiff(path: string, before: string, after: string): string {
+export function formatUnifiedDiff(path: string, before: string, after: string): string {
   const [oldLines, newLines] = [splitLines(before), splitLines(after)];
   if (oldLines.length !== newLines.length) throw new Error(`${path}: lines were added or removed`);
   const changedIndexes = oldLines.flatMap((line, index) => (line === newLines[index] ? [] : [index]));
@@ -18,10 +18,10 @@ export function unifiedDiff(path: string, before: string, after: string): string
 const splitLines = (text: string): readonly string[] => text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
 
 /** From and to, without overlap: changes whose contexts touch are in one hunk. */
-function groupIntoHunks(changedIndexes: readonly number[], length: number): readonly (readonly [number, number])[] {
+function groupIntoHunks(changedIndexes: readonly number[], lineCount: number): readonly (readonly [number, number])[] {
   const hunks: [number, number][] = [];
   for (const index of changedIndexes) {
-    const [from, to] = [Math.max(0, index - CONTEXT_LINES), Math.min(length, index + CONTEXT_LINES + 1)];
+    const [from, to] = [Math.max(0, index - CONTEXT_LINES), Math.min(lineCount, index + CONTEXT_LINES + 1)];
     const lastHunk = hunks.at(-1);
     if (lastHunk !== undefined && from <= lastHunk[1]) lastHunk[1] = to;
     else hunks.push([from, to]);

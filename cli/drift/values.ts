@@ -56,21 +56,21 @@ function findInHcl(text: string, names: readonly string[], kind: 'tf' | 'tfvars'
   const assignments: Assignment[] = [];
   let [depth, offset] = [0, 0];
   let variable: string | undefined;
-  let heredoc: string | undefined;
+  let heredocDelimiter: string | undefined;
   for (const line of text.split('\n')) {
-    const start = offset;
+    const lineStart = offset;
     offset += line.length + 1;
-    if (heredoc !== undefined) {
-      if (line.trim() === heredoc) heredoc = undefined;
+    if (heredocDelimiter !== undefined) {
+      if (line.trim() === heredocDelimiter) heredocDelimiter = undefined;
       continue;
     }
-    heredoc = HEREDOC_PATTERN.exec(line)?.[1];
+    heredocDelimiter = HEREDOC_PATTERN.exec(line)?.[1];
     if (depth === 0) variable = VARIABLE_PATTERN.exec(line)?.[1];
     const [, attribute, literal] = ATTRIBUTE_PATTERN.exec(line) ?? [];
     const name =
       kind === 'tfvars' ? (depth === 0 ? attribute : undefined) : findDefaultedVariable(variable, attribute, depth);
     if (name !== undefined && literal !== undefined && names.includes(name)) {
-      const from = start + line.indexOf(literal, line.indexOf('=') + 1);
+      const from = lineStart + line.indexOf(literal, line.indexOf('=') + 1);
       const isQuoted = literal.startsWith('"');
       const value = isQuoted ? unquote(literal) : literal;
       assignments.push({ name, value, isQuoted, from, to: from + literal.length });
@@ -95,7 +95,7 @@ function countDepthChange(line: string): number {
 const unquote = (literal: string): string => literal.slice(1, -1).replace(/\\(["\\])/g, '$1');
 
 /** A value as the file writes it: bare where it was bare and still can be. */
-export function toLiteral(value: string, { isQuoted }: Pick<Assignment, 'isQuoted'>, kind: CodeFileKind): string {
+export function toCodeLiteral(value: string, { isQuoted }: Pick<Assignment, 'isQuoted'>, kind: CodeFileKind): string {
   if (!isQuoted && /^(true|false|-?\d+(\.\d+)?)$/.test(value)) return value;
   // Terraform would evaluate `${` and `%{` (Terraform language, "Strings and Templates").
   const isHcl = kind === 'tf' || kind === 'tfvars';

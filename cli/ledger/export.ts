@@ -1,11 +1,11 @@
 import { parseStream } from '../../core/base/streams.ts';
 import { parseLedgerItem } from '../../core/engine/audit.ts';
-import { toExportLine } from '../../core/features/report/export.ts';
+import { toLedgerExportLine } from '../../core/features/report/export.ts';
 import type { LedgerReader } from './read.ts';
 
 /** The outcome, for the person at the terminal. The exported lines themselves are for a program. */
 export interface ExportResult {
-  readonly events: number;
+  readonly eventCount: number;
   /** Events of another region's Muster, which a replicated table holds too, by region. */
   readonly foreignEventCounts: ReadonlyMap<string, number>;
   /** Items that are no events of Muster's, in words. */
@@ -13,7 +13,7 @@ export interface ExportResult {
 }
 
 /** Every event that this region wrote since then, a line each; a page at a time, so that its length costs no memory. */
-export async function exportSince(
+export async function exportEventsSince(
   reader: LedgerReader,
   region: string,
   since: string,
@@ -32,10 +32,10 @@ export async function exportSince(
       }
       const parsed = parseLedgerItem(item);
       if (!parsed.ok) faults.push(`${item.stream}: event ${item.seq} ${parsed.failure}`);
-      else lines.push(toExportLine(parsed.value));
+      else lines.push(toLedgerExportLine(parsed.value));
     }
     eventCount += lines.length;
     if (lines.length > 0) print(lines.join('\n'));
   }
-  return { events: eventCount, foreignEventCounts: countsByOtherRegion, faults };
+  return { eventCount, foreignEventCounts: countsByOtherRegion, faults };
 }

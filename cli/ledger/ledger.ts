@@ -5,10 +5,10 @@ import { parseInstant } from '../../core/features/report/export.ts';
 import { describeAwsError, NoCredentials } from '../aws-account.ts';
 import { readConfig } from '../config-file.ts';
 import { type DeploymentTarget, getDeployedNames } from '../doctor/deployment-target.ts';
-import { UsageError, withUsage } from '../usage.ts';
-import { exportSince } from './export.ts';
+import { UsageError, withUsageErrors } from '../usage.ts';
+import { exportEventsSince } from './export.ts';
 import { createLedgerReader } from './read.ts';
-import { type VerificationResult, verifyAll, verifyOperation } from './verify.ts';
+import { type VerificationResult, verifyAllStreams, verifyOperation } from './verify.ts';
 
 const USAGE = `usage: muster ledger verify [OPERATION] [--config FILE] [--prefix PREFIX]
        muster ledger export [--since DATE] [--config FILE] [--prefix PREFIX]
@@ -36,26 +36,26 @@ const OPTIONS = {
 } as const;
 
 export function ledgerCommand(args: readonly string[]): Promise<number> {
-  return withUsage('ledger', USAGE, async () => {
+  return withUsageErrors('ledger', USAGE, async () => {
     const { values, positionals } = parseArgs({ args: [...args], allowPositionals: true, options: OPTIONS });
     if (values.help === true) {
       console.log(USAGE);
       return 0;
     }
     const [command, operation, ...extraArgs] = positionals;
-    const location = async (): Promise<LedgerLocation> => ({
+    const readLocation = async (): Promise<LedgerLocation> => ({
       prefix: values.prefix ?? DEFAULT_PREFIX,
       region: await readConfiguredRegion(values.config ?? 'muster.yaml'),
     });
     if (command === 'export') {
       if (operation !== undefined) throw new UsageError(`it exports all operations, and not '${operation}' alone`);
-      return exportAll(parseSince(values.since), location);
+      return exportAll(parseSince(values.since), readLocation);
     }
     if (command !== 'verify')
       throw new UsageError(command === undefined ? 'say what to do' : `there is no '${command}'`);
     if (values.since !== undefined) throw new UsageError('a ledger is verified from its beginning, without --since');
     if (extraArgs.length > 0) throw new UsageError(`one operation at a time, and not '${extraArgs.join(' ')}' too`);
-    return verifyCommand(await location(), operation);
+    return verifyCommand(await readLocation(), operation);
   });
 }
 
@@ -85,8 +85,11 @@ async function exportAll(since: string, getLocation: () => Promise<LedgerLocatio
   const location = await getLocation();
   const reader = createLedgerReader(location);
   try {
-    const { events, foreignEventCounts, faults } = await exportSince(reader, location.region, since, (lines) =>
-      console.log(lines),
+    const { eventCount, foreignEventCounts, faults } = await exportEventsSince(
+      reader,
+      location.region,
+      since,
+      (lines) => console.log(lines),
     );
     for (const fault of faults) console.error(`✗ ${fault}`);
     for (const [region, count] of foreignEventCounts) {
@@ -95,7 +98,9 @@ async function exportAll(since: string, getLocation: () => Promise<LedgerLocatio
       );
     }
     const sinceText = since === EPOCH ? '' : ` since ${since}`;
-    console.error(`${events === 0 ? 'No events' : formatCount(events, 'event')} of ${location.region}${sinceText}.`);
+    console.error(
+      `${eventCount === 0 ? 'No events' : formatCount(eventCount, 'event')} of ${location.region}${sinceText}.`,
+    );
     if (faults.length > 0) console.error('NOT ALL OF IT IS AN EVENT. Run `npx muster ledger verify`.');
     return faults.length === 0 ? 0 : 1;
   } catch (error) {
@@ -106,38 +111,43 @@ async function exportAll(since: string, getLocation: () => Promise<LedgerLocatio
   }
 }
 
-async function verifyCommand(location: LedgerLocation, id?: string): Promise<number> {
+async function verifyCommand(location: LedgerLocation, operationId?: string): Promise<number> {
   const { table, macKey } = getDeployedNames(location.prefix);
-  console.log(`The ledger ${table} in ${location.region}, key ${macKey}${id === undefined ? '' : `: ${id}`}`);
+  console.log(
+    `The ledger ${table} in ${location.region}, key ${macKey}${operationId === undefined ? '' : `: ${operationId}`}`,
+  );
   const reader = createLedgerReader(location);
-  let verified: VerificationResult | undefined;
+  let verification: VerificationResult | undefined;
   try {
-    verified =
-      id === undefined ? await verifyAll(reader, location.region) : await verifyOperation(reader, location.region, id);
+    verification =
+      operationId === undefined
+        ? await verifyAllStreams(reader, location.region)
+        : await verifyOperation(reader, location.region, operationId);
   } catch (error) {
     console.log(`\nNOT CHECKED. ${formatReadFailure(error)}`);
     return 1;
   } finally {
     reader.close();
   }
-  if (verified === undefined) {
-    console.log(`\nNOT FOUND. There is no operation ${id} in this ledger. Slack shows its id in each message.`);
+  if (verification === undefined) {
+    console.log(
+      `\nNOT FOUND. There is no operation ${operationId} in this ledger. Slack shows its id in each message.`,
+    );
     return 1;
   }
-  const isIntact = verified.faults.length === 0 && verified.unverifiedReason === undefined;
-  console.log(formatVerification(verified, id !== undefined).join('\n'));
+  const isIntact = verification.faults.length === 0 && verification.unverifiedReason === undefined;
+  console.log(formatVerification(verification, operationId !== undefined).join('\n'));
   return isIntact ? 0 : 1;
 }
 
-/** The version of events that the first release wrote. */
-const FIRST_RELEASED_VERSION = 2;
+const FIRST_RELEASED_EVENT_VERSION = 2;
 
 function formatVerification(
   { streams, faults, foreignStreamCount, unverifiedReason }: VerificationResult,
   isSingleOperation: boolean,
 ): readonly string[] {
   const eventCount = streams.reduce((sum, { records }) => sum + records.length, 0);
-  const newestLines = streams.map(({ name, records }) => {
+  const newestEventLines = streams.map(({ name, records }) => {
     const lastRecord = records.at(-1);
     return `  ${name}: ${formatCount(records.length, 'event')}, the newest ${lastRecord?.event.type ?? 'none'} at ${lastRecord?.event.at ?? '-'}, MAC ${lastRecord?.mac ?? '-'}`;
   });
@@ -149,7 +159,7 @@ function formatVerification(
   // All of it: one old event among others is a forger's.
   const isPreRelease =
     eventCount > 0 &&
-    streams.every(({ records }) => records.every(({ event }) => !(event.v >= FIRST_RELEASED_VERSION)));
+    streams.every(({ records }) => records.every(({ event }) => !(event.v >= FIRST_RELEASED_EVENT_VERSION)));
   const verdictText = isPreRelease
     ? `NOT CHECKED. This table has events from before the first release of Muster, which signed them otherwise, so nothing is known of changes. Muster reads them, and what it adds can be verified: name an operation of today.`
     : faults.length > 0
@@ -159,7 +169,7 @@ function formatVerification(
         : `WHOLE. ${countsText}: each follows the one before it and is signed with Muster's key.`;
   return [
     '',
-    ...(isSingleOperation ? newestLines : []),
+    ...(isSingleOperation ? newestEventLines : []),
     ...faults.map((fault) => `  ✗ ${fault}`),
     ...otherRegionLines,
     ...(isSingleOperation || faults.length > 0 ? [''] : []),

@@ -20,26 +20,26 @@ export interface LedgerReader {
   close(): void;
 }
 
-type Key = Record<string, AttributeValue>;
+type AttributeMap = Record<string, AttributeValue>;
 
 export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'prefix' | 'region'>): LedgerReader {
   const { table, macKey } = getDeployedNames(prefix);
   const dynamodb = new DynamoDBClient(createCliClientConfig(region));
   const kms = new KMSClient(createCliClientConfig(region));
-  const settings = { TableName: table, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
+  const commonInput = { TableName: table, ConsistentRead: true, ExpressionAttributeNames: { '#stream': 'stream' } };
   return {
     listStreams: async () => {
-      const found = await readAllPages((cursor) =>
-        dynamodb.send(new ScanCommand({ ...settings, ProjectionExpression: '#stream', ...cursor })),
+      const items = await readAllPages((cursor) =>
+        dynamodb.send(new ScanCommand({ ...commonInput, ProjectionExpression: '#stream', ...cursor })),
       );
-      return [...new Set(found.map((item) => item['stream']?.S ?? ''))].toSorted();
+      return [...new Set(items.map((item) => item['stream']?.S ?? ''))].toSorted();
     },
     readItems: async (stream) => {
       const query = { KeyConditionExpression: '#stream = :s', ExpressionAttributeValues: { ':s': { S: stream } } };
-      const found = await readAllPages((cursor) =>
-        dynamodb.send(new QueryCommand({ ...settings, ...query, ...cursor })),
+      const items = await readAllPages((cursor) =>
+        dynamodb.send(new QueryCommand({ ...commonInput, ...query, ...cursor })),
       );
-      return found.map(toLedgerItem);
+      return items.map(toLedgerItem);
     },
     readItemsSince: async function* (at) {
       const sinceFilter = {
@@ -47,11 +47,11 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
         ExpressionAttributeNames: { '#at': 'at' },
         ExpressionAttributeValues: { ':at': { S: at } },
       };
-      let cursor: Key | undefined;
+      let cursor: AttributeMap | undefined;
       do {
         const page = await dynamodb.send(
           new ScanCommand({
-            ...settings,
+            ...commonInput,
             ...sinceFilter,
             ...(cursor === undefined ? {} : { ExclusiveStartKey: cursor }),
           }),
@@ -68,7 +68,7 @@ export function createLedgerReader({ prefix, region }: Pick<DeploymentTarget, 'p
   };
 }
 
-const toLedgerItem = ({ stream, seq, id, type, at, body, mac }: Key): LedgerItem => ({
+const toLedgerItem = ({ stream, seq, id, type, at, body, mac }: AttributeMap): LedgerItem => ({
   stream: stream?.S ?? '',
   seq: Number(seq?.N ?? Number.NaN),
   id: id?.S,
@@ -79,17 +79,17 @@ const toLedgerItem = ({ stream, seq, id, type, at, body, mac }: Key): LedgerItem
 });
 
 async function readAllPages(
-  read: (cursor: { ExclusiveStartKey?: Key }) => Promise<{
-    readonly Items?: Key[] | undefined;
-    readonly LastEvaluatedKey?: Key | undefined;
+  read: (cursor: { ExclusiveStartKey?: AttributeMap }) => Promise<{
+    readonly Items?: AttributeMap[] | undefined;
+    readonly LastEvaluatedKey?: AttributeMap | undefined;
   }>,
-): Promise<readonly Key[]> {
-  const found: Key[] = [];
-  let next: Key | undefined;
+): Promise<readonly AttributeMap[]> {
+  const items: AttributeMap[] = [];
+  let nextKey: AttributeMap | undefined;
   do {
-    const page = await read(next === undefined ? {} : { ExclusiveStartKey: next });
-    found.push(...(page.Items ?? []));
-    next = page.LastEvaluatedKey;
-  } while (next !== undefined);
-  return found;
+    const page = await read(nextKey === undefined ? {} : { ExclusiveStartKey: nextKey });
+    items.push(...(page.Items ?? []));
+    nextKey = page.LastEvaluatedKey;
+  } while (nextKey !== undefined);
+  return items;
 }

@@ -1,5 +1,5 @@
 import { createStreamNames, isOperationStream, parseStream, type StreamKind } from '../../core/base/streams.ts';
-import { auditCrossReferences, auditItems, type StreamAudit } from '../../core/engine/audit.ts';
+import { auditCrossReferences, auditStreamItems, type StreamAudit } from '../../core/engine/audit.ts';
 import type { LedgerRecord } from '../../core/engine/ledger.ts';
 import { describeAwsError } from '../aws-account.ts';
 import type { LedgerReader } from './read.ts';
@@ -32,36 +32,38 @@ export async function verifyOperation(
   region: string,
   id: string,
 ): Promise<VerificationResult | undefined> {
-  const results = await auditOperation(reader, region, id);
-  if (results.streams.length === 0) return undefined;
-  const firstEvent = results.streams.find(({ name }) => name === createStreamNames(region).op(id))?.records[0]?.event;
+  const operationAudit = await auditOperation(reader, region, id);
+  if (operationAudit.streams.length === 0) return undefined;
+  const firstEvent = operationAudit.streams.find(({ name }) => name === createStreamNames(region).op(id))?.records[0]
+    ?.event;
   const application = firstEvent?.type === 'operation-drafted' ? firstEvent.data.application : undefined;
-  const lock =
+  const lockAudit =
     application === undefined ? EMPTY_AUDIT : await auditStream(reader, createStreamNames(region).app(application));
-  return verifyMacs(reader, [lock, results], 0);
+  return verifyMacs(reader, [lockAudit, operationAudit], 0);
 }
 
 /** All streams that this region writes. */
-export async function verifyAll(reader: LedgerReader, region: string): Promise<VerificationResult> {
+export async function verifyAllStreams(reader: LedgerReader, region: string): Promise<VerificationResult> {
   const names = await reader.listStreams();
-  const parsed = names.map((name) => ({ name, stream: parseStream(name) }));
-  const ownStreams = parsed.filter(({ stream }) => stream?.region === region);
-  const unrecognized = parsed.filter(({ stream }) => stream === undefined);
+  const parsedStreams = names.map((name) => ({ name, stream: parseStream(name) }));
+  const regionStreams = parsedStreams.filter(({ stream }) => stream?.region === region);
+  const unrecognizedStreams = parsedStreams.filter(({ stream }) => stream === undefined);
   const applicationAudits: AuditResult[] = [];
-  for (const { name, stream } of ownStreams)
+  for (const { name, stream } of regionStreams)
     if (stream !== undefined && !isOperationStream(stream.kind))
       applicationAudits.push(await auditStream(reader, name));
   const startedIds = applicationAudits.flatMap(({ streams }) =>
     streams.flatMap(({ records }) => records.flatMap(listStartedOperation)),
   );
-  const others = ownStreams.flatMap(({ stream }) =>
+  const operationIdsWithStream = regionStreams.flatMap(({ stream }) =>
     stream !== undefined && isOperationStream(stream.kind) ? [stream.name] : [],
   );
-  const operations: AuditResult[] = [];
-  for (const id of new Set([...startedIds, ...others])) operations.push(await auditOperation(reader, region, id));
-  const unknownStreamFaults = unrecognized.map(({ name }) => `${name}: no stream of Muster's is called that`);
-  const audits = [...applicationAudits, ...operations, { streams: [], faults: unknownStreamFaults }];
-  return verifyMacs(reader, audits, parsed.length - ownStreams.length - unrecognized.length);
+  const operationAudits: AuditResult[] = [];
+  for (const id of new Set([...startedIds, ...operationIdsWithStream]))
+    operationAudits.push(await auditOperation(reader, region, id));
+  const unknownStreamFaults = unrecognizedStreams.map(({ name }) => `${name}: no stream of Muster's is called that`);
+  const audits = [...applicationAudits, ...operationAudits, { streams: [], faults: unknownStreamFaults }];
+  return verifyMacs(reader, audits, parsedStreams.length - regionStreams.length - unrecognizedStreams.length);
 }
 
 interface AuditResult {
@@ -74,23 +76,24 @@ const listStartedOperation = ({ event }: LedgerRecord): readonly string[] =>
   event.type === 'operation-started' ? [event.data.operation] : [];
 
 async function auditStream(reader: LedgerReader, name: string): Promise<AuditResult> {
-  const { records, faults } = auditItems(await reader.readItems(name));
+  const { records, faults } = auditStreamItems(await reader.readItems(name));
   return { streams: [{ name, records }], faults };
 }
 
 /** Returns the streams of an operation, with the faults in them and the gaps that other events reveal. */
 async function auditOperation(reader: LedgerReader, region: string, id: string): Promise<AuditResult> {
-  const names = createStreamNames(region);
-  const audited = new Map<StreamKind, StreamAudit>();
-  for (const kind of READ_ORDER) audited.set(kind, auditItems(await reader.readItems(names[kind](id))));
-  const recordsOfKind = (kind: StreamKind): readonly LedgerRecord[] => audited.get(kind)?.records ?? [];
-  const faults = [...audited.values()].flatMap((audit) => audit.faults);
+  const streamNames = createStreamNames(region);
+  const auditsByKind = new Map<StreamKind, StreamAudit>();
+  for (const kind of READ_ORDER)
+    auditsByKind.set(kind, auditStreamItems(await reader.readItems(streamNames[kind](id))));
+  const recordsOfKind = (kind: StreamKind): readonly LedgerRecord[] => auditsByKind.get(kind)?.records ?? [];
+  const faults = [...auditsByKind.values()].flatMap((audit) => audit.faults);
   const streams = READ_ORDER.flatMap((kind) =>
-    recordsOfKind(kind).length === 0 ? [] : [{ name: names[kind](id), records: recordsOfKind(kind) }],
+    recordsOfKind(kind).length === 0 ? [] : [{ name: streamNames[kind](id), records: recordsOfKind(kind) }],
   );
   // Reports an unreadable stream once. The gaps behind it follow from that.
   if (faults.length > 0) return { streams, faults };
-  const crossReferenceFaults = auditCrossReferences(id, names, {
+  const crossReferenceFaults = auditCrossReferences(id, streamNames, {
     op: recordsOfKind('op'),
     vote: recordsOfKind('vote'),
     abort: recordsOfKind('abort'),
@@ -101,29 +104,29 @@ async function auditOperation(reader: LedgerReader, region: string, id: string):
 
 async function verifyMacs(
   reader: LedgerReader,
-  results: readonly AuditResult[],
+  audits: readonly AuditResult[],
   foreignStreamCount: number,
 ): Promise<VerificationResult> {
-  const streams = results.flatMap((result) => result.streams);
-  const faults = results.flatMap((result) => result.faults);
+  const streams = audits.flatMap((result) => result.streams);
+  const faults = audits.flatMap((result) => result.faults);
   const records = streams.flatMap((stream) => stream.records);
-  const forged: string[] = [];
+  const signatureFaults: string[] = [];
   try {
     for (let offset = 0; offset < records.length; offset += PARALLEL_MAC_CHECKS) {
       const batch = records.slice(offset, offset + PARALLEL_MAC_CHECKS);
       const answers = await Promise.all(batch.map((record) => reader.isGenuine(record)));
       for (const [index, { event }] of batch.entries()) {
         if (answers[index] !== true)
-          forged.push(`${event.stream}: event ${event.seq} was not signed with Muster's key`);
+          signatureFaults.push(`${event.stream}: event ${event.seq} was not signed with Muster's key`);
       }
     }
   } catch (error) {
     return {
       streams,
-      faults: [...faults, ...forged],
+      faults: [...faults, ...signatureFaults],
       foreignStreamCount,
       unverifiedReason: describeAwsError(error).text,
     };
   }
-  return { streams, faults: [...faults, ...forged], foreignStreamCount, unverifiedReason: undefined };
+  return { streams, faults: [...faults, ...signatureFaults], foreignStreamCount, unverifiedReason: undefined };
 }

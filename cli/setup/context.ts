@@ -11,7 +11,7 @@ export interface SetupDependencies {
 }
 
 export interface SetupContext extends SetupDependencies {
-  readonly file: string;
+  readonly configFile: string;
   readonly config: Config;
   readonly target: DeploymentTarget;
   readonly account: string;
@@ -21,10 +21,10 @@ export interface SetupContext extends SetupDependencies {
 /** Ends setup with a sentence that names the fix. Exit status 1: something failed; 3: a deployment is needed. */
 export class SetupError extends Error {
   override readonly name = 'SetupError';
-  readonly status: 1 | 3;
+  readonly exitStatus: 1 | 3;
   constructor(message: string, status: 1 | 3 = 1) {
     super(message);
-    this.status = status;
+    this.exitStatus = status;
   }
 }
 

@@ -8,19 +8,25 @@ import { RUN_AGAIN_HINT, requirePrompt, type SetupContext, SetupError } from './
 import { SECRET_ENV_VARIABLES } from './secrets.ts';
 
 /** Shows the commands, asks, and runs them. `why` is the reason for the deployment. Throws SetupError. */
-export async function deploy(context: SetupContext, why: string, { isFirst }: { isFirst: boolean }): Promise<void> {
-  const { file, account, target, flags } = context;
-  const { cwd, app } = await findCdkApp(file);
+export async function confirmAndDeploy(
+  context: SetupContext,
+  why: string,
+  { isFirstDeployment }: { isFirstDeployment: boolean },
+): Promise<void> {
+  const { configFile, account, target, flags } = context;
+  const { cwd, appArgs } = await findCdkApp(configFile);
   const commands = [
-    ...(isFirst ? [['bootstrap', `aws://${account}/${target.region}`, ...app]] : []),
+    ...(isFirstDeployment ? [['bootstrap', `aws://${account}/${target.region}`, ...appArgs]] : []),
     // Otherwise CDK lists the changes of rights, and asks.
-    ['deploy', 'Muster', ...app, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
+    ['deploy', 'Muster', ...appArgs, ...(flags.yes === true ? ['--require-approval', 'never'] : [])],
   ];
-  const folder = cwd === process.cwd() ? '' : `, from ${cwd}`;
-  console.log(`\n${why}. To deploy it in account ${account}, region ${target.region}${folder}:`);
+  const folderText = cwd === process.cwd() ? '' : `, from ${cwd}`;
+  console.log(`\n${why}. To deploy it in account ${account}, region ${target.region}${folderText}:`);
   for (const args of commands) console.log(`  npx cdk ${args.map(quoteIfNeeded).join(' ')}`);
-  if (isFirst && context.config.deployment.protected)
-    console.log(`If this deployment fails, it cannot be removed: first set deployment.protected: false in ${file}.`);
+  if (isFirstDeployment && context.config.deployment.protected)
+    console.log(
+      `If this deployment fails, it cannot be removed: first set deployment.protected: false in ${configFile}.`,
+    );
   const deployNeededError = new SetupError(
     `deploy that, or apply a new 'npx muster package' with Terraform, ${RUN_AGAIN_HINT}`,
     3,
@@ -36,18 +42,20 @@ export async function deploy(context: SetupContext, why: string, { isFirst }: { 
 const quoteIfNeeded = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : shellQuote(word));
 
 /** The `cdk.json` beside a `muster.yaml` deploys it. Any other file is named to CDK. */
-async function findCdkApp(file: string): Promise<{ readonly cwd: string; readonly app: readonly string[] }> {
+async function findCdkApp(file: string): Promise<{ readonly cwd: string; readonly appArgs: readonly string[] }> {
   const cwd = dirname(resolve(file));
-  if (basename(file) === 'muster.yaml' && (await exists(join(cwd, 'cdk.json')))) return { cwd, app: [] };
-  return { cwd: process.cwd(), app: ['--app', `npx --no-install muster app --config ${quoteIfNeeded(file)}`] };
+  if (basename(file) === 'muster.yaml' && (await exists(join(cwd, 'cdk.json')))) return { cwd, appArgs: [] };
+  return { cwd: process.cwd(), appArgs: ['--app', `npx --no-install muster app --config ${quoteIfNeeded(file)}`] };
 }
 
 async function runCdk(args: readonly string[], cwd: string, region: string): Promise<void> {
-  const secrets: readonly string[] = Object.values(SECRET_ENV_VARIABLES);
-  const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => !secrets.includes(name)));
+  const secretVariableNames: readonly string[] = Object.values(SECRET_ENV_VARIABLES);
+  const envWithoutSecrets = Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !secretVariableNames.includes(name)),
+  );
   const PATH = [...listBinFolders(cwd), process.env['PATH']].join(delimiter);
   // Without a region, CDK asks STS in us-east-1.
-  const child = spawn('cdk', args, { cwd, env: { ...inherited, PATH, AWS_REGION: region }, stdio: 'inherit' });
+  const child = spawn('cdk', args, { cwd, env: { ...envWithoutSecrets, PATH, AWS_REGION: region }, stdio: 'inherit' });
   const [status] = await once(child, 'exit').catch((error: Error) => {
     throw new SetupError(
       `cdk cannot be started (${error.message}): npm install --save-dev aws-cdk@2, ${RUN_AGAIN_HINT}`,

@@ -4,7 +4,7 @@ import { detectEncoding } from '../../core/base/config/decode.ts';
 import { getValueAt, isMapping } from '../../core/base/config/values-at.ts';
 import { findEntryAt } from '../../core/base/config/yaml-file.ts';
 import { parseConfig } from '../../core/config/parse.ts';
-import { type ConfigId, formatKey, isPlaceholder } from '../placeholders.ts';
+import { type ConfiguredSlackId, formatSlackIdKey, isPlaceholder } from '../placeholders.ts';
 import { RUN_AGAIN_HINT, SetupError } from './context.ts';
 
 const PROTECTED_KEY_PATH = ['deployment', 'protected'];
@@ -13,35 +13,40 @@ const PROTECTED_KEY_PATH = ['deployment', 'protected'];
  * Returns muster.yaml with the ids in place of their placeholders, and with `deployment.protected: true`. Every other byte
  * stays. Throws SetupError if the result would be invalid, or would mean anything else.
  */
-export function editConfig(bytes: Uint8Array, ids: readonly ConfigId[]): Uint8Array {
+export function fillInIdsAndProtect(bytes: Uint8Array, ids: readonly ConfiguredSlackId[]): Uint8Array {
   const encoding = detectEncoding(bytes);
   const [, byteOrderMark = '', originalText = ''] =
     /^(\ufeff?)(.*)$/s.exec(new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes)) ?? [];
   const text = byteOrderMark + enableProtection(ids.reduce(replaceId, originalText));
-  const edited = Buffer.from(text, encoding === 'utf-8' ? 'utf8' : 'utf16le');
-  if (encoding === 'utf-16be') edited.swap16();
-  const [oldResult, newResult] = [parseConfig(bytes), parseConfig(edited)];
+  const editedBytes = Buffer.from(text, encoding === 'utf-8' ? 'utf8' : 'utf16le');
+  if (encoding === 'utf-16be') editedBytes.swap16();
+  const [oldResult, newResult] = [parseConfig(bytes), parseConfig(editedBytes)];
   if (oldResult.ok && newResult.ok) {
     for (const { path, id } of [...ids, { path: PROTECTED_KEY_PATH, id: true }]) {
       const parent = getValueAt(oldResult.value.config, path.slice(0, -1));
       if (isMapping(parent) || Array.isArray(parent)) Object.assign(parent, { [String(path.at(-1))]: id });
     }
-    if (isDeepStrictEqual(oldResult.value.config, newResult.value.config)) return edited;
+    if (isDeepStrictEqual(oldResult.value.config, newResult.value.config)) return editedBytes;
   }
   const [problem] = newResult.ok ? [] : newResult.failure;
   const why = problem === undefined ? 'other keys would change too' : `${problem.key}: ${problem.fix}`;
-  const values = [...ids.map((at) => `${formatKey(at)}: ${at.id}`), 'deployment.protected: true'].join(', ');
-  throw new SetupError(`the file stays as it is (${why}): check and write ${values} yourself, ${RUN_AGAIN_HINT}`);
+  const manualEditsText = [
+    ...ids.map((configId) => `${formatSlackIdKey(configId)}: ${configId.id}`),
+    'deployment.protected: true',
+  ].join(', ');
+  throw new SetupError(
+    `the file stays as it is (${why}): check and write ${manualEditsText} yourself, ${RUN_AGAIN_HINT}`,
+  );
 }
 
 /** The parser takes no lone carriage return for the end of a line. A line feed in its place moves no offset. */
-const parse = (text: string) => parseDocument(text.replace(/\r(?!\n)/g, '\n'), { merge: true });
+const parseYamlDocument = (text: string) => parseDocument(text.replace(/\r(?!\n)/g, '\n'), { merge: true });
 
 const splice = (text: string, from: number, to: number, replacement: string): string =>
   text.slice(0, from) + replacement + text.slice(to);
 
-function replaceId(text: string, { path, id }: ConfigId): string {
-  const document = parse(text);
+function replaceId(text: string, { path, id }: ConfiguredSlackId): string {
+  const document = parseYamlDocument(text);
   const entry = findEntryAt(document, path)?.value;
   const node = isAlias(entry) ? entry.resolve(document) : entry;
   if (!isScalar(node) || !node.range || !isPlaceholder(String(node.value))) return text;
@@ -50,20 +55,28 @@ function replaceId(text: string, { path, id }: ConfigId): string {
 }
 
 function enableProtection(text: string): string {
-  const document = parse(text);
+  const document = parseYamlDocument(text);
   if (getValueAt(document.toJS({ maxAliasCount: -1 }), PROTECTED_KEY_PATH) === true) return text;
-  const flag = findEntryAt(document, PROTECTED_KEY_PATH)?.value;
-  if (isNode(flag) && flag.range) return splice(text, flag.range[0], flag.range[1], 'true');
+  const protectedNode = findEntryAt(document, PROTECTED_KEY_PATH)?.value;
+  if (isNode(protectedNode) && protectedNode.range)
+    return splice(text, protectedNode.range[0], protectedNode.range[1], 'true');
   const deployment = findEntryAt(document, ['deployment'])?.value;
   const map = deployment ?? document.contents;
   if (!isMap(map) || !map.range) return text;
   // A file that is JSON stays JSON.
-  const key = (name: string): string => (/^\s*\{\s*"/.test(text) ? `"${name}"` : name);
-  const pair = deployment ? `${key('protected')}: true` : `${key('deployment')}: { ${key('protected')}: true }`;
+  const formatYamlKey = (name: string): string => (/^\s*\{\s*"/.test(text) ? `"${name}"` : name);
+  const entryText = deployment
+    ? `${formatYamlKey('protected')}: true`
+    : `${formatYamlKey('deployment')}: { ${formatYamlKey('protected')}: true }`;
   const firstKey = map.items[0]?.key;
-  if (!isNode(firstKey) || !firstKey.range) return splice(text, map.range[0] + 1, map.range[0] + 1, pair);
-  const [at] = firstKey.range;
+  if (!isNode(firstKey) || !firstKey.range) return splice(text, map.range[0] + 1, map.range[0] + 1, entryText);
+  const [firstKeyOffset] = firstKey.range;
   const [lineEnd = '\n'] = /\r\n?|\n/.exec(text) ?? [];
-  const indent = /[^\r\n]*$/.exec(text.slice(Math.max(0, at - 200), at))?.[0] ?? '';
-  return splice(text, at, at, `${pair}${map.flow ? ',' : ''}${indent.trim() === '' ? lineEnd + indent : ' '}`);
+  const indent = /[^\r\n]*$/.exec(text.slice(Math.max(0, firstKeyOffset - 200), firstKeyOffset))?.[0] ?? '';
+  return splice(
+    text,
+    firstKeyOffset,
+    firstKeyOffset,
+    `${entryText}${map.flow ? ',' : ''}${indent.trim() === '' ? lineEnd + indent : ' '}`,
+  );
 }

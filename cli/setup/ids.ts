@@ -1,75 +1,88 @@
 import { findIneligibility, parseSlackAccount } from '../../core/base/slack-account.ts';
-import { type ConfigId, findPlaceholders, formatKey, isPlaceholder } from '../placeholders.ts';
+import { type ConfiguredSlackId, findPlaceholders, formatSlackIdKey, isPlaceholder } from '../placeholders.ts';
 import { isYes, promptUntilValid } from '../questions.ts';
-import { findByName, listChannels, listPeople, type NamedId } from '../slack-ids.ts';
+import { findSlackEntriesByName, listChannels, listWorkspaceMembers, type SlackDirectoryEntry } from '../slack-ids.ts';
 import { UsageError } from '../usage.ts';
 import { requirePrompt, type SetupContext } from './context.ts';
 import type { SlackApp } from './secrets.ts';
 
 /** Returns the id for each placeholder of the file. Throws UsageError if one of them stays open. */
-export async function findIds(context: SetupContext, slack: SlackApp): Promise<readonly ConfigId[]> {
-  const { config, file, flags } = context;
+export async function resolvePlaceholderIds(
+  context: SetupContext,
+  slack: SlackApp,
+): Promise<readonly ConfiguredSlackId[]> {
+  const { config, configFile, flags } = context;
   if (flags.channel !== undefined && !isPlaceholder(config.slack.channel))
-    console.log(`--channel is not used: ${file} names the channel ${config.slack.channel}, and only you change that.`);
-  const team = slack.team ?? config.slack.team_id;
-  const resolvedIds: ConfigId[] = [];
-  let members: readonly NamedId[] | undefined;
+    console.log(
+      `--channel is not used: ${configFile} names the channel ${config.slack.channel}, and only you change that.`,
+    );
+  const team = slack.teamId ?? config.slack.team_id;
+  const resolvedIds: ConfiguredSlackId[] = [];
+  let eligibleMembers: readonly SlackDirectoryEntry[] | undefined;
   for (const placeholder of findPlaceholders(config)) {
     const { path } = placeholder;
-    const key = formatKey(placeholder);
+    const key = formatSlackIdKey(placeholder);
     const person = path[0] === 'people' ? config.people[String(path[1])] : undefined;
     if (person !== undefined) {
-      members ??= (await listPeople(slack.call, team)).filter(
-        ({ id, data }) => findIneligibility(parseSlackAccount(id, data, slack.organisation), team) === undefined,
+      eligibleMembers ??= (await listWorkspaceMembers(slack.call, team)).filter(
+        ({ id, data }) => findIneligibility(parseSlackAccount(id, data, slack.organisationId), team) === undefined,
       );
-      const ownIds = [
+      const idsPersonAlreadyHas = [
         ...person.slack,
-        ...resolvedIds.filter((configId) => formatKey(configId) === key).map(({ id }) => id),
+        ...resolvedIds.filter((configId) => formatSlackIdKey(configId) === key).map(({ id }) => id),
       ];
-      const candidates = members.filter(({ id }) => !ownIds.includes(id) || id === placeholder.id);
-      resolvedIds.push({ path, id: await findPerson(context, person.name, key, candidates) });
-    } else if (key === 'slack.team_id' && slack.team !== undefined) resolvedIds.push({ path, id: slack.team });
-    else if (key === 'slack.app_id') resolvedIds.push({ path, id: slack.app });
-    else if (key === 'slack.channel') resolvedIds.push({ path, id: await findChannel(context, slack, team) });
-    else throw new UsageError(`${key} is a placeholder that setup cannot look up: write the id into ${file}`);
+      const candidates = eligibleMembers.filter(({ id }) => !idsPersonAlreadyHas.includes(id) || id === placeholder.id);
+      resolvedIds.push({ path, id: await resolvePersonId(context, person.name, key, candidates) });
+    } else if (key === 'slack.team_id' && slack.teamId !== undefined) resolvedIds.push({ path, id: slack.teamId });
+    else if (key === 'slack.app_id') resolvedIds.push({ path, id: slack.appId });
+    else if (key === 'slack.channel') resolvedIds.push({ path, id: await resolveChannelId(context, slack, team) });
+    else throw new UsageError(`${key} is a placeholder that setup cannot look up: write the id into ${configFile}`);
   }
   return resolvedIds;
 }
 
-async function findChannel(context: SetupContext, { call }: SlackApp, team: string): Promise<string> {
-  const find = async (text: string): Promise<string> => {
+async function resolveChannelId(context: SetupContext, { call }: SlackApp, team: string): Promise<string> {
+  const matchAndConfirm = async (text: string): Promise<string> => {
     // It may have been created, or Muster invited, since the last answer.
     const channels = await listChannels(call, team);
-    const matches = findByName(channels, text);
+    const matches = findSlackEntriesByName(channels, text);
     const fix = 'check the name. A private channel is found only after the invitation: type /invite @Muster in it';
     if (matches.length === 0) throw new UsageError(`Slack shows Muster no channel '${text}': ${fix}`);
     return confirmMatch(context, 'the channel', matches, 'give its id to --channel');
   };
-  if (context.flags.channel !== undefined) return find(context.flags.channel);
+  if (context.flags.channel !== undefined) return matchAndConfirm(context.flags.channel);
   const prompt = requirePrompt(context, 'name the channel with --channel NAME');
-  return promptUntilValid(() => prompt('Channel for operations (name or link): '), find);
+  return promptUntilValid(() => prompt('Channel for operations (name or link): '), matchAndConfirm);
 }
 
-async function findPerson(context: SetupContext, name: string, key: string, members: readonly NamedId[]) {
-  const { prompt, flags, file } = context;
+async function resolvePersonId(
+  context: SetupContext,
+  name: string,
+  key: string,
+  members: readonly SlackDirectoryEntry[],
+) {
+  const { prompt, flags, configFile } = context;
   const shouldPrompt = prompt !== undefined && flags.yes !== true;
-  const fix = shouldPrompt ? 'name the right account' : `write the right id as ${key} into ${file}`;
-  const find = (text: string): Promise<string> => {
-    const matches = findByName(members, text);
+  const fix = shouldPrompt ? 'name the right account' : `write the right id as ${key} into ${configFile}`;
+  const matchAndConfirm = (text: string): Promise<string> => {
+    const matches = findSlackEntriesByName(members, text);
     const notFoundText = `no full member of the workspace is called '${text}' (guests and deactivated accounts cannot approve)`;
     if (matches.length === 0) throw new UsageError(`${notFoundText}: ${fix}`);
     return confirmMatch(context, name, matches, fix);
   };
-  if (!shouldPrompt) return find(name);
-  const first = [name];
-  return promptUntilValid(async () => first.pop() ?? prompt(`Handle, id or profile link of ${name}: `), find);
+  if (!shouldPrompt) return matchAndConfirm(name);
+  const untriedNames = [name];
+  return promptUntilValid(
+    async () => untriedNames.pop() ?? prompt(`Handle, id or profile link of ${name}: `),
+    matchAndConfirm,
+  );
 }
 
 /** A name is no proof, and these people may move production. So a person confirms each match. */
 async function confirmMatch(
   context: SetupContext,
   subject: string,
-  matches: readonly NamedId[],
+  matches: readonly SlackDirectoryEntry[],
   fix: string,
 ): Promise<string> {
   const [first, second] = matches;

@@ -3,7 +3,7 @@ import { secretName } from '../../core/base/secrets.ts';
 import { getOrganisationId } from '../../core/base/slack-account.ts';
 import { SLASH_COMMAND } from '../../core/base/slash-command.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { findRequestUrl } from '../doctor/deployment.ts';
+import { findSlackRequestUrl } from '../doctor/deployment.ts';
 import {
   findSecretProblem,
   isGeneratedPlaceholder,
@@ -14,7 +14,7 @@ import {
 } from '../doctor/secret.ts';
 import { findAppId } from '../doctor/slack.ts';
 import { createSlackCaller, type SlackCall } from '../doctor/slack-api.ts';
-import { buildManifest, SCOPES } from '../manifest.ts';
+import { buildManifest, SLACK_BOT_SCOPES } from '../manifest.ts';
 import { isPlaceholder } from '../placeholders.ts';
 import { promptUntilValid } from '../questions.ts';
 import { UsageError } from '../usage.ts';
@@ -30,44 +30,44 @@ const SECRET_LOCATIONS = {
 export interface SlackApp {
   readonly call: SlackCall;
   /** Undefined if the app is installed in a whole organisation. */
-  readonly team: string | undefined;
-  readonly app: string;
-  readonly organisation: string | undefined;
+  readonly teamId: string | undefined;
+  readonly appId: string;
+  readonly organisationId: string | undefined;
 }
 
 /** Stores the secrets that are missing, once Slack has accepted the token. No message quotes a secret. */
-export async function storeSecrets(context: SetupContext): Promise<SlackApp> {
+export async function storeMissingSecrets(context: SetupContext): Promise<SlackApp> {
   const { target, flags } = context;
-  const read = async (secret: SlackSecret) => (await readSecret(target, secret)).SecretString?.trim() ?? '';
-  const stored = { signing: await read('signing'), botToken: await read('botToken') };
-  if (Object.values(stored).some(isGeneratedPlaceholder)) await printAppLink(context);
-  const values = { ...stored };
+  const readStoredSecret = async (secret: SlackSecret) => (await readSecret(target, secret)).SecretString?.trim() ?? '';
+  const storedValues = { signing: await readStoredSecret('signing'), botToken: await readStoredSecret('botToken') };
+  if (Object.values(storedValues).some(isGeneratedPlaceholder)) await printAppLink(context);
+  const newValues = { ...storedValues };
   for (const secret of SLACK_SECRETS) {
     const envValue = process.env[SECRET_ENV_VARIABLES[secret]]?.trim() || undefined;
     const name = secretName(target.prefix, secret);
-    if (flags.secrets === true || isGeneratedPlaceholder(stored[secret]))
-      values[secret] = await obtainSecret(context, secret, envValue);
-    else if (findSecretProblem(secret, stored[secret], '') !== undefined)
+    if (flags.secrets === true || isGeneratedPlaceholder(storedValues[secret]))
+      newValues[secret] = await obtainSecret(context, secret, envValue);
+    else if (findSecretProblem(secret, storedValues[secret], '') !== undefined)
       throw new SetupError(
         `${name} does not hold ${SECRET_LABELS[secret]}: replace it with npx muster setup --secrets`,
       );
-    else if (envValue !== undefined && envValue !== stored[secret])
+    else if (envValue !== undefined && envValue !== storedValues[secret])
       console.log(`${SECRET_ENV_VARIABLES[secret]} differs from ${name}, which stays as it is: --secrets replaces it.`);
   }
-  const slack = await verifyToken(context, values.botToken);
-  const changed = SLACK_SECRETS.filter((secret) => values[secret] !== stored[secret]);
+  const slack = await verifyToken(context, newValues.botToken);
+  const changedSecrets = SLACK_SECRETS.filter((secret) => newValues[secret] !== storedValues[secret]);
   const manager = new SecretsManagerClient(createCliClientConfig(target.region));
-  for (const secret of changed) {
+  for (const secret of changedSecrets) {
     const SecretId = secretName(target.prefix, secret);
-    await manager.send(new PutSecretValueCommand({ SecretId, SecretString: values[secret] }));
+    await manager.send(new PutSecretValueCommand({ SecretId, SecretString: newValues[secret] }));
     console.log(`Stored ${SecretId}.`);
   }
-  if (changed.length > 0) console.log('Running functions keep an old secret for up to 5 minutes.');
+  if (changedSecrets.length > 0) console.log('Running functions keep an old secret for up to 5 minutes.');
   return slack;
 }
 
 async function printAppLink({ config, target }: SetupContext): Promise<void> {
-  const url = await findRequestUrl(target);
+  const url = await findSlackRequestUrl(target);
   if (url === undefined) throw new SetupError("Slack's request URL cannot be read: npx muster doctor says why");
   const manifest = buildManifest({ url, command: config.slack.command ?? SLASH_COMMAND, name: 'Muster' });
   console.log('\nOpen this link, create the Slack app, and press "Install to Workspace":\n');
@@ -97,28 +97,28 @@ function requireSecretFormat(secret: SlackSecret, text: string, source: string):
 }
 
 /** Throws SetupError unless Slack accepts the token, for the workspace and the app that the file names. */
-async function verifyToken({ config, file }: SetupContext, token: string): Promise<SlackApp> {
+async function verifyToken({ config, configFile }: SetupContext, token: string): Promise<SlackApp> {
   const call = createSlackCaller(token);
   const authTest = await call('auth.test');
   const replaceHint = `give ${SECRET_LOCATIONS.botToken} to npx muster setup --secrets`;
   if (!authTest.ok) throw new SetupError(`Slack refuses the bot token (${authTest.error}): ${replaceHint}`);
-  const missing = SCOPES.filter((scope) => !authTest.scopes.includes(scope)).join(', ');
-  if (missing !== '')
+  const missingScopesText = SLACK_BOT_SCOPES.filter((scope) => !authTest.scopes.includes(scope)).join(', ');
+  if (missingScopesText !== '')
     throw new SetupError(
-      `the app lacks the scopes ${missing}: add them under "OAuth & Permissions", reinstall it, ${RUN_AGAIN_HINT}`,
+      `the app lacks the scopes ${missingScopesText}: add them under "OAuth & Permissions", reinstall it, ${RUN_AGAIN_HINT}`,
     );
-  const team = authTest.body['is_enterprise_install'] === true ? undefined : String(authTest.body['team_id']);
+  const teamId = authTest.body['is_enterprise_install'] === true ? undefined : String(authTest.body['team_id']);
   const { app, error } = await findAppId(call, authTest);
   if (app === undefined) throw new SetupError(`Slack does not name the token's app (${error}): ${replaceHint}`);
   for (const [key, noun, id] of [
-    ['team_id', 'workspace', team],
+    ['team_id', 'workspace', teamId],
     ['app_id', 'app', app],
   ] as const) {
     const configuredId = config.slack[key];
     if (id !== undefined && !isPlaceholder(configuredId) && configuredId !== id)
       throw new SetupError(
-        `the bot token is of the ${noun} ${id}, and ${file} names ${configuredId}: correct slack.${key}, or give the right token to npx muster setup --secrets`,
+        `the bot token is of the ${noun} ${id}, and ${configFile} names ${configuredId}: correct slack.${key}, or give the right token to npx muster setup --secrets`,
       );
   }
-  return { call, team, app, organisation: getOrganisationId(authTest.body) };
+  return { call, teamId, appId: app, organisationId: getOrganisationId(authTest.body) };
 }

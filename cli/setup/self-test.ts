@@ -9,20 +9,20 @@ import type { SlackCall } from '../doctor/slack-api.ts';
 import { RUN_AGAIN_HINT, type SetupContext, SetupError } from './context.ts';
 
 const POLL_INTERVAL_MS = 3_000;
-const INVITATION_MINUTES = 10;
+const INVITATION_TIMEOUT_MINUTES = 10;
 /** The limits of lambdas/functions/self-test.ts, and a minute for its start. */
-const REQUEST_MINUTES = 3;
-const RESULT_MINUTES = 15;
+const START_TIMEOUT_MINUTES = 3;
+const RESULT_TIMEOUT_MINUTES = 15;
 
 export async function waitForInvitation({ config, timer }: SetupContext, call: SlackCall): Promise<void> {
-  const deadline_ms = timer.now_ms() + INVITATION_MINUTES * 60_000;
+  const deadline_ms = timer.now_ms() + INVITATION_TIMEOUT_MINUTES * 60_000;
   for (let lastPrinted: string | undefined; ; await timer.sleep(POLL_INTERVAL_MS)) {
     const failingFinding = (await checkChannels(config, call)).find(({ status }) => status !== 'ok');
     if (failingFinding === undefined) return;
     const text = `${failingFinding.what}: ${failingFinding.todo}`;
     if (!needsInvitation(failingFinding) || timer.now_ms() >= deadline_ms)
       throw new SetupError(`${text}, ${RUN_AGAIN_HINT}`);
-    if (text !== lastPrinted) console.log(`\nWaiting up to ${INVITATION_MINUTES} minutes, because ${text}`);
+    if (text !== lastPrinted) console.log(`\nWaiting up to ${INVITATION_TIMEOUT_MINUTES} minutes, because ${text}`);
     lastPrinted = text;
   }
 }
@@ -33,28 +33,30 @@ export async function ensureSelfTestPassed(context: SetupContext): Promise<void>
   const { prefix, region } = target;
   const FunctionName = getDeployedNames(prefix).function(SELF_TEST);
   const logsHint = `read aws logs tail --region ${region} /aws/lambda/${FunctionName}`;
-  const waitForLast = async (isNew: (id: string | undefined) => boolean) => {
+  const waitForNewestTestToEnd = async (isAwaitedTest: (id: string | undefined) => boolean) => {
     for (const began_ms = timer.now_ms(); ; await timer.sleep(POLL_INTERVAL_MS)) {
       const [lastTest] = await loadRecentSelfTests(region, getDeployedNames(prefix).table);
-      if (isNew(lastTest?.id) && (lastTest === undefined || lastTest.ended !== undefined)) return lastTest;
-      const [verb, minutes] = isNew(lastTest?.id) ? ['end', RESULT_MINUTES] : ['begin', REQUEST_MINUTES];
+      if (isAwaitedTest(lastTest?.id) && (lastTest === undefined || lastTest.ended !== undefined)) return lastTest;
+      const [verb, minutes] = isAwaitedTest(lastTest?.id)
+        ? ['end', RESULT_TIMEOUT_MINUTES]
+        : ['begin', START_TIMEOUT_MINUTES];
       if (timer.now_ms() - began_ms > minutes * 60_000)
         throw new SetupError(`the self-test did not ${verb} within ${minutes} minutes: ${logsHint}, ${RUN_AGAIN_HINT}`);
     }
   };
   // A self-test that is under way refuses a second one.
   console.log('\nWaiting for the self-test.');
-  const previousTest = await waitForLast(() => true);
-  const isCurrent =
+  const previousTest = await waitForNewestTestToEnd(() => true);
+  const hasRunSinceLastChange =
     previousTest?.ended !== undefined && Date.parse(previousTest.ended.at) > (await readLastChange_ms(context));
-  if (isCurrent && evaluateSelfTests([previousTest], timer.now_ms(), '').status === 'ok') return;
+  if (hasRunSinceLastChange && evaluateSelfTests([previousTest], timer.now_ms(), '').status === 'ok') return;
   await new LambdaClient(createCliClientConfig(region)).send(
     new InvokeCommand({ FunctionName, InvocationType: 'Event' }),
   );
-  const ended = (await waitForLast((id) => id !== previousTest?.id))?.ended;
-  if (ended?.outcome === 'succeeded') return;
+  const testEnd = (await waitForNewestTestToEnd((id) => id !== previousTest?.id))?.ended;
+  if (testEnd?.outcome === 'succeeded') return;
   const fix = 'fix what npx muster doctor finds, or wait 5 minutes if a secret is new';
-  throw new SetupError(`the self-test failed (${ended?.why}): ${fix}, ${RUN_AGAIN_HINT}`);
+  throw new SetupError(`the self-test failed (${testEnd?.why}): ${fix}, ${RUN_AGAIN_HINT}`);
 }
 
 async function readLastChange_ms({ target }: SetupContext): Promise<number> {

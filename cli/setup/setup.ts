@@ -12,15 +12,15 @@ import { listDeployedFunctions } from '../doctor/deployment-target.ts';
 import { runDoctor, toDeploymentTarget } from '../doctor/doctor.ts';
 import { formatDoctorReport } from '../doctor/report.ts';
 import { SlackUnavailableError } from '../doctor/slack-api.ts';
-import { writeNew } from '../files.ts';
-import { formatKey } from '../placeholders.ts';
+import { writeWholeFile } from '../files.ts';
+import { formatSlackIdKey } from '../placeholders.ts';
 import { CANCELLED_EXIT_STATUS, PromptCancelled, promptAtTerminal } from '../questions.ts';
-import { withUsage } from '../usage.ts';
+import { withUsageErrors } from '../usage.ts';
 import { RUN_AGAIN_HINT, type SetupContext, type SetupDependencies, SetupError } from './context.ts';
-import { deploy } from './deploy.ts';
-import { editConfig } from './edit-config.ts';
-import { findIds } from './ids.ts';
-import { type SlackApp, storeSecrets } from './secrets.ts';
+import { confirmAndDeploy } from './deploy.ts';
+import { fillInIdsAndProtect } from './edit-config.ts';
+import { resolvePlaceholderIds } from './ids.ts';
+import { type SlackApp, storeMissingSecrets } from './secrets.ts';
 import { ensureSelfTestPassed, waitForInvitation } from './self-test.ts';
 
 const USAGE = `usage: muster setup [--config FILE] [--channel NAME] [--secrets] [--no-deploy] [--yes]
@@ -51,7 +51,7 @@ export function setupCommand(
     timer: { now_ms: () => Date.now(), sleep },
   },
 ): Promise<number> {
-  return withUsage('setup', USAGE, async () => {
+  return withUsageErrors('setup', USAGE, async () => {
     const { values: flags } = parseArgs({ args: [...args], options: OPTIONS });
     if (flags.help === true) {
       console.log(USAGE);
@@ -61,39 +61,46 @@ export function setupCommand(
       const config = await readConfig(flags.config);
       const target = toDeploymentTarget(config, DEFAULT_PREFIX);
       const { account } = await readCallerIdentity(target.region);
-      await runStages({ ...deps, file: flags.config, config, target, account, flags });
+      await runStages({ ...deps, configFile: flags.config, config, target, account, flags });
       return 0;
     } catch (error) {
       const sentence = formatFailure(error);
       if (sentence === undefined) throw error;
       console.error(`muster setup: ${sentence}`);
-      return error instanceof PromptCancelled ? CANCELLED_EXIT_STATUS : error instanceof SetupError ? error.status : 1;
+      return error instanceof PromptCancelled
+        ? CANCELLED_EXIT_STATUS
+        : error instanceof SetupError
+          ? error.exitStatus
+          : 1;
     }
   });
 }
 
 /** Keeps no state: each stage observes what is there, and changes nothing if it cannot finish. */
 async function runStages(initialContext: SetupContext): Promise<void> {
-  const { file, target, account } = initialContext;
-  const isFirst = (await listDeployedFunctions(target.region, target.prefix)).length === 0;
-  const expectedAccount = findAccount(initialContext.config, isFirst) ?? account;
+  const { configFile, target, account } = initialContext;
+  const isFirstDeployment = (await listDeployedFunctions(target.region, target.prefix)).length === 0;
+  const expectedAccount = findExpectedAccount(initialContext.config, isFirstDeployment) ?? account;
   if (expectedAccount !== account)
     throw new SetupError(
-      `these credentials are of account ${account}, and ${file} is for ${expectedAccount}: sign in there (--profile NAME), or set 'account' in the file`,
+      `these credentials are of account ${account}, and ${configFile} is for ${expectedAccount}: sign in there (--profile NAME), or set 'account' in the file`,
     );
-  if (isFirst) await deploy(initialContext, `Muster is not deployed in ${target.region}`, { isFirst });
-  const slack = await storeSecrets(initialContext);
-  const context = { ...initialContext, config: await writeIds(initialContext, slack) };
-  const difference = await findDifference(context);
+  if (isFirstDeployment)
+    await confirmAndDeploy(initialContext, `Muster is not deployed in ${target.region}`, { isFirstDeployment });
+  const slack = await storeMissingSecrets(initialContext);
+  const context = { ...initialContext, config: await resolveAndWriteIds(initialContext, slack) };
+  const difference = await findDeploymentDifference(context);
   if (difference !== undefined) {
-    await deploy(context, `The deployment differs from ${file}: ${difference}`, { isFirst: false });
-    const remainingDifference = await findDifference(context);
+    await confirmAndDeploy(context, `The deployment differs from ${configFile}: ${difference}`, {
+      isFirstDeployment: false,
+    });
+    const remainingDifference = await findDeploymentDifference(context);
     if (remainingDifference !== undefined)
-      throw new SetupError(`cdk has run, and still ${remainingDifference}: check that cdk.json deploys ${file}`);
+      throw new SetupError(`cdk has run, and still ${remainingDifference}: check that cdk.json deploys ${configFile}`);
   }
   await waitForInvitation(context, slack.call);
   await ensureSelfTestPassed(context);
-  const report = await runDoctor(checkConfigFile(file), file, target.prefix);
+  const report = await runDoctor(checkConfigFile(configFile), configFile, target.prefix);
   const closingText = `${formatDoctorReport(report)}
 
 The self-test passed. Type \`/dr status\` in the channel: only that proves the signing secret.
@@ -102,24 +109,27 @@ If Slack reports a failure, run npx muster setup --secrets.`;
 }
 
 /** Returns Muster's account. Without the key, a first deployment belongs beside the applications' target groups. */
-function findAccount({ account, applications }: Config, isFirst: boolean): string | undefined {
-  const groups = Object.values(applications).flatMap(({ services }) =>
+function findExpectedAccount({ account, applications }: Config, isFirstDeployment: boolean): string | undefined {
+  const targetGroupArns = Object.values(applications).flatMap(({ services }) =>
     services.flatMap(({ standby }) => standby.targetGroupArn ?? []),
   );
-  return account ?? (isFirst ? groups[0]?.split(':')[4] : undefined);
+  return account ?? (isFirstDeployment ? targetGroupArns[0]?.split(':')[4] : undefined);
 }
 
-async function writeIds(context: SetupContext, slack: SlackApp): Promise<Config> {
-  const { file, config } = context;
-  const ids = await findIds(context, slack);
+async function resolveAndWriteIds(context: SetupContext, slack: SlackApp): Promise<Config> {
+  const { configFile, config } = context;
+  const ids = await resolvePlaceholderIds(context, slack);
   if (ids.length === 0 && config.deployment.protected) return config;
-  await writeNew(file, editConfig(await readFile(file), ids), true);
-  const writtenLines = ids.map((configId) => `${formatKey(configId)}: ${configId.id}`);
-  console.log(`\nWritten into ${file}:\n  ${[...writtenLines, 'deployment.protected: true'].join('\n  ')}`);
-  return readConfig(file);
+  await writeWholeFile(configFile, fillInIdsAndProtect(await readFile(configFile), ids), true);
+  const writtenLines = ids.map((configId) => `${formatSlackIdKey(configId)}: ${configId.id}`);
+  console.log(`\nWritten into ${configFile}:\n  ${[...writtenLines, 'deployment.protected: true'].join('\n  ')}`);
+  return readConfig(configFile);
 }
 
-async function findDifference({ config, target: { prefix, region } }: SetupContext): Promise<string | undefined> {
+async function findDeploymentDifference({
+  config,
+  target: { prefix, region },
+}: SetupContext): Promise<string | undefined> {
   const findings = evaluateFunctions(config, prefix, region, await listDeployedFunctions(region, prefix));
   return findings.find(({ status }) => status !== 'ok')?.what;
 }

@@ -1,5 +1,5 @@
 import type { Resource } from '../base/resources.ts';
-import { isSameData } from '../base/same.ts';
+import { isSameIgnoringSays } from '../base/same.ts';
 import type { Capacity } from './capacity.ts';
 
 /** The calls that move a writer. */
@@ -104,4 +104,4 @@ export interface DnsNameAndTypes {
 
 /** Equal kinds and parameters. */
 export const isSameAct = (left: Act | undefined, right: Act | undefined): boolean =>
-  left !== undefined && isSameData(left, right);
+  left !== undefined && isSameIgnoringSays(left, right);

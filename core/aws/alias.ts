@@ -21,7 +21,7 @@ export const escapeRecordName = (name: string): string => name.toLowerCase().rep
 type TrafficAndVerify = Pick<ApplicationConfig, 'traffic' | 'verify'>;
 
 /** Returns the host to resolve for a name. For a wildcard it is that of the health address, or else a made-up one. */
-export function getHost({ traffic, verify }: TrafficAndVerify, name: string = traffic.record): string {
+export function getHostToResolve({ traffic, verify }: TrafficAndVerify, name: string = traffic.record): string {
   if (!isWildcard(name)) return name;
   const { hostname } = new URL(verify.healthUrl);
   return coversHost(name, hostname) ? hostname : `muster-check${name.slice(1)}`;
@@ -41,7 +41,7 @@ const ELB_HOST_PATTERN = /\.elb(\.[a-z0-9-]+)?\.amazonaws\.com(\.cn)?\.?$/i;
  * before it (AWS knowledge center, "configure my Application Load Balancer with IPv6"). CDK's own alias targets use
  * this form for every load balancer. No other kind of target has such a name.
  */
-export function aliasTargetName(target: string, type: AddressType): string {
+export function getAliasTargetName(target: string, type: AddressType): string {
   if (type === 'A' || !ELB_HOST_PATTERN.test(target) || /^dualstack\./i.test(target)) return target;
   return `dualstack.${target}`;
 }

@@ -12,10 +12,10 @@ export const listPermittedInstances = ({ home, homeInstances = [] }: InstanceNam
 
 /** Returns the instances that no role of Muster may delete or create. */
 export const listUnpermittedInstances = (database: InstanceNaming, instances: readonly string[]): readonly string[] => {
-  const names = listPermittedInstances(database);
-  const matches = (id: string, name: string): boolean =>
+  const permittedPatterns = listPermittedInstances(database);
+  const matchesPattern = (id: string, name: string): boolean =>
     name.endsWith('*') ? id.startsWith(name.slice(0, -1)) : id === name;
-  return instances.filter((id) => !names.some((name) => matches(id.toLowerCase(), name)));
+  return instances.filter((id) => !permittedPatterns.some((name) => matchesPattern(id.toLowerCase(), name)));
 };
 
 /** Replicas that Aurora's own scaling adds and removes (Aurora User Guide, "Amazon Aurora Auto Scaling with Aurora Replicas"). */
@@ -27,6 +27,6 @@ export const formatHomeInstancesSetting = (
   { homeInstances = [] }: InstanceNaming,
   unpermitted: readonly string[],
 ): string => {
-  const added = unpermitted.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));
-  return `homeInstances: [${[...new Set([...homeInstances, ...added])].map((name) => `'${name}'`).join(', ')}]`;
+  const addedPatterns = unpermitted.map((id) => (isAutoscaledReplica(id) ? `${AUTOSCALED_PREFIX}*` : id));
+  return `homeInstances: [${[...new Set([...homeInstances, ...addedPatterns])].map((name) => `'${name}'`).join(', ')}]`;
 };

@@ -10,7 +10,7 @@ export interface ListenerObservation {
 }
 
 /** The owners of target groups: a group's ARN, and the application whose users it serves. */
-export type GroupOwners = ReadonlyMap<string, string>;
+export type TargetGroupOwners = ReadonlyMap<string, string>;
 
 /** A rule of a listener, as far as it decides whom Muster's own rules may turn away. */
 export interface ListenerRule {
@@ -19,7 +19,7 @@ export interface ListenerRule {
   readonly conditions: readonly object[];
   readonly targetGroups: readonly string[];
   /** Muster made it to turn this application's users away. */
-  readonly isOurs: boolean;
+  readonly isMusterBlockRule: boolean;
 }
 
 /** A rule that answers with 503. */
@@ -49,58 +49,58 @@ const MAX_PRIORITY = 50_000;
 export function planBlockRules(
   listener: string,
   rules: readonly ListenerRule[],
-  ownGroups: readonly string[],
-  neighbours: GroupOwners = new Map(),
+  ownTargetGroups: readonly string[],
+  neighbours: TargetGroupOwners = new Map(),
 ): BlockRulePlan {
   const forwardingRules = rules.filter(({ targetGroups }) => targetGroups.length > 0);
   const allGroups = new Set(forwardingRules.flatMap(({ targetGroups }) => targetGroups));
-  const sharedGroup = ownGroups.find((group) => allGroups.has(group) && neighbours.has(group));
+  const sharedGroup = ownTargetGroups.find((group) => allGroups.has(group) && neighbours.has(group));
   if (sharedGroup !== undefined) {
     const why = `target group ${sharedGroup} of listener ${listener} also serves ${neighbours.get(sharedGroup)}`;
-    return toBlockedPlan(`${why}: give each application its own`);
+    return toPlanWithBlocker(`${why}: give each application its own`);
   }
-  const otherGroups = [...allGroups].filter((group) => !ownGroups.includes(group));
-  const hasSingleGroup = ownGroups.length === 0 && allGroups.size === 1;
+  const otherGroups = [...allGroups].filter((group) => !ownTargetGroups.includes(group));
+  const hasSingleGroup = ownTargetGroups.length === 0 && allGroups.size === 1;
   if (otherGroups.length === 0 || hasSingleGroup) return planCatchAllRule(listener, rules);
   const ownRules = forwardingRules.filter(({ targetGroups }) =>
-    targetGroups.some((group) => ownGroups.includes(group)),
+    targetGroups.some((group) => ownTargetGroups.includes(group)),
   );
   if (ownRules.length === 0) {
     const why = `listener ${listener} leads to ${formatOwners(otherGroups, neighbours)}, and none of its target groups is this one's`;
-    return toBlockedPlan(`${why}: name them in services[].home.targetGroupArn`);
+    return toPlanWithBlocker(`${why}: name them in services[].home.targetGroupArn`);
   }
-  const mixedRule = ownRules.find(({ targetGroups }) => targetGroups.some((group) => !ownGroups.includes(group)));
+  const mixedRule = ownRules.find(({ targetGroups }) => targetGroups.some((group) => !ownTargetGroups.includes(group)));
   if (mixedRule !== undefined) {
-    const names = formatOwners(mixedRule.targetGroups, neighbours);
-    return toBlockedPlan(
-      `rule ${mixedRule.priority ?? 'default'} of listener ${listener} leads to ${names} too: split it`,
+    const ownersText = formatOwners(mixedRule.targetGroups, neighbours);
+    return toPlanWithBlocker(
+      `rule ${mixedRule.priority ?? 'default'} of listener ${listener} leads to ${ownersText} too: split it`,
     );
   }
   const missingRules: BlockRule[] = [];
   for (const rule of ownRules) {
-    const block = planRuleBefore(listener, rule, {
+    const plannedRule = planRuleBefore(listener, rule, {
       rules,
-      ownTargetGroups: ownGroups,
+      ownTargetGroups,
       reservedPriorities: missingRules.map(({ priority }) => priority),
     });
-    if (!block.ok) return toBlockedPlan(block.failure);
-    if (block.value !== undefined) missingRules.push(block.value);
+    if (!plannedRule.ok) return toPlanWithBlocker(plannedRule.failure);
+    if (plannedRule.value !== undefined) missingRules.push(plannedRule.value);
   }
   return { missingRules, blocker: undefined };
 }
 
-const formatOwners = (groups: readonly string[], neighbours: GroupOwners): string =>
+const formatOwners = (groups: readonly string[], neighbours: TargetGroupOwners): string =>
   [...new Set(groups.flatMap((group) => neighbours.get(group) ?? []))].join(', ') || 'other applications';
 
-const toBlockedPlan = (why: string): BlockRulePlan => ({ missingRules: [], blocker: why });
+const toPlanWithBlocker = (why: string): BlockRulePlan => ({ missingRules: [], blocker: why });
 
 function planCatchAllRule(listener: string, rules: readonly ListenerRule[]): BlockRulePlan {
-  const first = rules.find(({ priority }) => priority === 1);
-  if (first === undefined)
+  const priorityOneRule = rules.find(({ priority }) => priority === 1);
+  if (priorityOneRule === undefined)
     return { missingRules: [{ priority: 1, conditions: MATCH_ALL_CONDITIONS }], blocker: undefined };
-  return first.isOurs
+  return priorityOneRule.isMusterBlockRule
     ? { missingRules: [], blocker: undefined }
-    : toBlockedPlan(`priority 1 of listener ${listener} is taken by another rule: give that rule a higher number`);
+    : toPlanWithBlocker(`priority 1 of listener ${listener} is taken by another rule: give that rule a higher number`);
 }
 
 interface ListenerContext {
@@ -127,11 +127,15 @@ function planRuleBefore(
   );
   const hasSameConditions = (other: ListenerRule): boolean =>
     JSON.stringify(other.conditions) === JSON.stringify(conditions);
-  if (earlierRules.some((other) => other.isOurs && hasSameConditions(other))) return { ok: true, value: undefined };
-  const isOwn = ({ targetGroups }: ListenerRule): boolean =>
+  if (earlierRules.some((other) => other.isMusterBlockRule && hasSameConditions(other)))
+    return { ok: true, value: undefined };
+  const isApplicationRule = ({ targetGroups }: ListenerRule): boolean =>
     targetGroups.some((group) => ownTargetGroups.includes(group));
   const minPriority =
-    Math.max(0, ...earlierRules.filter((other) => !other.isOurs && !isOwn(other)).map(({ at }) => at)) + 1;
+    Math.max(
+      0,
+      ...earlierRules.filter((other) => !other.isMusterBlockRule && !isApplicationRule(other)).map(({ at }) => at),
+    ) + 1;
   const usedPriorities = new Set([...earlierRules.map(({ at }) => at), ...reservedPriorities]);
   const nextPriority = Math.max(0, ...usedPriorities) + 1;
   const maxPriority = rule.priority === undefined ? Math.min(nextPriority, MAX_PRIORITY) : rule.priority - 1;

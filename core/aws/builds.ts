@@ -45,10 +45,11 @@ export interface PlanBuildResult {
 }
 
 /** The tools' output if there are changes (Terraform CLI, "plan"; AWS CDK, "cdk diff"). */
-const CHANGES_PATTERN = /will perform the following actions|Plan: \d+ to add|Number of stacks with differences: [1-9]/;
+const PLAN_HAS_CHANGES_PATTERN =
+  /will perform the following actions|Plan: \d+ to add|Number of stacks with differences: [1-9]/;
 /** CodeBuild's own lines say nothing about the plan. */
 const CODEBUILD_LINE_PATTERN = /^\[Container\]/;
-const SHOWN_LINES = 5;
+const SHOWN_LOG_LINES = 5;
 
 /**
  * Judges a build that plans. Only "no changes" passes. With changes, the build must fail, as `terraform plan
@@ -61,11 +62,11 @@ export function evaluatePlanBuild(build: BuildObserved, log: Observed<readonly s
     (line) => line.trim() !== '' && !CODEBUILD_LINE_PATTERN.test(line),
   );
   const lastLines = lines
-    .slice(-SHOWN_LINES)
+    .slice(-SHOWN_LOG_LINES)
     .map((line) => line.trim())
     .join(' | ');
   const tail = lastLines === '' ? '' : `: ${lastLines}`;
-  const hasChanges = lines.some((line) => CHANGES_PATTERN.test(line));
+  const hasChanges = lines.some((line) => PLAN_HAS_CHANGES_PATTERN.test(line));
   if (build.status === 'SUCCEEDED') {
     if (!hasChanges) return { verdict: 'no-changes', summary: 'no changes' };
     return {

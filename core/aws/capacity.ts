@@ -19,38 +19,45 @@ export interface Capacity {
  * lowers a higher capacity. It resumes scaling that people suspended while the region stood by, because arriving users
  * must not wait for a person.
  */
-export function planRaise(observed: ServiceObserved, wanted: CapacityConfig): Capacity | undefined {
+export function planCapacityRaise(observed: ServiceObserved, wanted: CapacityConfig): Capacity | undefined {
   if (observed.isDaemon === true) return undefined;
   const hasScalingTarget = observed.min !== undefined && observed.max !== undefined;
-  const shouldResume = (observed.suspended ?? []).length > 0;
-  const next: Capacity = {
+  const shouldResumeScaling = (observed.suspended ?? []).length > 0;
+  const raisedCapacity: Capacity = {
     min: hasScalingTarget ? Math.max(observed.min, wanted.min) : undefined,
     desired: Math.max(observed.desired, wanted.desired),
     max: hasScalingTarget ? Math.max(observed.max, wanted.max) : undefined,
-    ...(shouldResume ? { suspended: [] } : {}),
+    ...(shouldResumeScaling ? { suspended: [] } : {}),
   };
-  const isUnchanged = next.min === observed.min && next.desired === observed.desired && next.max === observed.max;
-  return isUnchanged && !shouldResume ? undefined : next;
+  const isUnchanged =
+    raisedCapacity.min === observed.min &&
+    raisedCapacity.desired === observed.desired &&
+    raisedCapacity.max === observed.max;
+  return isUnchanged && !shouldResumeScaling ? undefined : raisedCapacity;
 }
 
 /** So long after `verify` the minimum stays at the count. By then a scaling policy measures the users' load. */
 export const MINIMUM_HELD_MINUTES = 15;
 
 /** Returns the capacity with its minimum at its count. Without users, a scaling policy would take the new tasks away. */
-export const withHeldMinimum = (wanted: CapacityConfig): CapacityConfig => ({ ...wanted, min: wanted.desired });
+export const withMinimumAtDesired = (wanted: CapacityConfig): CapacityConfig => ({ ...wanted, min: wanted.desired });
 
 /**
  * Returns the capacity to set so that a service has at most `wanted`, or undefined if it has. Never raises a lower
  * capacity.
  */
-export function planLower(observed: ServiceObserved, wanted: CapacityConfig): Capacity | undefined {
+export function planCapacityReduction(observed: ServiceObserved, wanted: CapacityConfig): Capacity | undefined {
   if (observed.isDaemon === true) return undefined;
-  const next: Capacity = {
+  const loweredCapacity: Capacity = {
     min: observed.min === undefined ? undefined : Math.min(observed.min, wanted.min),
     desired: Math.min(observed.desired, wanted.desired),
     max: observed.max === undefined ? undefined : Math.min(observed.max, wanted.max),
   };
-  return next.min === observed.min && next.desired === observed.desired && next.max === observed.max ? undefined : next;
+  return loweredCapacity.min === observed.min &&
+    loweredCapacity.desired === observed.desired &&
+    loweredCapacity.max === observed.max
+    ? undefined
+    : loweredCapacity;
 }
 
 /**
@@ -58,26 +65,30 @@ export function planLower(observed: ServiceObserved, wanted: CapacityConfig): Ca
  * the maximum alone, scheduled actions and policies could start it again. A group must be able to terminate instances,
  * so that process is resumed. Returns undefined if the service is stopped already, or if ECS accepts no count for it.
  */
-export function planStop(observed: ServiceObserved, startingParts: readonly string[]): Capacity | undefined {
+export function planServiceStop(observed: ServiceObserved, scalingToSuspend: readonly string[]): Capacity | undefined {
   if (observed.isDaemon === true) return undefined;
   const min = observed.min === undefined ? undefined : 0;
-  const next = { min, desired: 0, max: observed.max };
-  const isZero = observed.desired === 0 && observed.min === min;
+  const stoppedCapacity = { min, desired: 0, max: observed.max };
+  const isScaledToZero = observed.desired === 0 && observed.min === min;
   const { suspended } = observed;
   // Without a scaling target there is nothing to suspend.
-  if (suspended === undefined) return isZero ? undefined : next;
-  const wanted = [...new Set([...suspended, ...startingParts])].filter((name) => name !== 'Terminate').sort();
-  return isZero && wanted.join() === [...suspended].sort().join() ? undefined : { ...next, suspended: wanted };
+  if (suspended === undefined) return isScaledToZero ? undefined : stoppedCapacity;
+  const wantedSuspensions = [...new Set([...suspended, ...scalingToSuspend])]
+    .filter((name) => name !== 'Terminate')
+    .sort();
+  return isScaledToZero && wantedSuspensions.join() === [...suspended].sort().join()
+    ? undefined
+    : { ...stoppedCapacity, suspended: wantedSuspensions };
 }
 
 /** Returns how many of `desired` must work before users are let in. At least one, and the rest starts meanwhile. */
 export const getMinimumHealthy = (desired: number, percent: number): number => Math.ceil((desired * percent) / 100);
 
 /** Returns whether enough of a service runs, and is healthy behind its load balancer if it has one. */
-export function isServiceUp(observed: ServiceObserved, wanted: number): boolean {
+export function isServiceUp(observed: ServiceObserved, wantedCount: number): boolean {
   // A daemon runs once on each instance, whatever count is wanted.
-  const desired = observed.isDaemon === true ? Math.min(wanted, observed.desired) : wanted;
-  return observed.running >= desired && (observed.healthy === undefined || observed.healthy >= desired);
+  const requiredCount = observed.isDaemon === true ? Math.min(wantedCount, observed.desired) : wantedCount;
+  return observed.running >= requiredCount && (observed.healthy === undefined || observed.healthy >= requiredCount);
 }
 
 export const toCapacity = (observed: ServiceObserved): Capacity => ({

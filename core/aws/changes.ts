@@ -1,4 +1,4 @@
-import type { OwnPoint } from '../base/config/own-steps.ts';
+import type { OwnStepPoint } from '../base/config/own-steps.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import type { FailureCause } from '../base/observed.ts';
 import type { Resource } from '../base/resources.ts';
@@ -16,16 +16,16 @@ export interface Change {
   /** A listener's last default action as AWS had it, so that Muster can write it again. Left out before version 4. */
   readonly listenerAction?: unknown;
   /** The event of a team's function, so that Muster can undo the call. Left out for any other resource. */
-  readonly call?: OwnCall;
+  readonly call?: OwnStepEvent;
 }
 
 /** The event of a team's own step. `operation`, `point` and `do` together are its idempotency key. */
-export interface OwnCall {
+export interface OwnStepEvent {
   readonly version: 1;
   readonly do: 'run' | 'undo';
   readonly operation: string;
   readonly application: string;
-  readonly point: OwnPoint;
+  readonly point: OwnStepPoint;
   readonly kind: OperationKind;
   readonly from: string;
   readonly to: string;

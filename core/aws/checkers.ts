@@ -6,15 +6,15 @@ export interface CheckerReport {
 }
 
 /** An endpoint passes if more than this share of the checkers says so (Developer Guide, "How Amazon Route 53 determines ..."). */
-const QUORUM = 0.18;
+const CHECKER_QUORUM_SHARE = 0.18;
 /** A health check asks from at least three regions. Fewer reports mean that it is still on its way to the checkers. */
 const MIN_CHECKERS = 3;
 
 const getShare = (reports: readonly CheckerReport[], predicate: (report: CheckerReport) => boolean): number =>
   reports.length === 0 ? 0 : reports.filter(predicate).length / reports.length;
 
-export const isPassing = (reports: readonly CheckerReport[]): boolean =>
-  getShare(reports, ({ status }) => status.startsWith('Success')) > QUORUM;
+export const isEndpointPassing = (reports: readonly CheckerReport[]): boolean =>
+  getShare(reports, ({ status }) => status.startsWith('Success')) > CHECKER_QUORUM_SHARE;
 
 /** Returns whether most checkers get a 404. Any other failure means that the flag's endpoint does not work. */
 export const isMostlyNotFound = (reports: readonly CheckerReport[]): boolean =>
@@ -23,7 +23,7 @@ export const isMostlyNotFound = (reports: readonly CheckerReport[]): boolean =>
 /** Since when the same checkers have had the same result. */
 export interface CheckerStreak {
   readonly isPassing: boolean;
-  readonly checkers: number;
+  readonly checkerCount: number;
   readonly since_ms: number;
 }
 
@@ -33,10 +33,10 @@ export function extendStreak(
   reports: readonly CheckerReport[],
 ): CheckerStreak | undefined {
   if (reports.length < MIN_CHECKERS) return undefined;
-  if (streak !== undefined && streak.isPassing === isPassing(reports) && reports.length <= streak.checkers)
+  if (streak !== undefined && streak.isPassing === isEndpointPassing(reports) && reports.length <= streak.checkerCount)
     return streak;
   const since_ms = Math.max(...reports.map(({ checkedAt_ms }) => checkedAt_ms));
-  return { isPassing: isPassing(reports), checkers: reports.length, since_ms };
+  return { isPassing: isEndpointPassing(reports), checkerCount: reports.length, since_ms };
 }
 
 /**
@@ -48,4 +48,5 @@ export const isStreakSettled = (
   streak: CheckerStreak,
   reports: readonly CheckerReport[],
   settleTime_ms: number,
-): boolean => getShare(reports, ({ checkedAt_ms }) => checkedAt_ms < streak.since_ms + settleTime_ms) <= QUORUM;
+): boolean =>
+  getShare(reports, ({ checkedAt_ms }) => checkedAt_ms < streak.since_ms + settleTime_ms) <= CHECKER_QUORUM_SHARE;

@@ -4,13 +4,13 @@ import type { Result } from '../base/result.ts';
  * The state of one routing control, as one endpoint of its ARC cluster reports it. `isRefusal`: the endpoint works, and
  * refused the call.
  */
-export type ControlResponse = Result<
+export type RoutingControlResponse = Result<
   string,
   { readonly error: unknown; readonly why: string; readonly isRefusal: boolean }
 >;
 
 /** An endpoint that a promote cannot use. */
-export interface EndpointProblem {
+export interface ArcEndpointProblem {
   readonly endpoint: string;
   readonly why: string;
   /** It answers, but does not know the control, so it belongs to another cluster. */
@@ -21,17 +21,17 @@ export interface EndpointProblem {
 export const COMPARE_ENDPOINTS_FIX =
   'compare traffic.endpoints in muster.yaml with: aws route53-recovery-control-config list-clusters --region us-west-2';
 
-/** Returns whether no endpoint answered at all. `controls` has the answers of each control, in the order of the endpoints. */
-export const isClusterUnreachable = (controls: readonly (readonly ControlResponse[])[]): boolean =>
-  controls.flat().every((response) => !response.ok && !response.failure.isRefusal);
+/** Returns whether no endpoint answered at all. `responsesPerControl` has the answers of each control, in the order of the endpoints. */
+export const isArcClusterUnreachable = (responsesPerControl: readonly (readonly RoutingControlResponse[])[]): boolean =>
+  responsesPerControl.flat().every((response) => !response.ok && !response.failure.isRefusal);
 
 /** Returns the endpoints that a promote cannot use. A refusal counts only if another endpoint knows the control. Pure. */
 export function listEndpointProblems(
   endpoints: readonly string[],
-  controls: readonly (readonly ControlResponse[])[],
-): readonly EndpointProblem[] {
+  responsesPerControl: readonly (readonly RoutingControlResponse[])[],
+): readonly ArcEndpointProblem[] {
   return endpoints.flatMap((endpoint, index) => {
-    const [problem] = controls.flatMap((answers) => {
+    const [problem] = responsesPerControl.flatMap((answers) => {
       const answer = answers[index];
       if (answer === undefined || answer.ok) return [];
       const { why, isRefusal } = answer.failure;
@@ -42,5 +42,5 @@ export function listEndpointProblems(
 }
 
 /** Returns the best answer of any endpoint about a control, because a promote needs only one. */
-export const pickBestResponse = (answers: readonly ControlResponse[]): ControlResponse | undefined =>
+export const pickBestResponse = (answers: readonly RoutingControlResponse[]): RoutingControlResponse | undefined =>
   answers.find(({ ok }) => ok) ?? answers.find((response) => !response.ok && response.failure.isRefusal) ?? answers[0];

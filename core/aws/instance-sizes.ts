@@ -7,10 +7,10 @@ export interface InstanceSize {
 
 export const SERVERLESS_CLASS = 'db.serverless';
 /** "Each ACU is a combination of approximately 2 GiB of memory" (Aurora User Guide, "How Aurora Serverless v2 works"). */
-export const ACU_GIB = 2;
+export const GIB_PER_ACU = 2;
 
 /** The memory of a `large` (Aurora User Guide, "Hardware specifications for DB instance classes"). */
-const FAMILIES = [
+const LARGE_GIB_BY_FAMILY = [
   [/^t\d/, 8],
   [/^r\d/, 16],
   [/^x2g$/, 32],
@@ -22,23 +22,25 @@ export const toInstanceSize = (instanceClass: string, maxAcu: number | undefined
 
 /** Returns undefined for a family or size that Muster does not know. */
 export function findMemory_GiB(size: InstanceSize): number | undefined {
-  if (size.class === SERVERLESS_CLASS) return size.maxAcu === undefined ? undefined : size.maxAcu * ACU_GIB;
-  const [, family = '', name = ''] = size.class.split('.');
-  const large_GiB = FAMILIES.find(([pattern]) => pattern.test(family))?.[1];
-  const multiple = /^(\d*)xlarge$/.exec(name);
-  const factor = multiple === null ? SIZE_FACTORS[name] : 2 * Number(multiple[1] || 1);
+  if (size.class === SERVERLESS_CLASS) return size.maxAcu === undefined ? undefined : size.maxAcu * GIB_PER_ACU;
+  const [, family = '', sizeName = ''] = size.class.split('.');
+  const large_GiB = LARGE_GIB_BY_FAMILY.find(([pattern]) => pattern.test(family))?.[1];
+  const xlargeMatch = /^(\d*)xlarge$/.exec(sizeName);
+  const factor = xlargeMatch === null ? SIZE_FACTORS[sizeName] : 2 * Number(xlargeMatch[1] || 1);
   return large_GiB === undefined || typeof factor !== 'number' ? undefined : large_GiB * factor;
 }
 
 /** Returns undefined if the memory of either is unknown, unless they are the same. */
-export function isSmaller(size: InstanceSize, other: InstanceSize): boolean | undefined {
+export function hasLessMemory(size: InstanceSize, other: InstanceSize): boolean | undefined {
   if (size.class === other.class && size.maxAcu === other.maxAcu) return false;
   const [memory, otherMemory] = [findMemory_GiB(size), findMemory_GiB(other)];
   return memory === undefined || otherMemory === undefined ? undefined : memory < otherMemory;
 }
 
 /** One whose memory is unknown may be the largest, so it is returned first. */
-export const findLargest = <Size extends InstanceSize>(sizes: readonly (Size | undefined)[]): Size | undefined =>
+export const findLargestInstanceSize = <Size extends InstanceSize>(
+  sizes: readonly (Size | undefined)[],
+): Size | undefined =>
   sizes
     .filter((size) => size !== undefined)
     .toSorted((a, b) => (findMemory_GiB(b) ?? Number.MAX_VALUE) - (findMemory_GiB(a) ?? Number.MAX_VALUE))[0];
@@ -48,7 +50,7 @@ export function chooseProvisionedClass(size: InstanceSize, wanted: InstanceSize)
   if (wanted.class !== SERVERLESS_CLASS) return wanted.class;
   const family = /^db\.(r\d\w*|x2g)\./.exec(size.class)?.[1] ?? 'r6g';
   const classes = ['', 'x', '2x', '4x', '8x', '12x'].map((multiple) => `db.${family}.${multiple}large`);
-  return classes.find((name) => isSmaller({ class: name }, wanted) === false) ?? `db.${family}.16xlarge`;
+  return classes.find((name) => hasLessMemory({ class: name }, wanted) === false) ?? `db.${family}.16xlarge`;
 }
 
 /** `16 GiB (db.r6g.large)`, `256 GiB (serverless, up to 128 ACU)` */

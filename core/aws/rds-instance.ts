@@ -1,26 +1,26 @@
 import * as v from 'valibot';
 import type { MetricPoint } from './stores.ts';
 
-const Text = v.optional(v.string());
+const OptionalString = v.optional(v.string());
 
 /** What Muster reads of a DB instance outside Aurora (RDS API reference, DBInstance). */
 export const RdsInstanceSchema = v.object({
-  DBInstanceArn: Text,
-  DbiResourceId: Text,
-  DBInstanceStatus: Text,
-  DBInstanceClass: Text,
-  Engine: Text,
-  EngineVersion: Text,
-  Endpoint: v.optional(v.object({ Address: Text })),
-  KmsKeyId: Text,
-  DBSubnetGroup: v.optional(v.object({ DBSubnetGroupName: Text })),
-  VpcSecurityGroups: v.optional(v.array(v.object({ VpcSecurityGroupId: Text }))),
-  DBClusterIdentifier: Text,
-  ReadReplicaSourceDBClusterIdentifier: Text,
-  ReadReplicaSourceDBInstanceIdentifier: Text,
+  DBInstanceArn: OptionalString,
+  DbiResourceId: OptionalString,
+  DBInstanceStatus: OptionalString,
+  DBInstanceClass: OptionalString,
+  Engine: OptionalString,
+  EngineVersion: OptionalString,
+  Endpoint: v.optional(v.object({ Address: OptionalString })),
+  KmsKeyId: OptionalString,
+  DBSubnetGroup: v.optional(v.object({ DBSubnetGroupName: OptionalString })),
+  VpcSecurityGroups: v.optional(v.array(v.object({ VpcSecurityGroupId: OptionalString }))),
+  DBClusterIdentifier: OptionalString,
+  ReadReplicaSourceDBClusterIdentifier: OptionalString,
+  ReadReplicaSourceDBInstanceIdentifier: OptionalString,
   ReadReplicaDBInstanceIdentifiers: v.optional(v.array(v.string())),
-  StatusInfos: v.optional(v.array(v.object({ StatusType: Text, Status: Text }))),
-  TagList: v.optional(v.array(v.object({ Key: Text, Value: Text }))),
+  StatusInfos: v.optional(v.array(v.object({ StatusType: OptionalString, Status: OptionalString }))),
+  TagList: v.optional(v.array(v.object({ Key: OptionalString, Value: OptionalString }))),
 });
 export type RdsInstance = v.InferOutput<typeof RdsInstanceSchema>;
 

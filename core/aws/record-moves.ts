@@ -1,7 +1,13 @@
 import type { TrafficConfig } from '../base/config/schema.ts';
-import { isSameData } from '../base/same.ts';
-import { type AddressType, aliasTargetName, listAddressTypes, listRecordNames, normalizeHostName } from './alias.ts';
-import { formatRecordSet, isAtHome, type RecordSet, shouldMoveSet, summarizeRecordSet } from './record-sets.ts';
+import { isSameIgnoringSays } from '../base/same.ts';
+import { type AddressType, getAliasTargetName, listAddressTypes, listRecordNames, normalizeHostName } from './alias.ts';
+import {
+  formatRecordSet,
+  isTargetAtHome,
+  type RecordSet,
+  shouldMoveRecordSet,
+  summarizeRecordSet,
+} from './record-sets.ts';
 
 type Target = TrafficConfig['home'];
 type TrafficNames = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby' | 'ipv6' | 'ttl_s'>;
@@ -21,9 +27,12 @@ export const planRecordMoves = (sets: readonly RecordSet[], traffic: TrafficName
   listRecordNames(traffic).flatMap((name) => {
     const setsOfName = filterByName(name, sets);
     const existingMoves = setsOfName
-      .filter((set) => shouldMoveSet(summarizeRecordSet(set), traffic) || isHalfMoved(set, setsOfName, traffic))
-      .map((before) => ({ before, after: withTarget(withoutHealthCheck(before), traffic.standby, traffic) }));
-    return [...existingMoves, ...planMissingTypes(name, setsOfName, traffic)];
+      .filter(
+        (set) =>
+          shouldMoveRecordSet(summarizeRecordSet(set), traffic) || isMovedWithOldHealthCheck(set, setsOfName, traffic),
+      )
+      .map((before) => ({ before, after: withRecordTarget(withoutHealthCheck(before), traffic.standby, traffic) }));
+    return [...existingMoves, ...planMissingAddressSets(name, setsOfName, traffic)];
   });
 
 const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSet => set;
@@ -32,12 +41,14 @@ const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSe
  * Returns whether a person has pointed the set at the standby and left its health check. It is then the only set of the
  * application, and the others stand in for it when that check fails.
  */
-function isHalfMoved(set: RecordSet, setsOfName: readonly RecordSet[], traffic: TrafficNames): boolean {
+function isMovedWithOldHealthCheck(set: RecordSet, setsOfName: readonly RecordSet[], traffic: TrafficNames): boolean {
   const isPreferred = set.Failover === 'PRIMARY' || (set.Weight ?? 0) > 0;
   if (!isPreferred || set.HealthCheckId === undefined || !isAtStandby(set, traffic)) return false;
   const others = setsOfName.filter((other) => other !== set && other.Type === set.Type);
   const isFallback = (other: RecordSet): boolean =>
-    (other.Weight ?? 0) === 0 && !isAtStandby(other, traffic) && !isAtHome(summarizeRecordSet(other).target, traffic);
+    (other.Weight ?? 0) === 0 &&
+    !isAtStandby(other, traffic) &&
+    !isTargetAtHome(summarizeRecordSet(other).target, traffic);
   return others.length > 0 && others.every(isFallback);
 }
 
@@ -45,7 +56,7 @@ const filterByName = (name: string, sets: readonly RecordSet[]): readonly Record
   sets.filter((set) => normalizeHostName(set.Name ?? '') === normalizeHostName(name));
 
 /** Makes the simple sets that muster.yaml speaks of and that are not there: IPv6 users would stay behind. */
-function planMissingTypes(
+function planMissingAddressSets(
   name: string,
   setsOfName: readonly RecordSet[],
   traffic: TrafficNames,
@@ -53,24 +64,32 @@ function planMissingTypes(
   if (setsOfName.some((set) => set.Type === 'CNAME' || summarizeRecordSet(set).routing !== undefined)) return [];
   return listAddressTypes(traffic)
     .filter((type) => (setsOfName.length === 0 || traffic.ipv6) && !setsOfName.some((set) => set.Type === type))
-    .map((Type) => ({ after: withTarget({ Name: name, Type }, traffic.standby, traffic) }));
+    .map((Type) => ({ after: withRecordTarget({ Name: name, Type }, traffic.standby, traffic) }));
 }
 
 /** Returns the set as it leads to `to`. The load balancer's own health then moves no user. */
-export function withTarget(set: RecordSet, to: Target, { ttl_s }: Pick<TrafficConfig, 'ttl_s'>): RecordSet {
-  const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...preserved } = set;
-  if (set.Type === 'CNAME') return { ...preserved, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: to.target }] };
-  const DNSName = aliasTargetName(to.target, set.Type as AddressType);
-  return { ...preserved, AliasTarget: { HostedZoneId: to.zoneId, DNSName, EvaluateTargetHealth: false } };
+export function withRecordTarget(set: RecordSet, to: Target, { ttl_s }: Pick<TrafficConfig, 'ttl_s'>): RecordSet {
+  const { AliasTarget: _alias, ResourceRecords: _records, TTL, ...preservedFields } = set;
+  if (set.Type === 'CNAME') return { ...preservedFields, TTL: TTL ?? ttl_s, ResourceRecords: [{ Value: to.target }] };
+  const DNSName = getAliasTargetName(to.target, set.Type as AddressType);
+  return { ...preservedFields, AliasTarget: { HostedZoneId: to.zoneId, DNSName, EvaluateTargetHealth: false } };
 }
 
-/** Returns the move as if its old set had led to today's home, if it led to `old`. The rest of the set stays. */
-export function retarget(move: RecordSetChange, old: Target, traffic: TrafficNames): RecordSetChange {
+/** Returns the move as if its old set had led to today's home, if it led to `oldHomeTarget`. The rest of the set stays. */
+export function rebaseMoveOnCurrentHome(
+  move: RecordSetChange,
+  oldHomeTarget: Target,
+  traffic: TrafficNames,
+): RecordSetChange {
   const { before } = move;
-  const isReplaced = normalizeHostName(old.target) !== normalizeHostName(traffic.home.target);
-  if (!isReplaced || before === undefined || summarizeRecordSet(before).target !== normalizeHostName(old.target))
+  const hasHomeTargetChanged = normalizeHostName(oldHomeTarget.target) !== normalizeHostName(traffic.home.target);
+  if (
+    !hasHomeTargetChanged ||
+    before === undefined ||
+    summarizeRecordSet(before).target !== normalizeHostName(oldHomeTarget.target)
+  )
     return move;
-  const { AliasTarget: alias, ...rest } = withTarget(before, traffic.home, traffic);
+  const { AliasTarget: alias, ...rest } = withRecordTarget(before, traffic.home, traffic);
   const EvaluateTargetHealth = before.AliasTarget?.EvaluateTargetHealth;
   return { ...move, before: { ...rest, ...(alias && { AliasTarget: { ...alias, EvaluateTargetHealth } }) } };
 }
@@ -88,12 +107,12 @@ export interface RecordRestorePlan {
  */
 export function planRecordRestore(
   sets: readonly RecordSet[],
-  preserved: readonly RecordSetChange[],
+  ledgerMoves: readonly RecordSetChange[],
   traffic: TrafficNames,
 ): RecordRestorePlan {
   const plans = listRecordNames(traffic).flatMap((name) => {
     const setsOfName = filterByName(name, sets);
-    const recordedMoves = preserved.filter(
+    const recordedMoves = ledgerMoves.filter(
       ({ after }) => normalizeHostName(after.Name ?? '') === normalizeHostName(name),
     );
     return recordedMoves.length === 0
@@ -108,8 +127,8 @@ const NO_MOVES: RecordRestorePlan = { moves: [] };
 
 /** Returns the old set. If there was none, or a person had moved it already, it is pointed home. */
 function getSetToRestore({ before, after }: RecordSetChange, traffic: TrafficNames): RecordSet {
-  const wasRoutedHome = before !== undefined && !isAtHome(summarizeRecordSet(before).target, traffic);
-  return wasRoutedHome ? before : withTarget(before ?? after, traffic.standby, traffic);
+  const wasRoutedHome = before !== undefined && !isTargetAtHome(summarizeRecordSet(before).target, traffic);
+  return wasRoutedHome ? before : withRecordTarget(before ?? after, traffic.standby, traffic);
 }
 
 function planRestoreFromLedger(
@@ -120,16 +139,17 @@ function planRestoreFromLedger(
   return recordedMoves.map((move) => {
     const { after } = move;
     const currentSet = setsOfName.find((set) => getSetKey(set) === getSetKey(after));
-    const old = getSetToRestore(move, traffic);
+    const setToRestore = getSetToRestore(move, traffic);
     // `force-home.sh` has no ledger. It points a set home, and cannot give it its health check back.
-    const isBare =
+    const isHomeButNotRestored =
       currentSet !== undefined &&
-      isSameSet(currentSet, withTarget(after, traffic.standby, traffic)) &&
-      !isSameSet(currentSet, old);
-    if (currentSet !== undefined && (isBare || isSameSet(currentSet, after)))
-      return { moves: [{ before: currentSet, after: old }] };
+      isSameRecordSet(currentSet, withRecordTarget(after, traffic.standby, traffic)) &&
+      !isSameRecordSet(currentSet, setToRestore);
+    if (currentSet !== undefined && (isHomeButNotRestored || isSameRecordSet(currentSet, after)))
+      return { moves: [{ before: currentSet, after: setToRestore }] };
     // A person has led it home, with this or another weight.
-    if (currentSet !== undefined && (isSameSet(currentSet, old) || isAtStandby(currentSet, traffic))) return NO_MOVES;
+    if (currentSet !== undefined && (isSameRecordSet(currentSet, setToRestore) || isAtStandby(currentSet, traffic)))
+      return NO_MOVES;
     // Another set stands in its place, such as one alias for a pair.
     if (currentSet === undefined && setsOfName.some((set) => set.Type === after.Type && isAtStandby(set, traffic)))
       return NO_MOVES;
@@ -147,16 +167,22 @@ function planRestoreWithoutLedger(
     return { moves: planRecordMoves(setsOfName, withSingleName(name, traffic)) };
   const types = [...new Set(setsOfName.map(({ Type }) => Type))];
   const plans = types.map((type): RecordRestorePlan => {
-    const ofType = setsOfName.filter(({ Type }) => Type === type);
-    if (ofType.some((set) => isAtStandby(set, traffic))) return NO_MOVES;
-    const primary = ofType.find(({ Failover }) => Failover === 'PRIMARY');
+    const setsOfType = setsOfName.filter(({ Type }) => Type === type);
+    if (setsOfType.some((set) => isAtStandby(set, traffic))) return NO_MOVES;
+    const primary = setsOfType.find(({ Failover }) => Failover === 'PRIMARY');
     if (primary !== undefined) {
       // A check that SECONDARY has too asks the region that users leave. Any other is taken to be home's.
-      const isSourceRegionCheck = ofType.some((set) => set !== primary && set.HealthCheckId === primary.HealthCheckId);
-      const after = withTarget(isSourceRegionCheck ? withoutHealthCheck(primary) : primary, traffic.standby, traffic);
+      const isSourceRegionCheck = setsOfType.some(
+        (set) => set !== primary && set.HealthCheckId === primary.HealthCheckId,
+      );
+      const after = withRecordTarget(
+        isSourceRegionCheck ? withoutHealthCheck(primary) : primary,
+        traffic.standby,
+        traffic,
+      );
       return { moves: [{ before: primary, after }] };
     }
-    const setsText = ofType.map((set) => formatRecordSet(summarizeRecordSet(set))).join(', ');
+    const setsText = setsOfType.map((set) => formatRecordSet(summarizeRecordSet(set))).join(', ');
     return { moves: [], fault: `the ledger does not know which set of ${name} led home (${setsText})` };
   });
   return {
@@ -170,25 +196,25 @@ function planRestoreWithoutLedger(
 const withSingleName = (record: string, traffic: TrafficNames): TrafficNames => ({ ...traffic, record, names: [] });
 
 const isAtStandby = (set: RecordSet, traffic: TrafficNames): boolean =>
-  isAtHome(summarizeRecordSet(set).target, { home: traffic.standby });
+  isTargetAtHome(summarizeRecordSet(set).target, { home: traffic.standby });
 
 /** Both versions, by what differs: `weight 100, now weight 42`. */
 function formatManualChange(after: RecordSet, currentSet: RecordSet | undefined): string {
   const { name, type, setIdentifier } = summarizeRecordSet(after);
-  const set = `${name} ${type}${setIdentifier === undefined ? '' : ` '${setIdentifier}'`}`;
-  if (currentSet === undefined) return `${set} was deleted by hand, it was ${describeSet(after).join(', ')}`;
-  const [written, found] = [describeSet(after), describeSet(currentSet)];
-  const removedParts = written.filter((part) => !found.includes(part));
-  const addedParts = found.filter((part) => !written.includes(part));
+  const setLabel = `${name} ${type}${setIdentifier === undefined ? '' : ` '${setIdentifier}'`}`;
+  if (currentSet === undefined) return `${setLabel} was deleted by hand, it was ${formatSetSettings(after).join(', ')}`;
+  const [writtenParts, currentParts] = [formatSetSettings(after), formatSetSettings(currentSet)];
+  const removedParts = writtenParts.filter((part) => !currentParts.includes(part));
+  const addedParts = currentParts.filter((part) => !writtenParts.includes(part));
   const hasDifference = removedParts.length + addedParts.length > 0;
   const [oldParts, newParts] = hasDifference
     ? [removedParts, addedParts]
     : [[JSON.stringify(after)], [JSON.stringify(currentSet)]];
-  return `${set} was changed by hand: ${oldParts.join(', ') || 'no such part'}, now ${newParts.join(', ') || 'without it'}`;
+  return `${setLabel} was changed by hand: ${oldParts.join(', ') || 'no such part'}, now ${newParts.join(', ') || 'without it'}`;
 }
 
 /** Everything that a person may have changed: policy, target, TTL, health check. */
-function describeSet(set: RecordSet): readonly string[] {
+function formatSetSettings(set: RecordSet): readonly string[] {
   const { routing, target, healthCheckId, evaluatesHealth } = summarizeRecordSet(set);
   return [
     ...(routing === undefined ? [] : [routing]),
@@ -203,8 +229,8 @@ const getSetKey = ({ Name = '', Type, SetIdentifier }: RecordSet): string =>
   [normalizeHostName(Name), Type, SetIdentifier].join(' ');
 
 /** Returns whether both are the same set in Route 53, which answers names in lower case and with a dot. */
-export const isSameSet = (set: RecordSet, other: RecordSet): boolean =>
-  isSameData(normalizeSet(set), normalizeSet(other));
+export const isSameRecordSet = (set: RecordSet, other: RecordSet): boolean =>
+  isSameIgnoringSays(normalizeSet(set), normalizeSet(other));
 
 function normalizeSet({ Name = '', AliasTarget, ResourceRecords, ...rest }: RecordSet): object {
   const alias = AliasTarget && {
@@ -220,15 +246,17 @@ function normalizeSet({ Name = '', AliasTarget, ResourceRecords, ...rest }: Reco
  * Returns the newest of what operations wrote over each record set. Muster moves only sets that lead home, so the newest
  * has what was there before users left. `newestFirst` has the changes of each operation, oldest first. Pure.
  */
-export function listNewestMoves(newestFirst: readonly (readonly RecordSetChange[])[]): readonly RecordSetChange[] {
-  const found = new Map<string, RecordSetChange>();
+export function listNewestRecordMoves(
+  newestFirst: readonly (readonly RecordSetChange[])[],
+): readonly RecordSetChange[] {
+  const newestBySetKey = new Map<string, RecordSetChange>();
   for (const moves of newestFirst) {
     for (const move of moves.toReversed()) {
       const key = getSetKey(move.after);
-      if (!found.has(key)) found.set(key, move);
+      if (!newestBySetKey.has(key)) newestBySetKey.set(key, move);
     }
   }
-  return [...found.values()];
+  return [...newestBySetKey.values()];
 }
 
 /** Returns the old targets by name and type, for people. */

@@ -26,9 +26,9 @@ export async function readAllRecordSets<Set extends RecordSet>(
   name: string,
   readPage: (request: RecordPageRequest) => Promise<RecordPage<Set>>,
 ): Promise<Set[]> {
-  const first = { HostedZoneId, StartRecordName: name, MaxItems: PAGE_SIZE };
+  const firstRequest = { HostedZoneId, StartRecordName: name, MaxItems: PAGE_SIZE };
   const sets: Set[] = [];
-  for (let request: RecordPageRequest = first; ; ) {
+  for (let request: RecordPageRequest = firstRequest; ; ) {
     const {
       ResourceRecordSets = [],
       NextRecordName = '',
@@ -38,7 +38,7 @@ export async function readAllRecordSets<Set extends RecordSet>(
     sets.push(...ResourceRecordSets.filter((set) => isUserFacingSet(set, name)));
     if (NextRecordType === undefined || normalizeHostName(NextRecordName) !== normalizeHostName(name)) return sets;
     request = {
-      ...first,
+      ...firstRequest,
       StartRecordType: NextRecordType,
       ...(NextRecordIdentifier === undefined ? {} : { StartRecordIdentifier: NextRecordIdentifier }),
     };

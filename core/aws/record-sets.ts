@@ -82,7 +82,7 @@ export function getRoutingPolicy(set: RecordSet): string | undefined {
   return set.SetIdentifier === undefined ? undefined : 'a routing policy that Muster does not know';
 }
 
-export const listSetsOf = (name: string, sets: readonly RecordSetSummary[]): readonly RecordSetSummary[] =>
+export const filterRecordSetsByName = (name: string, sets: readonly RecordSetSummary[]): readonly RecordSetSummary[] =>
   sets.filter((set) => set.name === normalizeHostName(name));
 
 /**
@@ -90,16 +90,16 @@ export const listSetsOf = (name: string, sets: readonly RecordSetSummary[]): rea
  * leads. Of several sets, those to other places stay: they may serve other countries. A set that leads to another name
  * of the application follows that name.
  */
-export function shouldMoveSet({ target, routing }: RecordSetSummary, traffic: TrafficNames): boolean {
+export function shouldMoveRecordSet({ target, routing }: RecordSetSummary, traffic: TrafficNames): boolean {
   if (listRecordNames(traffic).some((name) => normalizeHostName(name) === target)) return false;
-  return routing === undefined ? target !== normalizeHostName(traffic.standby.target) : isAtHome(target, traffic);
+  return routing === undefined ? target !== normalizeHostName(traffic.standby.target) : isTargetAtHome(target, traffic);
 }
 
 /**
  * Returns whether a target is in the region that users leave: the load balancer of muster.yaml, or another one beside
  * it, such as that of a blue/green deployment.
  */
-export function isAtHome(target: string, { home }: Pick<TrafficConfig, 'home'>): boolean {
+export function isTargetAtHome(target: string, { home }: Pick<TrafficConfig, 'home'>): boolean {
   const region = parseLoadBalancerRegion(normalizeHostName(home.target));
   return (
     target === normalizeHostName(home.target) || (region !== undefined && parseLoadBalancerRegion(target) === region)

@@ -8,7 +8,7 @@ export interface ReplicationRule {
   readonly Prefix?: string | undefined;
   readonly Status?: string | undefined;
   readonly Filter?:
-    | (Selection & { readonly Tag?: object | undefined; readonly And?: Selection | undefined })
+    | (ObjectFilter & { readonly Tag?: object | undefined; readonly And?: ObjectFilter | undefined })
     | undefined;
   readonly DeleteMarkerReplication?: StatusFlag | undefined;
   readonly SourceSelectionCriteria?: { readonly SseKmsEncryptedObjects?: StatusFlag | undefined } | undefined;
@@ -25,19 +25,19 @@ interface StatusFlag {
   readonly Status?: string | undefined;
 }
 
-interface Selection {
+interface ObjectFilter {
   readonly Prefix?: string | undefined;
   readonly Tags?: readonly object[] | undefined;
 }
 
-export const getPrefix = ({ Prefix, Filter }: ReplicationRule): string =>
+export const getRulePrefix = ({ Prefix, Filter }: ReplicationRule): string =>
   Prefix ?? Filter?.Prefix ?? Filter?.And?.Prefix ?? '';
 
-/** Returns whether it copies only objects with certain tags. */
-export const needsTags = ({ Filter }: ReplicationRule): boolean =>
+export const hasTagFilter = ({ Filter }: ReplicationRule): boolean =>
   Filter?.Tag !== undefined || (Filter?.And?.Tags ?? []).length > 0;
 
-export const hasMetrics = ({ Destination }: ReplicationRule): boolean => Destination?.Metrics?.Status === 'Enabled';
+export const hasReplicationMetrics = ({ Destination }: ReplicationRule): boolean =>
+  Destination?.Metrics?.Status === 'Enabled';
 
 /** Without this, S3 leaves out objects that have a KMS key (S3 User Guide, "Replicating encrypted objects"). */
 export const copiesKmsObjects = ({ SourceSelectionCriteria }: ReplicationRule): boolean =>
@@ -55,14 +55,14 @@ export const copiesDeletions = ({ Filter, DeleteMarkerReplication }: Replication
  * its meaning. Prefixes of the old format never overlap, so any order of priorities is right.
  */
 export function toFilterFormat(rules: readonly ReplicationRule[]): readonly ReplicationRule[] {
-  let highest = getHighestPriority(rules);
+  let highestPriority = getHighestPriority(rules);
   return rules.map((rule) => {
     if (rule.Filter !== undefined) return rule;
     const { Prefix = '', ...rest } = rule;
-    highest += 1;
+    highestPriority += 1;
     return {
       ...rest,
-      Priority: rule.Priority ?? highest,
+      Priority: rule.Priority ?? highestPriority,
       Filter: { Prefix },
       DeleteMarkerReplication: { Status: copiesDeletions(rule) ? 'Enabled' : 'Disabled' },
     };

@@ -6,16 +6,16 @@ export interface RoutedSet {
   readonly routing: string | undefined;
   readonly isCname: boolean;
   /** It leads to the application, in either region. */
-  readonly isOwn: boolean;
+  readonly isApplicationSet: boolean;
 }
 
 /** Returns the value of `traffic.routing` for these sets, or undefined if it has none for their policy. Pure. */
 export function findRouting(sets: readonly RoutedSet[]): Routing | undefined {
   const [first] = sets;
   if (first?.routing === undefined) return first?.isCname === true ? 'cname' : 'simple';
-  const isPair = sets.filter(({ isOwn }) => isOwn).length > 1;
+  const hasSeveralApplicationSets = sets.filter(({ isApplicationSet }) => isApplicationSet).length > 1;
   const [policy] = first.routing.split(' ');
-  if (policy === 'failover') return isPair ? 'failover' : 'failover-page';
-  if (policy === 'weight') return isPair ? 'weighted' : 'weighted-page';
+  if (policy === 'failover') return hasSeveralApplicationSets ? 'failover' : 'failover-page';
+  if (policy === 'weight') return hasSeveralApplicationSets ? 'weighted' : 'weighted-page';
   return policy === 'latency' || policy === 'geolocation' ? policy : undefined;
 }

@@ -1,5 +1,5 @@
 import type { CapacityConfig } from '../base/config/schema.ts';
-import type { ScheduledObserved } from './topology.ts';
+import type { ScheduledActionObserved } from './topology.ts';
 
 /** A scheduled action, and what it does to the plan. */
 export interface ConflictingSchedule {
@@ -11,16 +11,16 @@ export interface ConflictingSchedule {
 /** Scheduled actions that set a service below what the plan wants for it. */
 export function findConflictingSchedules(
   plan: { readonly to: string; readonly capacity: readonly ({ readonly service: string } & CapacityConfig)[] },
-  schedules: readonly ScheduledObserved[],
+  schedules: readonly ScheduledActionObserved[],
 ): readonly ConflictingSchedule[] {
   return schedules.flatMap(({ service, name, when, min, max }) => {
     const planned = plan.capacity.find((capacity) => capacity.service === service);
     if (planned === undefined) return [];
-    const isLowering = (max ?? planned.desired) < planned.desired || (min ?? planned.min) < planned.min;
+    const isBelowPlannedCapacity = (max ?? planned.desired) < planned.desired || (min ?? planned.min) < planned.min;
     const boundsText = [min === undefined ? [] : [`min ${min}`], max === undefined ? [] : [`max ${max}`]]
       .flat()
       .join(', ');
     const description = `A scheduled action will set ${service} in ${plan.to} to ${boundsText}. This plan needs more (${name}, ${when}).`;
-    return isLowering ? [{ service, name, description }] : [];
+    return isBelowPlannedCapacity ? [{ service, name, description }] : [];
   });
 }

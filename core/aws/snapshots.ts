@@ -38,17 +38,17 @@ const HASH_LENGTH = 12;
 const truncateForHash = (name: string): string => name.slice(0, MAX_NAME_LENGTH - HASH_LENGTH - 1);
 
 /** Returns the name, or its start and a hash of the whole if it is too long for RDS. */
-export const snapshotName = (name: string, digest: Digest): string =>
+export const fitSnapshotName = (name: string, digest: Digest): string =>
   name.length <= MAX_NAME_LENGTH
     ? name
     : `${truncateForHash(name).replace(/-+$/, '')}-${digest(name).slice(0, HASH_LENGTH)}`;
 
-/** Returns the pattern that matches `snapshotName` of every name with this beginning, for a grant. */
-export const snapshotPattern = (prefix: string): string => `${truncateForHash(prefix)}*`;
+/** Returns the pattern that matches `fitSnapshotName` of every name with this beginning, for a grant. */
+export const getSnapshotNamePattern = (prefix: string): string => `${truncateForHash(prefix)}*`;
 
 /** Returns a new name for each try, because a failed snapshot keeps its name until people delete it. */
-export const staleSnapshotName = (cluster: string, operation: string, retries: number, digest: Digest): string =>
-  snapshotName(
+export const getStaleSnapshotName = (cluster: string, operation: string, retries: number, digest: Digest): string =>
+  fitSnapshotName(
     `${STALE_SNAPSHOT_PREFIX}${cluster.toLowerCase()}-${operation}${retries === 0 ? '' : `-${retries + 1}`}`,
     digest,
   );
@@ -58,40 +58,40 @@ export const staleSnapshotName = (cluster: string, operation: string, retries: n
  * Pure.
  */
 export function findSnapshotProblem(
-  observed: SnapshotObserved,
+  snapshot: SnapshotObserved,
   cluster: { readonly id: string; readonly encrypted: boolean },
   operation: { readonly id: string; readonly request: { readonly draftedAt: string } },
 ): string | undefined {
-  if (observed.clusterId === undefined || observed.clusterId !== cluster.id) {
-    return `the snapshot ${observed.id} is of another database (${observed.cluster}, ${observed.clusterId ?? 'unknown'})`;
+  if (snapshot.clusterId === undefined || snapshot.clusterId !== cluster.id) {
+    return `the snapshot ${snapshot.id} is of another database (${snapshot.cluster}, ${snapshot.clusterId ?? 'unknown'})`;
   }
-  if (observed.operation !== operation.id || (observed.at !== undefined && observed.at < operation.request.draftedAt)) {
-    return `the snapshot ${observed.id} was not made by this operation`;
+  if (snapshot.operation !== operation.id || (snapshot.at !== undefined && snapshot.at < operation.request.draftedAt)) {
+    return `the snapshot ${snapshot.id} was not made by this operation`;
   }
-  if (cluster.encrypted && observed.encrypted !== true) return `the snapshot ${observed.id} is not encrypted`;
-  return observed.status === 'creating' || observed.status === 'available'
+  if (cluster.encrypted && snapshot.encrypted !== true) return `the snapshot ${snapshot.id} is not encrypted`;
+  return snapshot.status === 'creating' || snapshot.status === 'available'
     ? undefined
-    : `the snapshot ${observed.id} is ${observed.status}`;
+    : `the snapshot ${snapshot.id} is ${snapshot.status}`;
 }
 
 /** Returns the name for the copy of a rescue snapshot. It is always the same, so a repeated copy has no effect. */
-export const rescueCopyName = (rescue: string, digest: Digest): string =>
-  snapshotName(rescue.replace(RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX), digest);
+export const getRescueCopyName = (rescueSnapshotId: string, digest: Digest): string =>
+  fitSnapshotName(rescueSnapshotId.replace(RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX), digest);
 
 /** The newest rescue snapshot of a cluster that is whole, and its copy if there is one. Pure. */
 export function findRescueSnapshots(
   cluster: string,
-  observed: readonly SnapshotObserved[],
+  snapshots: readonly SnapshotObserved[],
   digest: Digest,
 ): { readonly rescue: SnapshotObserved | undefined; readonly copy: SnapshotObserved | undefined } {
   const findNewest = (list: readonly SnapshotObserved[]) =>
     list.toSorted((a, b) => ((a.at ?? '') < (b.at ?? '') ? 1 : -1))[0];
-  const clusterSnapshots = observed.filter((snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase());
+  const clusterSnapshots = snapshots.filter((snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase());
   const rescue = findNewest(clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_SNAPSHOT_PREFIX)));
   // The rescue snapshot may have expired since, so its copy counts.
   const copies = clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_COPY_PREFIX));
   const copy =
-    rescue === undefined ? findNewest(copies) : copies.find(({ id }) => id === rescueCopyName(rescue.id, digest));
+    rescue === undefined ? findNewest(copies) : copies.find(({ id }) => id === getRescueCopyName(rescue.id, digest));
   return { rescue, copy };
 }
 
@@ -106,10 +106,10 @@ export type RescueSnapshotState =
 
 export function getRescueState(
   cluster: string,
-  observed: readonly SnapshotObserved[],
+  snapshots: readonly SnapshotObserved[],
   digest: Digest,
 ): RescueSnapshotState {
-  const { rescue, copy } = findRescueSnapshots(cluster, observed, digest);
+  const { rescue, copy } = findRescueSnapshots(cluster, snapshots, digest);
   if (copy !== undefined) return { state: 'copied', id: copy.id, status: copy.status };
   if (rescue === undefined) return { state: 'none' };
   return rescue.status === 'available'

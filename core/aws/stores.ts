@@ -26,7 +26,7 @@ export interface TableObserved {
 }
 
 /** A bucket, the one that follows it, and the part of it that matters. */
-export interface BucketCopy {
+export interface BucketReplicationPair {
   readonly source: string;
   readonly destination: string;
   /** Left out: the whole bucket. */
@@ -34,7 +34,7 @@ export interface BucketCopy {
 }
 
 /** The metrics of one replication rule, newest first. */
-export interface RuleMetrics {
+export interface ReplicationRuleMetrics {
   /** Seconds that the destination is behind. */
   readonly latency: readonly MetricPoint[];
   /** Objects that are not copied yet. */
@@ -50,7 +50,7 @@ export interface FailedCopies {
 }
 
 /** What only the source's region can tell of a bucket. */
-export interface SourceObserved extends BucketCopy {
+export interface SourceBucketObserved extends BucketReplicationPair {
   /** All replication rules of the source, whatever their destination. */
   readonly rules: Observed<readonly ReplicationRule[]>;
   /** The role of these rules. Left out if there are none, or if they were not read. */
@@ -60,10 +60,10 @@ export interface SourceObserved extends BucketCopy {
   readonly failedCopies: Observed<FailedCopies>;
 }
 
-export interface BucketObserved extends SourceObserved {
+export interface BucketObserved extends SourceBucketObserved {
   readonly kind: 's3-bucket';
   /** From the region that follows. Empty if no rule publishes any. */
-  readonly metrics: Observed<readonly RuleMetrics[]>;
+  readonly metrics: Observed<readonly ReplicationRuleMetrics[]>;
 }
 
 /** A job of S3 Batch Operations. */

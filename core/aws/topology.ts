@@ -89,7 +89,7 @@ export interface DatabaseObserved {
 }
 
 /** The whole database as one region's control plane has it. */
-export type Membership = Pick<DatabaseObserved, 'status' | 'members' | 'failover' | 'globalVersion'>;
+export type GlobalClusterMembership = Pick<DatabaseObserved, 'status' | 'members' | 'failover' | 'globalVersion'>;
 
 export interface ServiceObserved {
   readonly name: string;
@@ -109,7 +109,7 @@ export interface ServiceObserved {
 }
 
 /** A scheduled action of a service's scaling. */
-export interface ScheduledObserved {
+export interface ScheduledActionObserved {
   readonly service: string;
   readonly name: string;
   /** AWS's expression, such as `cron(0 22 * * ? *)`. */

@@ -11,13 +11,13 @@ export type AccountConfig = NonNullable<ApplicationConfig['account']>;
  * region, because IAM has none, and two Musters in two regions may use one account. IAM accepts at most 64 characters
  * (IAM user guide, "IAM and AWS STS quotas").
  */
-export const roleName = (functionName: string, region: string): string => `${functionName}-${region}`;
+export const getFunctionRoleName = (functionName: string, region: string): string => `${functionName}-${region}`;
 
-export const roleArn = (partition: string, account: string, name: string): string =>
+export const formatRoleArn = (partition: string, account: string, name: string): string =>
   `arn:${partition}:iam::${account}:role/${name}`;
 
 /** The stack that makes these roles in the other account. */
-export const accessStackName = (account: string): string => `Access-${account}`;
+export const getAccessStackName = (account: string): string => `Access-${account}`;
 
 export function listOtherAccounts(config: Config): readonly AccountConfig[] {
   const byId = new Map<string, AccountConfig>();

@@ -7,7 +7,7 @@ export type ByKind<Config, Key extends keyof Config, Row, Rest extends readonly 
 };
 
 /** Returns what the row of the configuration's kind makes of it. */
-export function bindKind<Config, Key extends keyof Config, Row, Rest extends readonly unknown[]>(
+export function dispatchByKind<Config, Key extends keyof Config, Row, Rest extends readonly unknown[]>(
   table: ByKind<Config, Key, Row, Rest>,
   key: Key,
   config: Config,

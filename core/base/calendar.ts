@@ -13,12 +13,12 @@ export interface LocalTime {
 }
 
 const DAY_MS = 86_400_000;
-const formats = new Map<string, Intl.DateTimeFormat>();
+const dateFormatsByTimeZone = new Map<string, Intl.DateTimeFormat>();
 
 /** Returns the date and time on a clock in that zone. Throws for an unknown zone (`isTimeZone`). */
 export function toLocalTime(at_ms: number, timeZone: string): LocalTime {
-  const format = formats.get(timeZone) ?? createDateFormat(timeZone);
-  formats.set(timeZone, format);
+  const format = dateFormatsByTimeZone.get(timeZone) ?? createDateFormat(timeZone);
+  dateFormatsByTimeZone.set(timeZone, format);
   const parts = Object.fromEntries(format.formatToParts(at_ms).map(({ type, value }) => [type, value]));
   const { year, month, day, hour, minute } = parts;
   return { day: `${year}-${month}-${day}`, time: `${hour}:${minute}` };
@@ -46,17 +46,18 @@ export function isTimeZone(name: string): boolean {
   }
 }
 
-const noon_ms = (day: Day): number => Date.parse(`${day}T12:00:00Z`);
+const toUtcNoon_ms = (day: Day): number => Date.parse(`${day}T12:00:00Z`);
 
 export const addDays = (day: Day, days: number): Day =>
-  new Date(noon_ms(day) + days * DAY_MS).toISOString().slice(0, 10);
+  new Date(toUtcNoon_ms(day) + days * DAY_MS).toISOString().slice(0, 10);
 
 /** From one to the other; negative: the other came before. */
-export const daysBetween = (from: Day, to: Day): number => Math.round((noon_ms(to) - noon_ms(from)) / DAY_MS);
+export const countDaysBetween = (from: Day, to: Day): number =>
+  Math.round((toUtcNoon_ms(to) - toUtcNoon_ms(from)) / DAY_MS);
 
 /** Returns whether the day exists. `2027-02-30` does not. */
 export const isDay = (text: string): boolean =>
-  /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(noon_ms(text)) && addDays(text, 0) === text;
+  /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(toUtcNoon_ms(text)) && addDays(text, 0) === text;
 
 export interface QuietHours {
   /** `18:00`. The quiet time begins with this minute and ends before that of `to`. */
@@ -76,7 +77,7 @@ const MONTHS = 'January February March April May June July August September Octo
 
 /** Returns, for example, `Monday 4 January`, with the year if it is not that of `today`. */
 export function formatDay(day: Day, today: Day): string {
-  const date = new Date(noon_ms(day));
+  const date = new Date(toUtcNoon_ms(day));
   const year = day.slice(0, 4) === today.slice(0, 4) ? '' : ` ${day.slice(0, 4)}`;
   return `${WEEKDAYS[date.getUTCDay()]} ${date.getUTCDate()} ${MONTHS[date.getUTCMonth()]}${year}`;
 }

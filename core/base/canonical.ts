@@ -2,14 +2,14 @@
  * Returns JSON with sorted keys and no white space, so that equal data gives equal text. Leaves out `undefined`
  * members, as JSON does.
  */
-export function canonicalJson(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map((item) => canonicalJson(item ?? null)).join(',')}]`;
+export function toCanonicalJson(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map((item) => toCanonicalJson(item ?? null)).join(',')}]`;
   if (value !== null && typeof value === 'object') {
     const members = value as Readonly<Record<string, unknown>>;
     let text = '';
     for (const key of Object.keys(members).sort()) {
       const member = members[key];
-      if (member !== undefined) text += `${text === '' ? '' : ','}${quoteKey(key)}:${canonicalJson(member)}`;
+      if (member !== undefined) text += `${text === '' ? '' : ','}${quoteKey(key)}:${toCanonicalJson(member)}`;
     }
     return `{${text}}`;
   }

@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { type ReadinessVerdict, VERDICTS } from './verdicts.ts';
 
-const RESULTS = Object.values(VERDICTS).map(({ drill }) => drill);
-export type StepCheckResult = (typeof RESULTS)[number];
+const STEP_CHECK_RESULTS = Object.values(VERDICTS).map(({ drill }) => drill);
+export type StepCheckResult = (typeof STEP_CHECK_RESULTS)[number];
 
 export interface StepCheck {
   /** The subject of the check, such as `replication lag of shop-usw2`. */
@@ -19,7 +19,7 @@ export const StepCheckData = v.object({
   checks: v.array(
     v.object({
       name: v.string(),
-      result: v.picklist(RESULTS),
+      result: v.picklist(STEP_CHECK_RESULTS),
       says: v.string(),
       figure: v.optional(v.object({ value: v.number(), unit: v.picklist(['ms', 's', 'count', 'bytes']) })),
     }),
@@ -52,10 +52,12 @@ const createCheck = (
  */
 export function formatChecks(checks: readonly StepCheck[], style?: 'brief'): string {
   const formatGroup = (label: string, result: StepCheckResult): readonly string[] => {
-    const list = checks.filter((entry) => entry.result === result);
-    if (list.length === 0) return [];
-    if (result === 'pass' && style === 'brief') return [`${list.length} of ${checks.length} passed`];
-    return [`${list.length} ${label}: ${list.map(({ name, says }) => `${name} (${says})`).join('; ')}`];
+    const matchingChecks = checks.filter((entry) => entry.result === result);
+    if (matchingChecks.length === 0) return [];
+    if (result === 'pass' && style === 'brief') return [`${matchingChecks.length} of ${checks.length} passed`];
+    return [
+      `${matchingChecks.length} ${label}: ${matchingChecks.map(({ name, says }) => `${name} (${says})`).join('; ')}`,
+    ];
   };
   return [
     ...formatGroup('FAILED', 'fail'),

@@ -2,8 +2,8 @@ import type { Side } from './side.ts';
 
 export const SELF_TEST = 'self-test';
 /** Each kind has its state machine, `<prefix>-<kind>`, and the ids of its operations begin with it. */
-export const KINDS = ['promote', 'failback', SELF_TEST, 'unfence', 'drill'] as const;
-export type OperationKind = (typeof KINDS)[number];
+export const OPERATION_KINDS = ['promote', 'failback', SELF_TEST, 'unfence', 'drill'] as const;
+export type OperationKind = (typeof OPERATION_KINDS)[number];
 
 /** The rules of an operation's kind. Other code reads them and compares no kinds. The flow is in core/operations. */
 export interface KindTraits {
@@ -12,7 +12,7 @@ export interface KindTraits {
   /** What becomes of its changes. One that always rolls them back yields its lock to every other kind. */
   readonly changes: 'kept' | 'rolled-back' | 'none';
   /** It may take the lock from a paused operation of this kind that cannot be aborted any more. */
-  readonly replaces: OperationKind | null;
+  readonly takesLockFrom: OperationKind | null;
   /** People have no command for it, cannot vote on it and are not paged. Its message is one line, without a thread. */
   readonly isInternal: boolean;
   /** It needs approvals. Otherwise one listed person starts it, and it begins at once. */
@@ -22,7 +22,7 @@ export interface KindTraits {
   /** `alone_after_minutes` applies to it. */
   readonly mayApproveAlone: boolean;
   /** It may delete a stale database, under the rule `approvals.delete`. */
-  readonly mayDelete: boolean;
+  readonly mayDeleteStaleDatabase: boolean;
   /** The region that it leaves must be seen stopped before workers start, or it ends an earlier fence. */
   readonly fence: 'best-effort' | 'awaited' | 'ended' | null;
   /** Its result is the verdict of its checks. */
@@ -30,51 +30,51 @@ export interface KindTraits {
   /** As in "REAL promote of shop from ... to ...". It keeps people from mistaking a drill for the real thing. */
   readonly title: string;
   /** The title of a live drill, if this kind has one. */
-  readonly drillTitle: string | null;
+  readonly liveDrillTitle: string | null;
   readonly dialogTitle: string;
   /** The question of its dialog. Null if it asks whether to move. */
   readonly formatQuestion: ((application: string, region: string) => string) | null;
 }
 
-const DEFAULTS = {
+const DEFAULT_TRAITS = {
   changes: 'kept',
-  replaces: null,
+  takesLockFrom: null,
   isInternal: false,
   needsApproval: true,
   needsSecondApproval: false,
   mayApproveAlone: false,
-  mayDelete: false,
+  mayDeleteStaleDatabase: false,
   fence: null,
   hasVerdict: false,
-  drillTitle: null,
+  liveDrillTitle: null,
   formatQuestion: null,
 } as const;
 
 export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   promote: {
-    ...DEFAULTS,
+    ...DEFAULT_TRAITS,
     moves: { from: 'home', to: 'standby' },
-    replaces: 'failback',
+    takesLockFrom: 'failback',
     mayApproveAlone: true,
     fence: 'best-effort',
     title: 'REAL promote',
-    drillTitle: 'LIVE DRILL promote',
+    liveDrillTitle: 'LIVE DRILL promote',
     dialogTitle: 'Promote',
   },
   failback: {
-    ...DEFAULTS,
+    ...DEFAULT_TRAITS,
     moves: { from: 'standby', to: 'home' },
-    replaces: 'promote',
+    takesLockFrom: 'promote',
     needsSecondApproval: true,
-    mayDelete: true,
+    mayDeleteStaleDatabase: true,
     // Both regions answer, and users are served until the writer moves. So there is time to be sure.
     fence: 'awaited',
     title: 'REAL failback',
-    drillTitle: 'LIVE DRILL failback',
+    liveDrillTitle: 'LIVE DRILL failback',
     dialogTitle: 'Failback',
   },
   'self-test': {
-    ...DEFAULTS,
+    ...DEFAULT_TRAITS,
     moves: { from: 'home', to: 'standby' },
     changes: 'none',
     isInternal: true,
@@ -82,7 +82,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
     dialogTitle: 'Self-test',
   },
   unfence: {
-    ...DEFAULTS,
+    ...DEFAULT_TRAITS,
     moves: { from: 'home', to: 'home' },
     fence: 'ended',
     title: 'REAL end of the fence',
@@ -91,7 +91,7 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
   },
   // The rehearsal. It works in the region that would take over.
   drill: {
-    ...DEFAULTS,
+    ...DEFAULT_TRAITS,
     moves: { from: 'standby', to: 'standby' },
     changes: 'rolled-back',
     needsApproval: false,
@@ -103,11 +103,13 @@ export const KIND_TRAITS: Readonly<Record<OperationKind, KindTraits>> = {
 };
 
 /** The kinds that change an application. A deployment waits for them. */
-export const MOVING_KINDS: readonly OperationKind[] = KINDS.filter((kind) => KIND_TRAITS[kind].changes !== 'none');
+export const APPLICATION_CHANGING_KINDS: readonly OperationKind[] = OPERATION_KINDS.filter(
+  (kind) => KIND_TRAITS[kind].changes !== 'none',
+);
 
 /** Returns undefined if no operation of Muster has such an id. */
 export const parseOperationKind = (operation: string): OperationKind | undefined =>
-  KINDS.find((kind) => operation.startsWith(`${kind}-`));
+  OPERATION_KINDS.find((kind) => operation.startsWith(`${kind}-`));
 
 /** Returns the rules of the operation with this id, or undefined if no kind has such ids. */
 export function findKindTraits(operation: string): KindTraits | undefined {

@@ -36,6 +36,6 @@ export function describeMismatch(input: string, expectedName: string): string {
 function formatLetters(letters: string): string {
   const [first = ''] = letters;
   const code = first.codePointAt(0) ?? 0;
-  const short = [...letters].slice(0, 20).join('').replaceAll('`', "'");
-  return code < 0x80 ? short : `${short} (U+${code.toString(16).toUpperCase().padStart(4, '0')})`;
+  const shownLetters = [...letters].slice(0, 20).join('').replaceAll('`', "'");
+  return code < 0x80 ? shownLetters : `${shownLetters} (U+${code.toString(16).toUpperCase().padStart(4, '0')})`;
 }

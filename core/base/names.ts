@@ -5,9 +5,9 @@
 export const DEFAULT_PREFIX = 'muster';
 export const functionName = (prefix: string, name: string): string => `${prefix}-${name}`;
 export const stateMachineName = (prefix: string, name: string): string => `${prefix}-${name}`;
-export const tableName = (prefix: string): string => `${prefix}-ledger`;
+export const ledgerTableName = (prefix: string): string => `${prefix}-ledger`;
 export const leaseTableName = (prefix: string): string => `${prefix}-leases`;
-export const topicName = (prefix: string): string => `${prefix}-pages`;
+export const pagingTopicName = (prefix: string): string => `${prefix}-pages`;
 /** The topic for Aurora's events at home. A topic can also deliver to functions in other regions. */
 export const homeTopicName = (prefix: string): string => `${prefix}-aurora`;
 /** Bucket names are global, so they contain the account. */

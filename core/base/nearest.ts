@@ -1,5 +1,5 @@
 /** The closest word by edit distance, if it is close (at most 2 edits, and fewer than half its letters). */
-export function findNearest(word: string, candidates: readonly string[]): string | undefined {
+export function findNearestWord(word: string, candidates: readonly string[]): string | undefined {
   let best: { candidate: string; distance: number } | undefined;
   for (const candidate of candidates) {
     const distance = editDistance(word.toLowerCase().slice(0, 40), candidate);

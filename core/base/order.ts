@@ -2,4 +2,5 @@
 export const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Sorts by time, oldest first. */
-export const byTime = (a: { readonly at: string }, b: { readonly at: string }): number => compareStrings(a.at, b.at);
+export const compareByTime = (a: { readonly at: string }, b: { readonly at: string }): number =>
+  compareStrings(a.at, b.at);

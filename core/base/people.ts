@@ -18,7 +18,7 @@ export function listIdentities(config: Config): readonly Identity[] {
 
 /** Returns the person behind an account. Two accounts of one person are one identity. */
 export function findIdentity(config: Config, account: string): Identity | undefined {
-  return listIdentities(config).find((person) => listAccounts(person).includes(account));
+  return listIdentities(config).find((person) => listPersonAccounts(person).includes(account));
 }
 
 /**
@@ -36,7 +36,7 @@ export function joinSlackAccounts(config: Config): string {
 export type Role = 'anyone' | 'listed' | 'approver';
 
 /** The person, if they have the role, or why they may not. */
-export function requireRole(
+export function checkRole(
   config: Config,
   role: Exclude<Role, 'anyone'>,
   person: Identity | undefined,
@@ -61,7 +61,7 @@ export function checkSlackAccount(config: Config, account: SlackAccount): Refusa
     : refuse('guest-or-bot', { why, approvers: formatApproverNames(config) });
 }
 
-export const formatNames = (people: readonly Identity[]): string =>
+export const formatPeopleNames = (people: readonly Identity[]): string =>
   people.map(({ name }) => name).join(', ') || 'no one else is configured';
 
 export function formatNamesById(config: Config, ids: readonly string[]): string {
@@ -69,7 +69,7 @@ export function formatNamesById(config: Config, ids: readonly string[]): string 
 }
 
 /** Returns all accounts of a person: Slack accounts, and AWS principals for the command line. */
-export const listAccounts = ({
+export const listPersonAccounts = ({
   slack,
   aws = [],
 }: {

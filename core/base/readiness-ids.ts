@@ -1,5 +1,5 @@
 /** Every readiness check, in the order in which people read them. Checks for what stops a promote come first. */
-export const CHECK_IDS = [
+export const READINESS_CHECK_IDS = [
   'record-sets',
   'health-check',
   'routing-controls',
@@ -33,4 +33,4 @@ export const CHECK_IDS = [
   'accelerated-recovery',
   'isolation',
 ] as const;
-export type CheckId = (typeof CHECK_IDS)[number];
+export type ReadinessCheckId = (typeof READINESS_CHECK_IDS)[number];

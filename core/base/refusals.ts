@@ -305,10 +305,10 @@ export interface Refusal {
 }
 
 export function refuse(code: RefusalCode, values: Readonly<Record<string, string>> = {}): Refusal {
-  const fill = (pattern: string): string =>
+  const fillTemplate = (pattern: string): string =>
     formatTimestamps(pattern.replace(/\{(\w+)\}/g, (_, key: string) => values[key] ?? ''));
   const [sentence, next] = REFUSALS[code];
-  return { code, sentence: fill(sentence), next: fill(next) };
+  return { code, sentence: fillTemplate(sentence), next: fillTemplate(next) };
 }
 
 /** With the places `{...}` that are filled in. */

@@ -2,11 +2,11 @@
  * Returns whether two events, or parts of them, say the same. Fields called `says` contain words for people. They are
  * shown, and no decision compares them.
  */
-export function isSameData(left: unknown, right: unknown): boolean {
+export function isSameIgnoringSays(left: unknown, right: unknown): boolean {
   if (!isObject(left) || !isObject(right)) return left === right;
   const keys = new Set([...Object.keys(left), ...Object.keys(right)]);
   keys.delete('says');
-  return [...keys].every((key) => isSameData(left[key], right[key]));
+  return [...keys].every((key) => isSameIgnoringSays(left[key], right[key]));
 }
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

@@ -1,5 +1,5 @@
 /** The deployment's secrets, by what follows its prefix. Each is one bare word, and each has readers of its own. */
-export const SECRETS = {
+export const SECRET_NAME_SUFFIXES = {
   /** Proves that a request is Slack's. */
   signing: 'slack-signing-secret',
   /** Posts in Slack. */
@@ -7,9 +7,9 @@ export const SECRETS = {
   /** Proves that a request is the daily self-test's. The deployment creates it. */
   selfTest: 'self-test-key',
 } as const;
-export type Secret = keyof typeof SECRETS;
+export type SecretKind = keyof typeof SECRET_NAME_SUFFIXES;
 
-export const secretName = (prefix: string, secret: Secret): string => `${prefix}/${SECRETS[secret]}`;
+export const secretName = (prefix: string, secret: SecretKind): string => `${prefix}/${SECRET_NAME_SUFFIXES[secret]}`;
 
 /**
  * The secrets of the webhook's callers, one word each, separated by white space. It exists only if the webhook does.

@@ -8,7 +8,7 @@ export function shellQuote(value: string): string {
 }
 
 /** Returns `NAME='value'` for each entry. Numbers have no quotes. */
-export const formatAssignments = (values: Readonly<Record<string, string | number>>): string =>
+export const formatShellAssignments = (values: Readonly<Record<string, string | number>>): string =>
   Object.entries(values)
     .map(([name, value]) => `${name}=${typeof value === 'number' ? value : shellQuote(value)}`)
     .join(' ');

@@ -23,18 +23,18 @@ export function shorten(text: string, limit: number, truncate = truncateAtWord):
   const simplified = replaceArnsWithNames(simplifyAccessDenied(text));
   if (simplified.length <= limit || !ERROR_CODE_PATTERN.test(text)) return truncate(simplified, limit);
   // From a whole word on, unless there is only one.
-  const end = simplified.slice(-Math.floor(limit * 0.6)).replace(/^\S* (?=.)|^[\uDC00-\uDFFF]/, '');
-  return `${truncate(simplified, limit - end.length - 1)} ${end}`;
+  const keptEnding = simplified.slice(-Math.floor(limit * 0.6)).replace(/^\S* (?=.)|^[\uDC00-\uDFFF]/, '');
+  return `${truncate(simplified, limit - keptEnding.length - 1)} ${keptEnding}`;
 }
 
 /** Returns the same, but ends with a whole clause if nothing that AWS said is lost by it. */
 export function shortenToClause(text: string, limit: number): string {
   if (text.length <= limit || ERROR_CODE_PATTERN.test(text)) return shorten(text, limit);
-  const semicolon = text.lastIndexOf('; ', limit);
-  const end = semicolon >= MIN_CLAUSE_LENGTH ? semicolon : text.indexOf(': ');
-  if (end < MIN_CLAUSE_LENGTH || end > limit) return shorten(text, limit);
+  const semicolonIndex = text.lastIndexOf('; ', limit);
+  const clauseEndIndex = semicolonIndex >= MIN_CLAUSE_LENGTH ? semicolonIndex : text.indexOf(': ');
+  if (clauseEndIndex < MIN_CLAUSE_LENGTH || clauseEndIndex > limit) return shorten(text, limit);
   // Not within brackets.
-  return text.slice(0, end).replace(/ \([^()]*$/, '');
+  return text.slice(0, clauseEndIndex).replace(/ \([^()]*$/, '');
 }
 
 /** Characters. Less says too little. */

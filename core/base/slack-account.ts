@@ -4,7 +4,7 @@ export interface SlackAccount {
   /** The workspaces that the person belongs to. */
   readonly teams: readonly string[];
   /** The person belongs to the organisation in which the app is installed, in any of its workspaces. */
-  readonly isColleague?: boolean;
+  readonly isInSameOrganisation?: boolean;
   readonly deleted: boolean;
   readonly bot: boolean;
   readonly guest: boolean;
@@ -27,7 +27,7 @@ export function parseSlackAccount(requestedId: string, user: JsonObject, organis
   return {
     user: id,
     teams: isStranger ? [] : [ownTeam, ...asStrings(enterpriseUser['teams']), ...asStrings(user['teams'])],
-    isColleague: !isStranger && organisation !== undefined && getOrganisationId(user) === organisation,
+    isInSameOrganisation: !isStranger && organisation !== undefined && getOrganisationId(user) === organisation,
     deleted: user['deleted'] === true,
     bot: user['is_bot'] === true || user['is_workflow_bot'] === true || id === 'USLACKBOT',
     guest: user['is_restricted'] === true || user['is_ultra_restricted'] === true,
@@ -38,10 +38,10 @@ export const OTHER_WORKSPACE = 'of another workspace';
 
 /** Returns why an account may do nothing in the workspace `team`, in words that follow "is". Undefined if it may. */
 export function findIneligibility(
-  { teams, isColleague, deleted, bot, guest }: SlackAccount,
+  { teams, isInSameOrganisation, deleted, bot, guest }: SlackAccount,
   team: string,
 ): string | undefined {
-  if (isColleague !== true && !teams.includes(team)) return OTHER_WORKSPACE;
+  if (isInSameOrganisation !== true && !teams.includes(team)) return OTHER_WORKSPACE;
   return deleted ? 'deactivated' : bot ? 'a bot' : guest ? 'a guest' : undefined;
 }
 

@@ -10,9 +10,9 @@ export function formatDuration(span_s: number): string {
     [Math.floor(rounded_s / 60) % 60, 'min'],
     [rounded_s % 60, 's'],
   ];
-  const first = parts.findIndex(([count]) => count > 0);
+  const largestUnitIndex = parts.findIndex(([count]) => count > 0);
   return parts
-    .slice(first, first + 2)
+    .slice(largestUnitIndex, largestUnitIndex + 2)
     .filter(([count]) => count > 0)
     .map(([count, unit]) => `${count} ${unit}`)
     .join(' ');

@@ -1,7 +1,7 @@
 import type { GenericSchema } from 'valibot';
 import type { ApplicationLoad } from '../aws/load.ts';
 import type { ApplicationConfig, Config } from '../base/config/schema.ts';
-import type { CheckId } from '../base/readiness-ids.ts';
+import type { ReadinessCheckId } from '../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../base/verdicts.ts';
 import type { ReadAction } from './actions.ts';
 
@@ -49,7 +49,7 @@ export interface CheckContext {
   /** All that may move on the same day. */
   readonly fleet: Config['applications'];
   /** People have approved that its users are in the standby. What holds them there is then no fault. */
-  readonly isAway?: boolean;
+  readonly isIntendedInStandby?: boolean;
   /** Left out: the defaults. */
   readonly deployment?: Config['deployment'];
   /** The samples of the whole fleet. Only the hourly run has them. */
@@ -76,7 +76,7 @@ export type CheckOutcome =
 /** Doctor and readiness run the same checks. core/features/readiness/checks.ts lists them. */
 export interface ReadinessCheck {
   /** Several kinds may share an id. Null if only doctor runs it: it compares muster.yaml with AWS before a deployment. */
-  readonly id: CheckId | null;
+  readonly id: ReadinessCheckId | null;
   readonly title: string;
   /** The effect on a move if it is not fixed. */
   readonly why: string;
@@ -94,11 +94,11 @@ export async function checkEach<T>(
   resources: readonly T[],
   evaluate: (resource: T) => Promise<CheckOutcome | readonly CheckOutcome[]>,
 ): Promise<readonly CheckOutcome[]> {
-  return (await Promise.all(resources.map((resource) => runSafely(() => evaluate(resource))))).flat();
+  return (await Promise.all(resources.map((resource) => runCheckSafely(() => evaluate(resource))))).flat();
 }
 
 /** The one place where what was not answered becomes a verdict, which is never a pass. */
-export async function runSafely(
+export async function runCheckSafely(
   evaluate: () => Promise<CheckOutcome | readonly CheckOutcome[]>,
 ): Promise<readonly CheckOutcome[]> {
   try {
@@ -116,11 +116,11 @@ export async function runSafely(
 }
 
 /** Returns whether the outcome is unknown because the caller lacks a right. */
-export const isDenial = (outcome: CheckOutcome): boolean =>
+export const isPermissionDenied = (outcome: CheckOutcome): boolean =>
   outcome.verdict === 'unknown' && outcome.id.startsWith('denied ');
 
 /** Undefined where there is no such thing. All else that was not answered stays unanswered. */
-export async function unlessAbsent<T>(pending: Promise<T>): Promise<T | undefined> {
+export async function ignoreAbsent<T>(pending: Promise<T>): Promise<T | undefined> {
   try {
     return await pending;
   } catch (error) {

@@ -2,35 +2,38 @@ import * as v from 'valibot';
 import { type CheckOutcome, fail, pass, type ReadAws } from './check.ts';
 import { firstItemSchema, listSchema } from './response-schemas.ts';
 
-const Group = v.object({ LoadBalancerArns: v.optional(v.array(v.string()), []) });
+const TargetGroupSchema = v.object({ LoadBalancerArns: v.optional(v.array(v.string()), []) });
 
-const formatGroup = (arn: string): string => `target group ${arn.split('/')[1] ?? arn}`;
+const formatTargetGroup = (arn: string): string => `target group ${arn.split('/')[1] ?? arn}`;
 
 async function readLoadBalancerArns(read: ReadAws, region: string, group: string): Promise<readonly string[]> {
   const { LoadBalancerArns } = await read({
     action: 'elasticloadbalancing:DescribeTargetGroups',
     region,
     input: { TargetGroupArns: [group] },
-    answer: firstItemSchema('TargetGroups', Group),
-    missing: { what: `there is no ${formatGroup(group)} in ${region}`, fix: 'fix its targetGroupArn in muster.yaml' },
+    answer: firstItemSchema('TargetGroups', TargetGroupSchema),
+    missing: {
+      what: `there is no ${formatTargetGroup(group)} in ${region}`,
+      fix: 'fix its targetGroupArn in muster.yaml',
+    },
   });
   return LoadBalancerArns;
 }
 
 /** ELB checks no target of a group behind no load balancer ("Health checks for your target groups", Target.NotInUse). */
 export async function checkHasLoadBalancer(read: ReadAws, region: string, group: string): Promise<CheckOutcome> {
-  const label = `${formatGroup(group)} in ${region}`;
+  const label = `${formatTargetGroup(group)} in ${region}`;
   if ((await readLoadBalancerArns(read, region, group)).length > 0) return pass(`${label} is behind a load balancer`);
   const fix = 'give it a listener rule, or name another in muster.yaml: ELB checks none of its targets';
   return fail(`unused ${group}`, `${label} is behind no load balancer`, fix);
 }
 
 /** Returns the listeners of all load balancers in front of a target group, or undefined if it is behind none. */
-export async function readGroupListeners<T>(
+export async function readTargetGroupListeners<T>(
   read: ReadAws,
   region: string,
   group: string,
-  listener: v.GenericSchema<unknown, T>,
+  listenerSchema: v.GenericSchema<unknown, T>,
 ): Promise<readonly T[] | undefined> {
   const LoadBalancerArns = await readLoadBalancerArns(read, region, group);
   if (LoadBalancerArns.length === 0) return undefined;
@@ -40,7 +43,7 @@ export async function readGroupListeners<T>(
         action: 'elasticloadbalancing:DescribeListeners',
         region,
         input: { LoadBalancerArn },
-        answer: listSchema('Listeners', listener),
+        answer: listSchema('Listeners', listenerSchema),
       }),
     ),
   );

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import { findConflictingSchedules } from '../aws/schedules.ts';
-import type { ScheduledObserved } from '../aws/topology.ts';
+import type { ScheduledActionObserved } from '../aws/topology.ts';
 import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
 import type { Side } from '../base/side.ts';
 import type { ReadAction } from '../checks/actions.ts';
-import { type CheckContext, type CheckOutcome, fail, PASS, type ReadAws, unlessAbsent, warn } from '../checks/check.ts';
+import { type CheckContext, type CheckOutcome, fail, ignoreAbsent, PASS, type ReadAws, warn } from '../checks/check.ts';
 
 // The checks that every kind has under the same id. Each kind adds its own `run`.
 export const SERVICES_CHECK = {
@@ -33,7 +33,7 @@ export const formatServiceFix = ({ name }: ServiceConfig, side: Side): string =>
 
 interface ScalingState {
   readonly suspended: readonly string[];
-  readonly schedules: readonly ScheduledObserved[];
+  readonly schedules: readonly ScheduledActionObserved[];
   readonly deleteCommand: string;
 }
 
@@ -64,18 +64,18 @@ export function checkScaling(
 }
 
 /** Returns whether two applications share their quotas. All that leave the same home move on the same day. */
-export const isMovingWith = (app: ApplicationConfig, other: ApplicationConfig): boolean =>
+export const hasSameHomeAndAccount = (app: ApplicationConfig, other: ApplicationConfig): boolean =>
   other.home === app.home && other.account?.id === app.account?.id;
 
 export const listAppsSharingQuotas = ({ app, fleet }: CheckContext): readonly ApplicationConfig[] =>
-  Object.values(fleet).filter((other) => isMovingWith(app, other));
+  Object.values(fleet).filter((other) => hasSameHomeAndAccount(app, other));
 
 /** How the hourly run samples the load of a kind (core/features/readiness/load.ts). */
 export interface LoadReader {
   /** Returns the larger desired count of both regions. Rejects if one of them does not answer. */
-  readCount(read: ReadAws, app: ApplicationConfig, service: string): Promise<number>;
+  readDesiredCount(read: ReadAws, app: ApplicationConfig, service: string): Promise<number>;
   /** Returns the share of the growth to `getCount` that fits the standby's quota. Null if no quota caps the kind. */
-  readonly readShare:
+  readonly readGrowthShareInQuota:
     | ((
         context: Pick<CheckContext, 'app' | 'fleet' | 'read'>,
         getCount: (application: string, service: ServiceConfig) => number,
@@ -88,22 +88,21 @@ interface Quota {
   readonly title: string;
   readonly ServiceCode: string;
   readonly QuotaCode: string;
-  /** Tells its findings from those of another quota. */
-  readonly suffix?: string;
+  readonly findingIdSuffix?: string;
 }
 
 export async function readQuota(read: ReadAws, region: string, { ServiceCode, QuotaCode }: Quota): Promise<number> {
   const [input, schema] = [{ ServiceCode, QuotaCode }, v.object({ Quota: v.object({ Value: v.number() }) })];
   const readValue = async (action: ReadAction) => (await read({ action, region, input, answer: schema })).Quota.Value;
   // If no value was ever applied, AWS answers that there is no such quota (API reference, GetServiceQuota).
-  const appliedQuota = await unlessAbsent(readValue('servicequotas:GetServiceQuota'));
+  const appliedQuota = await ignoreAbsent(readValue('servicequotas:GetServiceQuota'));
   return appliedQuota ?? readValue('servicequotas:GetAWSDefaultServiceQuota');
 }
 
 /** `needs` has the vCPUs of each service at its desired count and at its maximum. */
 export async function checkVcpuQuota(
   { app, read }: CheckContext,
-  { title, suffix = '', ...input }: Quota,
+  { title, findingIdSuffix = '', ...input }: Quota,
   vcpuNeeds: readonly { readonly desired: number; readonly max: number }[],
 ): Promise<readonly CheckOutcome[]> {
   const sum = (key: 'desired' | 'max'): number => vcpuNeeds.reduce((total, entry) => total + entry[key], 0);
@@ -112,6 +111,6 @@ export async function checkVcpuQuota(
   const limit = await readQuota(read, region, { title, ...input });
   const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code ${input.ServiceCode} --quota-code ${input.QuotaCode} --desired-value ${Math.ceil(max)}`;
   const what = `${title} in ${region} may run ${limit} vCPUs, and what leaves ${app.home} needs`;
-  if (desired > limit) return [fail(`desired ${limit} ${desired}${suffix}`, `${what} ${desired}`, fix)];
-  return [max > limit ? warn(`max ${limit} ${max}${suffix}`, `${what} up to ${max}`, fix) : PASS];
+  if (desired > limit) return [fail(`desired ${limit} ${desired}${findingIdSuffix}`, `${what} ${desired}`, fix)];
+  return [max > limit ? warn(`max ${limit} ${max}${findingIdSuffix}`, `${what} up to ${max}`, fix) : PASS];
 }

@@ -1,4 +1,4 @@
-import { type ByKind, bindKind } from '../base/by-kind.ts';
+import { type ByKind, dispatchByKind } from '../base/by-kind.ts';
 import type { ServiceConfig } from '../base/config/schema.ts';
 import { createEc2Rules } from './ec2/rules.ts';
 import { createEcsRules } from './ecs/rules.ts';
@@ -6,4 +6,4 @@ import type { ComputeRules } from './rules.ts';
 
 export const COMPUTE_RULES: ByKind<ServiceConfig, 'kind', ComputeRules> = { ecs: createEcsRules, ec2: createEc2Rules };
 
-export const getComputeRules = (service: ServiceConfig): ComputeRules => bindKind(COMPUTE_RULES, 'kind', service);
+export const getComputeRules = (service: ServiceConfig): ComputeRules => dispatchByKind(COMPUTE_RULES, 'kind', service);

@@ -15,13 +15,13 @@ export interface ComputeRules {
   /** The AWS service that runs it, as people call it. */
   readonly title: string;
   /** What its count counts, in the singular. */
-  readonly unit: string;
+  readonly countNoun: string;
   /** The AWS calls that a plan lists. `restart` is empty if Muster cannot replace what runs. */
   readonly calls: Readonly<Record<'scale' | 'suspend' | 'restart', readonly string[]>>;
   /** The parts of its scaling that could start it again. A fence suspends them. */
-  readonly startingParts: readonly string[];
+  readonly scalingPartsToSuspend: readonly string[];
   /** Whether another API keeps min and max. The count can then be set while the bounds cannot. */
-  readonly hasSeparateBounds: boolean;
+  readonly hasSeparateBoundsApi: boolean;
   /** The commands of the runbook's page. A count of 0 also suspends scaling, and any other count resumes it. */
   listScaleCommands(side: Side, region: string, capacity: CapacityConfig): readonly string[];
   listRestartCommands(side: Side, region: string): readonly string[];

@@ -1,12 +1,12 @@
-import type { ApplicationConfig, Config, Contradiction } from '../base/config/schema.ts';
+import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { SIDES } from '../base/side.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 
 /** Applications in other accounts: what no single key shows. */
-export function checkAccounts(config: Config): Contradiction[] {
+export function checkAccounts(config: Config): KeyProblem[] {
   const entries = Object.entries(config.applications);
   const firstByAccount = new Map<string, { readonly name: string; readonly externalId: string }>();
-  const contradictions: Contradiction[] = [];
+  const contradictions: KeyProblem[] = [];
   if (config.account === undefined && entries.some(([, app]) => app.account !== undefined)) {
     const fix =
       'add the account that Muster is deployed in, such as `account: "111122223333"`: the roles in the other account trust it, and no other';
@@ -26,18 +26,18 @@ export function checkAccounts(config: Config): Contradiction[] {
       const fix = "leave 'account' out: the application lives in Muster's own account";
       contradictions.push({ path: [...appPath, 'account', 'id'], value: account.id, fix });
     }
-    const first = firstByAccount.get(account.id);
-    if (first !== undefined && first.externalId !== account.externalId) {
-      const fix = `make it the same as applications.${first.name}.account.externalId: both are reached through the same roles`;
+    const firstInAccount = firstByAccount.get(account.id);
+    if (firstInAccount !== undefined && firstInAccount.externalId !== account.externalId) {
+      const fix = `make it the same as applications.${firstInAccount.name}.account.externalId: both are reached through the same roles`;
       contradictions.push({ path: [...appPath, 'account', 'externalId'], value: account.externalId, fix });
     }
-    if (first === undefined) firstByAccount.set(account.id, { name, externalId: account.externalId });
+    if (firstInAccount === undefined) firstByAccount.set(account.id, { name, externalId: account.externalId });
   }
   return [...contradictions, ...checkCrossAccountSharing(entries)];
 }
 
 /** A hosted zone and a bucket belong to one account. So two applications in two accounts cannot share them. */
-function checkCrossAccountSharing(entries: readonly (readonly [string, ApplicationConfig])[]): Contradiction[] {
+function checkCrossAccountSharing(entries: readonly (readonly [string, ApplicationConfig])[]): KeyProblem[] {
   const owners = new Map<string, { readonly name: string; readonly account: string | undefined }>();
   return entries.flatMap(([name, { account, traffic }]) => {
     const references = [
@@ -59,7 +59,7 @@ function checkCrossAccountSharing(entries: readonly (readonly [string, Applicati
  * Rejects ARNs of an account other than the application's own. `account` is undefined if the configuration does not
  * say.
  */
-function checkArnAccounts(app: ApplicationConfig, account: string | undefined): Contradiction[] {
+function checkArnAccounts(app: ApplicationConfig, account: string | undefined): KeyProblem[] {
   if (account === undefined) return [];
   const references = [
     ...app.services.flatMap((service, index) =>

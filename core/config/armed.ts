@@ -1,9 +1,9 @@
-import type { Config, Contradiction } from '../base/config/schema.ts';
+import type { Config, KeyProblem } from '../base/config/schema.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { findGroupWithEarlierWave } from './groups.ts';
 
 /** An armed application needs the watch, Route 53 as a second witness, and a way to wake people. */
-export const checkArmed = (config: Config): Contradiction[] =>
+export const checkArmed = (config: Config): KeyProblem[] =>
   Object.entries(config.applications).flatMap(([name, { armed, traffic, watch }]) => {
     if (armed === undefined) return [];
     const group = findGroupWithEarlierWave(config, name);
@@ -12,7 +12,7 @@ export const checkArmed = (config: Config): Contradiction[] =>
         `remove it, or put ${name} into the first wave of the group ${group}: Muster would move it before the applications that it needs`,
       config.paging === undefined && 'configure paging as well: the approvers are paged before Muster moves by itself',
       !watch && "remove it, or remove 'watch: false': the watch finds out that home is lost",
-      !getTrafficRules(traffic).canFailOverAlone &&
+      !getTrafficRules(traffic).canFailOverWithoutMuster &&
         "remove it, or use the strategy 'stop' with traffic.homeCheckId, or 'record': Route 53 must move users by itself first, which routing controls never do",
     ];
     return fixes.flatMap((fix) =>

@@ -1,21 +1,21 @@
-import type { Config, Contradiction } from '../base/config/schema.ts';
-import { findNearest } from '../base/nearest.ts';
+import type { Config, KeyProblem } from '../base/config/schema.ts';
+import { findNearestWord } from '../base/nearest.ts';
 
 /** Returns a group's waves, or undefined if `name` is no group. */
 export const findWaves = ({ groups = {} }: Config, name: string): readonly (readonly string[])[] | undefined =>
   Object.hasOwn(groups, name) ? groups[name] : undefined;
 
-const ID_PATTERN = /^promote-(.+)(-\d{8}-\d{4}-[0-9a-f]{4})$/;
+const GROUP_REQUEST_ID_PATTERN = /^promote-(.+)(-\d{8}-\d{4}-[0-9a-f]{4})$/;
 
 /** Returns the name of the group that a word means, by its name or by the id of its request. */
-export function findGroupName(config: Config, word = ''): string | undefined {
-  const name = ID_PATTERN.exec(word)?.[1] ?? word;
+export function findGroupName(config: Config, nameOrId = ''): string | undefined {
+  const name = GROUP_REQUEST_ID_PATTERN.exec(nameOrId)?.[1] ?? nameOrId;
   return findWaves(config, name) && name;
 }
 
 /** Returns all applications of a group. The id of its request gives each the id of its operation. */
 export function listGroupEntries(config: Config, nameOrId: string) {
-  const [, name = nameOrId, suffix = ''] = ID_PATTERN.exec(nameOrId) ?? [];
+  const [, name = nameOrId, suffix = ''] = GROUP_REQUEST_ID_PATTERN.exec(nameOrId) ?? [];
   return (findWaves(config, name) ?? []).flatMap((wave, index) =>
     wave.map((application) => ({ application, wave: index + 1, operation: `promote-${application}${suffix}` })),
   );
@@ -34,22 +34,25 @@ export const findLargestGroup = ({ groups = {} }: Config, application: string) =
     .find(({ size }) => size > 1);
 
 /** Commands take a group where they take an application, so both have one namespace. */
-export function checkGroups({ groups = {}, applications }: Config): Contradiction[] {
-  const names = Object.keys(applications);
+export function checkGroups({ groups = {}, applications }: Config): KeyProblem[] {
+  const applicationNames = Object.keys(applications);
   return Object.entries(groups).flatMap(([group, waves]) => {
-    const entries = waves.flatMap((wave, at) =>
-      wave.map((value, nth) => ({ path: ['groups', group, at, nth], value })),
+    const entries = waves.flatMap((wave, waveIndex) =>
+      wave.map((value, indexInWave) => ({ path: ['groups', group, waveIndex, indexInWave], value })),
     );
     const problems = entries.flatMap((entry, index) => {
-      const first = entries.findIndex(({ value }) => value === entry.value);
-      if (first < index) return [{ ...entry, fix: 'remove it here: a group names each application once' }];
-      if (names.includes(entry.value)) return [];
+      const firstIndex = entries.findIndex(({ value }) => value === entry.value);
+      if (firstIndex < index) return [{ ...entry, fix: 'remove it here: a group names each application once' }];
+      if (applicationNames.includes(entry.value)) return [];
       if (Object.hasOwn(groups, entry.value)) return [{ ...entry, fix: 'this is a group: name its applications' }];
-      const near = findNearest(entry.value, names);
-      const fix = near === undefined ? `write one of the applications: ${names.join(', ')}` : `did you mean '${near}'?`;
+      const nearestName = findNearestWord(entry.value, applicationNames);
+      const fix =
+        nearestName === undefined
+          ? `write one of the applications: ${applicationNames.join(', ')}`
+          : `did you mean '${nearestName}'?`;
       return [{ ...entry, fix }];
     });
     const fix = 'choose another name for the group: an application has this one';
-    return names.includes(group) ? [{ path: ['groups', group], value: waves, fix }, ...problems] : problems;
+    return applicationNames.includes(group) ? [{ path: ['groups', group], value: waves, fix }, ...problems] : problems;
   });
 }

@@ -1,9 +1,9 @@
-import type { ApplicationConfig, Config, Contradiction } from '../base/config/schema.ts';
+import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { SIDES, type Side } from '../base/side.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 
 /** A thing in AWS that an operation writes to, and where `muster.yaml` names it. */
-interface OwnedResource {
+interface ExclusiveResource {
   /** The same resource always has the same text. */
   readonly label: string;
   readonly path: readonly PropertyKey[];
@@ -14,9 +14,9 @@ interface OwnedResource {
  * Rejects a resource that two applications, or two services of one, would both move. A move of one would also move the
  * other.
  */
-export function checkOverlaps(config: Config): Contradiction[] {
+export function checkResourceOverlaps(config: Config): KeyProblem[] {
   const owners = new Map<string, string>();
-  const contradictions: Contradiction[] = [];
+  const contradictions: KeyProblem[] = [];
   for (const [name, app] of Object.entries(config.applications)) {
     for (const { label, path, value } of [
       ...listTrafficResources(app),
@@ -33,7 +33,7 @@ export function checkOverlaps(config: Config): Contradiction[] {
   return contradictions;
 }
 
-function listTrafficResources({ traffic, listener, drill }: ApplicationConfig): OwnedResource[] {
+function listTrafficResources({ traffic, listener, drill }: ApplicationConfig): ExclusiveResource[] {
   return [
     { label: `record ${traffic.record.toLowerCase()}`, path: ['traffic', 'record'], value: traffic.record },
     ...traffic.names.map((name, index) => ({
@@ -48,26 +48,30 @@ function listTrafficResources({ traffic, listener, drill }: ApplicationConfig): 
     ...(listener === undefined
       ? []
       : [{ label: `listener ${listener.arn}`, path: ['listener', 'arn'], value: listener.arn }]),
-    ...getTrafficRules(traffic).resources.map((resource) => ({ ...resource, path: ['traffic', ...resource.path] })),
+    ...getTrafficRules(traffic).exclusiveResources.map((resource) => ({
+      ...resource,
+      path: ['traffic', ...resource.path],
+    })),
   ];
 }
 
 /** The same name in another account is a different resource. */
-const locationKey = (app: ApplicationConfig, side: Side): string => `${app.account?.id ?? 'own'} ${app[side]}`;
+const formatAccountAndRegion = (app: ApplicationConfig, side: Side): string =>
+  `${app.account?.id ?? 'own'} ${app[side]}`;
 
-function listServiceResources(app: ApplicationConfig): OwnedResource[] {
+function listServiceResources(app: ApplicationConfig): ExclusiveResource[] {
   return app.services.flatMap((service, index) =>
     SIDES.map((side) => {
       // The other keys name the service, from the outermost to its own: cluster, then service.
       const { targetGroupArn: _, ...names } = service[side];
       const value = Object.values(names).join('/');
       const path = ['services', index, side, ...Object.keys(names).slice(-1)];
-      return { label: `${service.kind} ${locationKey(app, side)} ${value}`, path, value };
+      return { label: `${service.kind} ${formatAccountAndRegion(app, side)} ${value}`, path, value };
     }),
   );
 }
 
-function listWorkerResources(app: ApplicationConfig): OwnedResource[] {
+function listWorkerResources(app: ApplicationConfig): ExclusiveResource[] {
   return app.workers.flatMap((worker, index) =>
     SIDES.map((side) => {
       const value =
@@ -77,7 +81,11 @@ function listWorkerResources(app: ApplicationConfig): OwnedResource[] {
             ? `${worker[side].group}/${worker[side].name}`
             : `${worker[side].bus}/${worker[side].name}`;
       const key = worker.kind === 'event-source-mapping' ? 'uuid' : 'name';
-      return { label: `${worker.kind} ${locationKey(app, side)} ${value}`, path: ['workers', index, side, key], value };
+      return {
+        label: `${worker.kind} ${formatAccountAndRegion(app, side)} ${value}`,
+        path: ['workers', index, side, key],
+        value,
+      };
     }),
   );
 }

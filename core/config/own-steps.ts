@@ -1,8 +1,8 @@
-import { OWN_POINTS, type OwnStepConfig } from '../base/config/own-steps.ts';
-import type { ApplicationConfig, Contradiction } from '../base/config/schema.ts';
+import { OWN_STEP_POINTS, type OwnStepConfig } from '../base/config/own-steps.ts';
+import type { ApplicationConfig, KeyProblem } from '../base/config/schema.ts';
 
-export function checkOwnSteps(steps: ApplicationConfig['steps']): Contradiction[] {
-  return OWN_POINTS.flatMap((point) => {
+export function checkOwnSteps(steps: ApplicationConfig['steps']): KeyProblem[] {
+  return OWN_STEP_POINTS.flatMap((point) => {
     const step = steps?.[point];
     if (step === undefined) return [];
     const refuse = (key: keyof OwnStepConfig, fix: string) => [{ path: ['steps', point, key], value: step[key], fix }];

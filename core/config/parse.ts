@@ -2,13 +2,13 @@ import * as v from 'valibot';
 import { decodeConfigFile } from '../base/config/decode.ts';
 import { normalizeInput } from '../base/config/normalize.ts';
 import type { ConfigProblem } from '../base/config/problem.ts';
-import { type Config, ConfigSchema, type Contradiction } from '../base/config/schema.ts';
-import type { Path } from '../base/config/values-at.ts';
+import { type Config, ConfigSchema, type KeyProblem } from '../base/config/schema.ts';
+import type { KeyPath } from '../base/config/values-at.ts';
 import { suggestValueFix } from '../base/config/wrong-value.ts';
 import { readYaml, type YamlFile } from '../base/config/yaml-file.ts';
 import { groupBy } from '../base/group-by.ts';
 import { err, ok, type Result } from '../base/result.ts';
-import { findContradictions } from './rules.ts';
+import { findConfigContradictions } from './rules.ts';
 import { findConfigWarnings } from './warnings.ts';
 
 export type ConfigResult = Result<
@@ -30,15 +30,15 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
   if (!yamlResult.ok) return toFailure(yamlResult.failure);
   const yaml = yamlResult.value;
   const normalized = normalizeInput(ConfigSchema, yaml.value);
-  const toProblem = ({ path, value, fix }: Contradiction): ConfigProblem =>
-    locateProblem(yaml, normalized.originalPath(path), value, fix);
+  const toProblem = ({ path, value, fix }: KeyProblem): ConfigProblem =>
+    locateProblem(yaml, normalized.toOriginalPath(path), value, fix);
   const parsed = v.safeParse(ConfigSchema, normalized.value);
   const schemaProblems = parsed.success ? [] : parsed.issues.map(issueToContradiction);
   const valueProblems = keepFirstPerPath([...normalized.problems, ...schemaProblems]);
   const problems = [...yaml.problems.slice(0, MAX_PROBLEMS), ...valueProblems.slice(0, MAX_PROBLEMS).map(toProblem)];
   if (!parsed.success || problems.length > 0) return toFailure(problems);
   const config = parsed.output;
-  const ruleProblems = findContradictions(config).map(toProblem);
+  const ruleProblems = findConfigContradictions(config).map(toProblem);
   if (ruleProblems.length > 0) return toFailure(ruleProblems);
   return ok({ config, warnings: [...normalized.warnings, ...findConfigWarnings(config)].map(toProblem) });
 }
@@ -46,17 +46,17 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
 const toFailure = (problems: readonly ConfigProblem[]): ConfigResult =>
   err(problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0)));
 
-function issueToContradiction(issue: v.BaseIssue<unknown>): Contradiction {
+function issueToContradiction(issue: v.BaseIssue<unknown>): KeyProblem {
   const path = (issue.path ?? []).map((item) => item.key as PropertyKey);
   return { path, value: issue.input, fix: suggestValueFix(issue) };
 }
 
 /** The first problem of each path names the cause, because the typed values are read before they are checked. */
-const keepFirstPerPath = (valueProblems: readonly Contradiction[]): readonly Contradiction[] =>
+const keepFirstPerPath = (valueProblems: readonly KeyProblem[]): readonly KeyProblem[] =>
   [...groupBy(valueProblems, ({ path }) => path.join('.')).values()].flatMap((samePath) => samePath.slice(0, 1));
 
 /** Shows the value as people typed it if YAML reads a different one. */
-function locateProblem(yaml: YamlFile, path: Path, value: unknown, fix: string): ConfigProblem {
+function locateProblem(yaml: YamlFile, path: KeyPath, value: unknown, fix: string): ConfigProblem {
   const location = { key: path.map(String).join('.'), line: yaml.findLine(path) };
   const fillInHint = yaml.getFillInHint(path);
   if (fillInHint !== undefined) return { ...location, value: 'still to fill in', fix: fillInHint };

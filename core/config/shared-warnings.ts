@@ -1,11 +1,11 @@
-import type { ApplicationConfig, Config, Contradiction } from '../base/config/schema.ts';
-import { findSharedResources, type SharedKind, type SharedResource } from './shared.ts';
+import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
+import { findSharedResources, type SharedResource, type SharedResourceKind } from './shared.ts';
 
 /**
  * What happens if only one of the sharing applications moves, and the fix. Left out if Muster keeps them apart by
  * itself.
  */
-const SHARING_RISKS: Readonly<Partial<Record<SharedKind, string>>> = {
+const SHARING_RISKS: Readonly<Partial<Record<SharedResourceKind, string>>> = {
   'target group':
     'A fence of one application would turn away the users of both. Give each application a target group of its own',
   'database cluster':
@@ -21,7 +21,7 @@ const SHARING_RISKS: Readonly<Partial<Record<SharedKind, string>>> = {
 };
 
 /** Sharing that is valid, and hurts one of the applications when the other moves. */
-export function findSharingWarnings(config: Config): readonly Contradiction[] {
+export function findSharingWarnings(config: Config): readonly KeyProblem[] {
   const sharedResources = findSharedResources(config);
   return [
     ...sharedResources.flatMap(warnOfSharedResource),
@@ -29,7 +29,7 @@ export function findSharingWarnings(config: Config): readonly Contradiction[] {
   ];
 }
 
-function warnOfSharedResource({ kind, name, usedBy: [first, ...rest] }: SharedResource): Contradiction[] {
+function warnOfSharedResource({ kind, name, usedBy: [first, ...rest] }: SharedResource): KeyProblem[] {
   const risk = SHARING_RISKS[kind];
   if (risk === undefined) return [];
   return rest.map(({ path }) => ({ path, value: name, fix: `${first?.path.join('.')} names it too. ${risk}` }));
@@ -40,18 +40,18 @@ function warnOfUnfenceableHome(
   name: string,
   { applications }: Config,
   sharedResources: readonly SharedResource[],
-): Contradiction[] {
+): KeyProblem[] {
   const app = applications[name];
   if (app === undefined || !hasFenceWithoutTargetGroups(app)) return [];
   const entryPoints = sharedResources.filter(
     ({ kind, region }) => region === app.home && SHARING_RISKS[kind] === undefined,
   );
-  const [entryPoint] = entryPoints.filter(({ usedBy }) => usedBy.some((user) => user.application === name));
-  const ownUser = entryPoint?.usedBy.find((user) => user.application === name);
-  const neighbour = entryPoint?.usedBy.find((user) => user.application !== name);
-  if (entryPoint === undefined || ownUser === undefined || neighbour === undefined) return [];
-  const fix = `${neighbour.path.join('.')} names it too. If Muster cannot tell the users of ${name} from those of ${neighbour.application}, it does not fence ${app.home}. Name the target groups of ${name} in services[].home.targetGroupArn`;
-  return [{ path: ownUser.path, value: entryPoint.name, fix }];
+  const [entryPoint] = entryPoints.filter(({ usedBy }) => usedBy.some((reference) => reference.application === name));
+  const thisAppReference = entryPoint?.usedBy.find((reference) => reference.application === name);
+  const otherAppReference = entryPoint?.usedBy.find((reference) => reference.application !== name);
+  if (entryPoint === undefined || thisAppReference === undefined || otherAppReference === undefined) return [];
+  const fix = `${otherAppReference.path.join('.')} names it too. If Muster cannot tell the users of ${name} from those of ${otherAppReference.application}, it does not fence ${app.home}. Name the target groups of ${name} in services[].home.targetGroupArn`;
+  return [{ path: thisAppReference.path, value: entryPoint.name, fix }];
 }
 
 const hasFenceWithoutTargetGroups = ({ fence, services }: ApplicationConfig): boolean =>

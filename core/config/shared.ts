@@ -4,7 +4,7 @@ import type { DatabasePart } from '../data/database-rules.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 
 /** AWS resources that applications may share without a contradiction in `muster.yaml`. */
-export type SharedKind =
+export type SharedResourceKind =
   | 'load balancer'
   | 'listener'
   | 'target group'
@@ -15,7 +15,7 @@ export type SharedKind =
 
 /** One key of an application that names a part of AWS. */
 interface ResourceReference {
-  readonly kind: SharedKind;
+  readonly kind: SharedResourceKind;
   /** As `muster.yaml` names it. */
   readonly name: string;
   /** Left out if it exists in both regions. */
@@ -28,19 +28,19 @@ export interface SharedResource extends ResourceReference {
   readonly usedBy: readonly { readonly application: string; readonly path: readonly PropertyKey[] }[];
 }
 
-/** The parts of AWS that several applications of `muster.yaml` name. Contradictions between them are `checkOverlaps`. */
+/** The parts of AWS that several applications of `muster.yaml` name. Contradictions between them are `checkResourceOverlaps`. */
 export function findSharedResources({ applications }: Config): readonly SharedResource[] {
-  const found = new Map<string, SharedResource>();
+  const resourcesById = new Map<string, SharedResource>();
   for (const [application, app] of Object.entries(applications)) {
     for (const reference of listReferences(app)) {
       const id = [app.account?.id, reference.kind, reference.region, reference.name].join(' ');
-      const shared = found.get(id) ?? { ...reference, usedBy: [] };
-      const isListed = shared.usedBy.some((user) => user.application === application);
-      const user = { application, path: ['applications', application, ...reference.path] };
-      found.set(id, isListed ? shared : { ...shared, usedBy: [...shared.usedBy, user] });
+      const shared = resourcesById.get(id) ?? { ...reference, usedBy: [] };
+      const isApplicationListed = shared.usedBy.some((usage) => usage.application === application);
+      const usage = { application, path: ['applications', application, ...reference.path] };
+      resourcesById.set(id, isApplicationListed ? shared : { ...shared, usedBy: [...shared.usedBy, usage] });
     }
   }
-  return [...found.values()].filter(({ usedBy }) => usedBy.length > 1);
+  return [...resourcesById.values()].filter(({ usedBy }) => usedBy.length > 1);
 }
 
 const listReferences = (app: ApplicationConfig): readonly ResourceReference[] => [
@@ -66,14 +66,14 @@ function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[]
       path: ['fence', 'listeners', index],
     }),
   );
-  const groups = services.flatMap((service, index) =>
+  const targetGroups = services.flatMap((service, index) =>
     SIDES.flatMap((side): ResourceReference[] => {
       const name = service[side].targetGroupArn;
       const path = ['services', index, side, 'targetGroupArn'];
       return name === undefined ? [] : [{ kind: 'target group', name, region: app[side], path }];
     }),
   );
-  const activeGroups: ResourceReference[] =
+  const activeTargetGroups: ResourceReference[] =
     listener === undefined
       ? []
       : [
@@ -84,7 +84,7 @@ function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[]
             path: ['listener', 'activeTargetGroupArn'],
           },
         ];
-  return [...balancers, ...fenceListeners, ...groups, ...activeGroups];
+  return [...balancers, ...fenceListeners, ...targetGroups, ...activeTargetGroups];
 }
 
 function listDataReferences(app: ApplicationConfig): ResourceReference[] {

@@ -1,9 +1,9 @@
-import type { ApplicationConfig, Config, Contradiction } from '../base/config/schema.ts';
+import type { ApplicationConfig, Config, KeyProblem } from '../base/config/schema.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import { findSharingWarnings } from './shared-warnings.ts';
 
 /** Settings that are valid but surprise people during a move. Every command that reads `muster.yaml` shows them. */
-export const findConfigWarnings = (config: Config): readonly Contradiction[] => [
+export const findConfigWarnings = (config: Config): readonly KeyProblem[] => [
   ...Object.entries(config.applications).flatMap(([name, app]) =>
     [...warnOfZeroCapacity(app), ...warnOfIneffectiveArming(app)].map((warning) => ({
       ...warning,
@@ -15,24 +15,24 @@ export const findConfigWarnings = (config: Config): readonly Contradiction[] => 
 ];
 
 /** Two approvers are enough for a promote, and too few for a deletion that one of them asks for. */
-function warnOfDeletionQuorum({ people, approvals, applications }: Config): Contradiction[] {
+function warnOfDeletionQuorum({ people, approvals, applications }: Config): KeyProblem[] {
   const rule = approvals.delete;
-  const approvers = Object.values(people).filter(({ approver }) => approver).length;
-  const canDelete = Object.values(applications).some((app) => getDatabaseRules(app).recreate !== null);
-  if (!canDelete || rule.requesterCounts || rule.people < approvers) return [];
-  const fix = `the request of an approver does not count here, and ${approvers} of the people listed may approve. So no approver can ask for a failback that deletes home's stale database: name one more`;
+  const approverCount = Object.values(people).filter(({ approver }) => approver).length;
+  const canFailbackDelete = Object.values(applications).some((app) => getDatabaseRules(app).recreate !== null);
+  if (!canFailbackDelete || rule.requesterCounts || rule.people < approverCount) return [];
+  const fix = `the request of an approver does not count here, and ${approverCount} of the people listed may approve. So no approver can ask for a failback that deletes home's stale database: name one more`;
   return [{ path: ['approvals', 'delete', 'people'], value: rule.people, fix }];
 }
 
 /** Muster never makes a move by itself that leaves the old writer running. */
-function warnOfIneffectiveArming(app: ApplicationConfig): Contradiction[] {
+function warnOfIneffectiveArming(app: ApplicationConfig): KeyProblem[] {
   if (app.armed === undefined || getDatabaseRules(app).plannedFence !== 'everything') return [];
   const fix = "it has no effect: AWS leaves home's database writable, so every promote waits for people. Remove it";
   return [{ path: ['armed'], value: app.armed, fix }];
 }
 
 /** A promote sets the active capacity, so it would stop the tasks that the standby has. */
-const warnOfZeroCapacity = ({ services }: ApplicationConfig): Contradiction[] =>
+const warnOfZeroCapacity = ({ services }: ApplicationConfig): KeyProblem[] =>
   services.flatMap(({ active, idle }, index) =>
     active.desired === 0 && idle.desired > 0
       ? [

@@ -34,7 +34,7 @@ export const findInstance = (cluster: ClusterObserved, id: string): InstanceObse
 export const formatDeleteInstanceCommand = (region: string, id: string): string =>
   `aws rds delete-db-instance --region ${region} --db-instance-identifier ${id}`;
 
-export const formatFailoverCommand = (region: string, { cluster, id }: AddedInstance): string =>
+export const formatClusterFailoverCommand = (region: string, { cluster, id }: AddedInstance): string =>
   `aws rds failover-db-cluster --region ${region} --db-cluster-identifier ${cluster} --target-db-instance-identifier ${id}`;
 
 export const formatCreateInstanceCommand = (

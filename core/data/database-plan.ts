@@ -41,7 +41,7 @@ export type PlannedDatabase =
   | ({ readonly method: 'none' } & Partial<Record<Exclude<keyof DatabasePlan, 'method'>, undefined>>);
 
 /** What a kind gets of the observation for a plan (core/plan/topology.ts). */
-interface Facts {
+interface DatabasePlanningFacts {
   readonly application: string;
   readonly isBegun?: true;
   readonly home: { readonly verdict: 'healthy' | 'impaired' | 'lost' };
@@ -49,7 +49,7 @@ interface Facts {
   readonly traffic: Observed<TrafficObserved>;
 }
 
-export interface PromoteFacts extends Facts {
+export interface PromoteFacts extends DatabasePlanningFacts {
   readonly proposal: Proposal;
   /** Home's largest instance, now or at the last readiness check. */
   readonly homeInstance?: InstanceSize | undefined;
@@ -57,7 +57,7 @@ export interface PromoteFacts extends Facts {
   readonly since?: { readonly homeLost?: string | undefined } | undefined;
 }
 
-export interface FailbackFacts extends Facts {
+export interface FailbackFacts extends DatabasePlanningFacts {
   readonly homeDatabase?: Observed<DatabaseObserved>;
   readonly homeServices: readonly Observed<ServiceObserved>[];
 }
@@ -78,17 +78,17 @@ export interface DatabaseDecision {
 export interface FailbackDecision extends Pick<DatabaseDecision, 'plan' | 'why' | 'notices'> {
   readonly warnings: readonly string[];
   /** The database has nothing left to move. */
-  readonly isHome: boolean;
+  readonly isWriterHome: boolean;
   /** Undefined if there is no database. */
   readonly loss_s: Observed<number> | undefined;
 }
 
 /** The plan that replaces a stuck one, and what people read about it. */
-export interface Fallback extends Pick<DatabasePlan, 'method' | 'fallback'> {
+export interface DatabaseFallback extends Pick<DatabasePlan, 'method' | 'fallback'> {
   readonly why: string;
   readonly warnings: readonly string[];
-  /** `cause` is what went wrong. After `minutes`, people who decline are asked again. */
-  formatQuestion(cause: string, minutes: number): string;
+  /** `cause` is what went wrong. After `askAgainAfter_minutes`, people who decline are asked again. */
+  formatQuestion(cause: string, askAgainAfter_minutes: number): string;
 }
 
 export const ONLY_WORKERS_NOTE = 'only workers: a switchover fences the old writer by itself';

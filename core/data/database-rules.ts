@@ -1,7 +1,7 @@
 import type { Act } from '../aws/acts.ts';
 import type { DatabaseObserved, LagPoint } from '../aws/topology.ts';
 import type { StepCheck } from '../base/check-results.ts';
-import type { ApplicationConfig, Contradiction, DatabaseConfig } from '../base/config/schema.ts';
+import type { ApplicationConfig, DatabaseConfig, KeyProblem } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
 import type { Refusal } from '../base/refusals.ts';
 import type { Resource } from '../base/resources.ts';
@@ -31,7 +31,7 @@ export interface DatabaseRules {
   readonly parts: readonly DatabasePart[];
   /** The keys of muster.yaml whose value no second application may have. */
   readonly exclusiveKeys: readonly { readonly key: string; readonly value: string; readonly label: string }[];
-  readonly contradictions: readonly Contradiction[];
+  readonly contradictions: readonly KeyProblem[];
   readonly reversedConfig: DatabaseConfig;
   /** Tasks write to the writer wherever it is, and not to their own region's part. */
   readonly hasGlobalEndpoint: boolean;
@@ -46,31 +46,31 @@ export interface DatabaseRules {
   readonly sync: SyncRules | null;
   planPromote(facts: Planning.PromoteFacts, choice: Planning.MethodChoice): Result<Planning.DatabaseDecision, Refusal>;
   /** Returns the lag that bounds the loss if home has been silent for so long. */
-  findLagBefore(observed: DatabaseObserved, homeSilentFor_s: number): Observed<LagPoint>;
+  findLagBeforeSilence(observed: DatabaseObserved, homeSilentFor_s: number): Observed<LagPoint>;
   /** Returns the loss that people accept, or null if it cannot be measured. */
-  acceptLoss_s(decision: Planning.DatabaseDecision, expected_s: Observed<number>): number | null;
+  getAcceptedLoss_s(decision: Planning.DatabaseDecision, expected_s: Observed<number>): number | null;
   /** Returns why tasks in the standby may write to the old writer, or null if they cannot. */
-  findCrossRegionWrites(observed: Observed<DatabaseObserved> | undefined): string | null;
+  findCrossRegionWriteRisk(observed: Observed<DatabaseObserved> | undefined): string | null;
   /** Returns a refusal if AWS contradicts the names in muster.yaml. */
-  findMisnamed(application: string, observed: DatabaseObserved): Refusal | undefined;
+  findNameMismatch(application: string, observed: DatabaseObserved): Refusal | undefined;
   planFailback(facts: Planning.FailbackFacts): Result<Planning.FailbackDecision, Refusal>;
-  describe(task: DatabaseTask): TaskWork;
+  describeTask(task: DatabaseTask): TaskWork;
   /** Returns why users must not move before the writer, if no page stands between them and the database. */
-  findEarlyObstacle(isForced: boolean): string | undefined;
-  /** Returns what would let users move before the writer. `page` advises a page, and `hasListener` hinders them. */
-  findEarlyRemedy(page: string, hasListener: boolean): string | undefined;
+  findEarlyTrafficObstacle(isForced: boolean): string | undefined;
+  /** Returns what would let users move before the writer. `pageRemedy` advises a page, and `hasListener` hinders them. */
+  findEarlyTrafficRemedy(pageRemedy: string, hasListener: boolean): string | undefined;
   /** The checks of a rehearsal. */
   checkStandby(observed: DatabaseObserved): readonly StepCheck[];
 }
 
 export interface SyncRules {
-  readonly for_minutes: number;
+  readonly minInSync_minutes: number;
   /** `below 1 s`. */
-  readonly goal: string;
+  readonly lagGoalText: string;
   /** Returns why the target can never follow, or undefined if it may. */
   findSyncBlocker(observed: DatabaseObserved, targetArn: string): string | undefined;
   /** Returns why the target is not in sync, or undefined if it is. An unmeasured lag does not count as zero. */
-  findLagReason(observed: DatabaseObserved, targetArn: string): string | undefined;
+  findOutOfSyncReason(observed: DatabaseObserved, targetArn: string): string | undefined;
 }
 
 /** The rules of a kind for one plan. They need no configuration, so they also hold for a stored plan. Pure. */
@@ -99,7 +99,7 @@ export interface MoveRules {
   /** The step whose first change decides which region serves. */
   readonly decidingStep: 'promote-database' | 'switch-traffic';
   /** What becomes of the database in the region that is left. A stale one is a writer of its own. */
-  readonly oldSide: 'follows' | 'stale' | 'unchanged';
+  readonly oldDatabaseAfterMove: 'follows' | 'stale' | 'unchanged';
   /** A writer of its own has another address than the application uses. */
   readonly changesEndpoint: boolean;
   /** After a failover, AWS tries to keep the old writer's last writes in a snapshot. */
@@ -107,7 +107,7 @@ export interface MoveRules {
   /** What people run afterwards to have a standby again. */
   readonly standbyCommands: readonly string[];
   /** What people are asked about if the call is stuck or refused. Null if nothing is left. */
-  readonly fallback: Planning.Fallback | null;
+  readonly fallback: Planning.DatabaseFallback | null;
   /**
    * Returns what the call still waits for. `fencedAt` is undefined unless the old region was seen to stop. Null if AWS
    * stops the old writer in a planned move. Otherwise Muster stops everything there first.
@@ -128,7 +128,7 @@ export interface CallObstacle {
   readonly why: string;
   readonly isLasting: boolean;
   /** It shows before the old region is stopped, so `preflight` finds it while users are served. */
-  readonly isKnownAhead?: true;
+  readonly isKnownBeforeStop?: true;
 }
 
 /** A kind's share of the exported runbook. */
@@ -136,27 +136,27 @@ export interface DatabaseRunbook {
   /** Lines of bash that assign the names of muster.yaml. */
   listVariables(from: Side, to: Side): readonly string[];
   /** Bash for each script. It defines `prepare_move`, `has_moved`, `start_database_move` and `await_database_move`. */
-  readonly promote: readonly string[];
-  readonly failback: readonly string[];
+  readonly promoteBash: readonly string[];
+  readonly failbackBash: readonly string[];
   /**
    * It also defines `read_lag_ms` and `read_source_status`. Its `prepare_move` asks only home, stops if home cannot take
    * over, and sets `ALREADY_MOVED=yes` if no database is left to move. People must confirm a `WARNING` that it sets.
    */
-  readonly forceHome: readonly string[];
+  readonly forceHomeBash: readonly string[];
   /** The methods that `promote-dr.sh` accepts beside switchover and failover, and what each means. */
-  readonly methods: readonly (readonly [method: string, meaning: string])[];
+  readonly extraMethods: readonly (readonly [method: string, meaning: string])[];
   /** The page's section on the way home, if no script makes a planned move or a failback. Otherwise null. */
-  readonly manualWayHome: string | null;
+  readonly manualFailbackSection: string | null;
   /** Lines of bash that give tasks new connections after a move. */
-  readonly reconnect: readonly string[];
+  readonly reconnectBash: readonly string[];
   /** Returns the move as the page describes it. The commands themselves look up what exists. */
   planMove(isForced: boolean): Planning.PlannedDatabase;
   /** Returns the commands that move the writer, what AWS answers, and what to do if the answer differs. */
   listCommands(isForced: boolean): {
     readonly lines: readonly string[];
-    readonly expected: string;
+    readonly expectedResult: string;
     readonly troubleshooting: string;
   };
   /** Returns the page's section on a stale or missing database at home. */
-  formatRebuild(application: string): readonly string[];
+  formatRebuildSection(application: string): readonly string[];
 }

@@ -31,14 +31,14 @@ const UNAVAILABLE_STATUS_PATTERN =
 /** No documented status of it says that it takes no connections. */
 export const isInstanceServing = ({ status }: InstanceObserved): boolean => !UNAVAILABLE_STATUS_PATTERN.test(status);
 
-export type Movement = 'settled' | 'moving' | 'cancelling';
+export type WriterMovement = 'settled' | 'moving' | 'cancelling';
 
 /**
  * Returns the movement of the writer. FailoverState "is empty unless a switchover or failover operation is scheduled or
  * is in progress" (RDS API reference), so any word in it means a move. `cancelling` returns both clusters to their old
  * state. A move whose target is the writer is over.
  */
-export function getMovement(database: DatabaseObserved): Movement {
+export function getWriterMovement(database: DatabaseObserved): WriterMovement {
   const { failover } = database;
   if (failover?.status === 'cancelling') return 'cancelling';
   if (failover !== undefined && (failover.toArn === undefined || failover.toArn !== findWriter(database)?.clusterArn)) {
@@ -50,7 +50,7 @@ export function getMovement(database: DatabaseObserved): Movement {
 }
 
 /** Returns whether there is no sign of any move. Only then did AWS give up a move that it had accepted. */
-export const isIdle = ({ status, failover }: Pick<DatabaseObserved, 'status' | 'failover'>): boolean =>
+export const isDatabaseIdle = ({ status, failover }: Pick<DatabaseObserved, 'status' | 'failover'>): boolean =>
   status === 'available' && failover === undefined;
 
 /** A move counts as gone only after two checks so many seconds apart, because one alone may show an old state. */
@@ -59,16 +59,19 @@ const ABANDONED_AFTER_S = 30;
 const CANCELLED_AFTER_S = 5;
 
 /**
- * Returns whether no move was seen for long enough. `last` is the last observation in the ledger, and its `before` the
+ * Returns whether no move was seen for long enough. `lastObservation` is the last observation in the ledger, and its `before` the
  * movement until then.
  */
 export function isMoveAbandoned(
-  last: { readonly at: string; readonly movement: Movement; readonly before: Movement | undefined } | undefined,
+  lastObservation:
+    | { readonly at: string; readonly movement: WriterMovement; readonly previousMovement: WriterMovement | undefined }
+    | undefined,
   now_ms: number,
 ): boolean {
-  if (last?.movement !== 'settled') return false;
+  if (lastObservation?.movement !== 'settled') return false;
   return (
-    (now_ms - Date.parse(last.at)) / 1000 >= (last.before === 'cancelling' ? CANCELLED_AFTER_S : ABANDONED_AFTER_S)
+    (now_ms - Date.parse(lastObservation.at)) / 1000 >=
+    (lastObservation.previousMovement === 'cancelling' ? CANCELLED_AFTER_S : ABANDONED_AFTER_S)
   );
 }
 

@@ -1,6 +1,6 @@
 import type { StoreObserved } from '../aws/stores.ts';
 import type { StoreConfig } from '../base/config/data.ts';
-import { storeName } from '../base/config/data-rules.ts';
+import { getStoreName } from '../base/config/data-rules.ts';
 import type { Observed } from '../base/observed.ts';
 import { assertNever } from '../base/refusals.ts';
 import * as table from './dynamodb-table/table.ts';
@@ -45,7 +45,7 @@ export const estimateStoreLosses = (
 ): readonly StoreLoss[] =>
   stores.map((store, index): StoreLoss => {
     const observed = observations?.[index];
-    const storeKey = { kind: store.kind, name: storeName(store) };
+    const storeKey = { kind: store.kind, name: getStoreName(store) };
     const faults = findKnownFaults(earlierFaults, storeKey);
     if (observed?.known === true) return { ...storeKey, ...estimateStoreLoss(observed.value, move, faults) };
     return {

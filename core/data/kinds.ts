@@ -1,4 +1,4 @@
-import { type ByKind, bindKind } from '../base/by-kind.ts';
+import { type ByKind, dispatchByKind } from '../base/by-kind.ts';
 import type { ApplicationConfig, DatabaseConfig } from '../base/config/schema.ts';
 import { createAuroraMoveRules } from './aurora-global/moves.ts';
 import { createAuroraRules } from './aurora-global/rules.ts';
@@ -6,14 +6,14 @@ import { createAuroraRunbook } from './aurora-global/runbook.ts';
 import type { DatabasePlan, PlannedDatabase } from './database-plan.ts';
 import type { AppRegions, DatabaseRules, DatabaseRunbook, MoveRules } from './database-rules.ts';
 import { NO_DATABASE_RULES, NO_MOVE_RULES } from './none/rules.ts';
-import { createEmptyRunbook } from './none/runbook.ts';
+import { createNoDatabaseRunbook } from './none/runbook.ts';
 import { createReplicaMoveRules } from './rds-replica/moves.ts';
 import { createReplicaRules } from './rds-replica/rules.ts';
 import { createReplicaRunbook } from './rds-replica/runbook.ts';
 
 type App = Pick<ApplicationConfig, 'database'> & AppRegions;
 
-const RULES: ByKind<DatabaseConfig, 'kind', DatabaseRules, [AppRegions]> = {
+const DATABASE_RULES: ByKind<DatabaseConfig, 'kind', DatabaseRules, [AppRegions]> = {
   'aurora-global': createAuroraRules,
   'rds-replica': createReplicaRules,
   none: () => NO_DATABASE_RULES,
@@ -29,10 +29,10 @@ const MOVE_RULES: Readonly<Record<DatabaseConfig['kind'], (plan: DatabasePlan) =
 const RUNBOOKS: ByKind<DatabaseConfig, 'kind', DatabaseRunbook, [AppRegions]> = {
   'aurora-global': createAuroraRunbook,
   'rds-replica': createReplicaRunbook,
-  none: createEmptyRunbook,
+  none: createNoDatabaseRunbook,
 };
 
-export const getDatabaseRules = (app: App): DatabaseRules => bindKind(RULES, 'kind', app.database, app);
+export const getDatabaseRules = (app: App): DatabaseRules => dispatchByKind(DATABASE_RULES, 'kind', app.database, app);
 
 /** A rehearsal and an unfence move no database, whatever its kind. */
 export const getMoveRules = ({ database }: { readonly database: PlannedDatabase }): MoveRules =>
@@ -42,4 +42,4 @@ export const getMoveRules = ({ database }: { readonly database: PlannedDatabase 
 export const needsWritesStopped = (plan: { readonly database: PlannedDatabase }): boolean =>
   plan.database.method === 'switchover' && getMoveRules(plan).findCallObstacle !== null;
 
-export const getDatabaseRunbook = (app: App): DatabaseRunbook => bindKind(RUNBOOKS, 'kind', app.database, app);
+export const getDatabaseRunbook = (app: App): DatabaseRunbook => dispatchByKind(RUNBOOKS, 'kind', app.database, app);

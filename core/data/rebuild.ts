@@ -25,8 +25,7 @@ export interface Deletion {
   readonly despiteClients?: true;
 }
 
-/** The part of a plan that may have a database to recreate. */
-interface HasRebuild {
+interface PlanWithRebuild {
   readonly database: {
     readonly method: string;
     readonly rebuild?: Rebuild | undefined;
@@ -34,12 +33,12 @@ interface HasRebuild {
   };
 }
 
-export const getRebuild = ({ database }: HasRebuild): Rebuild | undefined => database.rebuild;
+export const getRebuild = ({ database }: PlanWithRebuild): Rebuild | undefined => database.rebuild;
 
-export const getDeletion = (plan: HasRebuild): Deletion | undefined => getRebuild(plan)?.deletion;
+export const getDeletion = (plan: PlanWithRebuild): Deletion | undefined => getRebuild(plan)?.deletion;
 
 /** Returns the name of the database whose deletion this plan approves, or undefined if it approves none. */
-export const findDeletedName = (plan: HasRebuild): string | undefined =>
+export const findDatabaseToDelete = (plan: PlanWithRebuild): string | undefined =>
   getDeletion(plan) && parseClusterName(plan.database.targetArn ?? '');
 
 /** `arn:aws:rds:us-east-1:111122223333:cluster:shop-use1` -> `shop-use1`. */
@@ -49,7 +48,7 @@ export const parseClusterName = (arn: string): string => arn.split(':')[6] ?? ''
  * Returns the ARN that a cluster has or will have. Its account is that of `other`, and RDS converts names to lower
  * case.
  */
-export function clusterArn(siblingArn: string, region: string, name: string): string {
+export function toClusterArn(siblingArn: string, region: string, name: string): string {
   const [arn, partition, rds, , account] = siblingArn.split(':');
   return [arn, partition, rds, region, account, 'cluster', name.toLowerCase()].join(':');
 }
@@ -58,7 +57,7 @@ export function clusterArn(siblingArn: string, region: string, name: string): st
 export const isFailedStatus = (status: string): boolean => /^(failed|inaccessible-.+|incompatible-.+)$/.test(status);
 
 /** Returns why home's database may be taking writes, or undefined if there is no sign of it. */
-export function describeHomeUse({
+export function describeHomeWriteRisk({
   traffic,
   homeServices,
 }: {
@@ -67,8 +66,8 @@ export function describeHomeUse({
 }): string | undefined {
   if (traffic.known && (traffic.value.answer === 'home' || traffic.value.answer === 'mixed'))
     return 'users are led there';
-  const running = homeServices.flatMap((service) =>
+  const runningServices = homeServices.flatMap((service) =>
     service.known && service.value.running > 0 ? [service.value.name] : [],
   );
-  return running.length === 0 ? undefined : `tasks run there (${running.join(', ')})`;
+  return runningServices.length === 0 ? undefined : `tasks run there (${runningServices.join(', ')})`;
 }

@@ -3,11 +3,10 @@ import { type DatabaseShape, omitDefaultGroups } from './shape.ts';
 /** What a region offers for a new database. Muster reads this before it deletes the old one. */
 export interface RegionCapabilities {
   /** The family of parameter groups for this engine version. Undefined if the region does not have the version. */
-  readonly family: string | undefined;
+  readonly parameterGroupFamily: string | undefined;
   /** The required instance classes that the region has for this version. */
-  readonly classes: readonly string[];
-  /** The required groups that exist. */
-  readonly groups: readonly DatabaseGroup[];
+  readonly offeredClasses: readonly string[];
+  readonly existingGroups: readonly DatabaseGroup[];
   /** The state of the encryption key. Undefined if the database is not encrypted. */
   readonly keyState: string | undefined;
 }
@@ -23,7 +22,7 @@ const toStringList = (value: unknown): readonly string[] => (typeof value === 's
 
 /** Returns the subnet and parameter groups that a database names. */
 export function listRequiredGroups({ cluster, instances }: DatabaseShape): readonly DatabaseGroup[] {
-  const found: readonly DatabaseGroup[] = [
+  const groups: readonly DatabaseGroup[] = [
     ...toStringList(cluster['DBSubnetGroupName']).map((name) => ({ kind: 'subnet', name }) as const),
     ...toStringList(omitDefaultGroups(cluster)['DBClusterParameterGroupName']).map(
       (name) => ({ kind: 'cluster', name }) as const,
@@ -34,8 +33,8 @@ export function listRequiredGroups({ cluster, instances }: DatabaseShape): reado
       ),
     ),
   ];
-  return found.filter(
-    ({ kind, name }, index) => found.findIndex((group) => group.kind === kind && group.name === name) === index,
+  return groups.filter(
+    ({ kind, name }, index) => groups.findIndex((group) => group.kind === kind && group.name === name) === index,
   );
 }
 
@@ -51,19 +50,20 @@ export function findRecreateBlocker(
   capabilities: RegionCapabilities,
 ): string | undefined {
   const engine = `${shape.cluster['Engine']} ${version}`;
-  if (capabilities.family === undefined) return `${region} does not have ${engine}. Upgrade the active database`;
+  if (capabilities.parameterGroupFamily === undefined)
+    return `${region} does not have ${engine}. Upgrade the active database`;
   const missingClasses = listInstanceClasses(shape).filter(
-    (instanceClass) => !capabilities.classes.includes(instanceClass),
+    (instanceClass) => !capabilities.offeredClasses.includes(instanceClass),
   );
   if (missingClasses.length > 0) {
     return `${region} does not have the instance class ${missingClasses.join(', ')} for ${engine}. Change the class of its instances`;
   }
   for (const { kind, name } of listRequiredGroups(shape)) {
-    const found = capabilities.groups.find((group) => group.kind === kind && group.name === name);
+    const existingGroup = capabilities.existingGroups.find((group) => group.kind === kind && group.name === name);
     const label = `${kind === 'subnet' ? 'subnet' : 'parameter'} group ${name}`;
-    if (found === undefined) return `the ${label} does not exist in ${region}. Create it`;
-    if (found.family !== undefined && found.family !== capabilities.family) {
-      return `the ${label} is for ${found.family}, and ${engine} needs ${capabilities.family}. Give the database another group`;
+    if (existingGroup === undefined) return `the ${label} does not exist in ${region}. Create it`;
+    if (existingGroup.family !== undefined && existingGroup.family !== capabilities.parameterGroupFamily) {
+      return `the ${label} is for ${existingGroup.family}, and ${engine} needs ${capabilities.parameterGroupFamily}. Give the database another group`;
     }
   }
   const key = shape.cluster['KmsKeyId'];

@@ -14,9 +14,9 @@ export interface DatabaseShape {
  * Leaves out the default groups, which AWS chooses for each engine version. RDS refuses a default group of another
  * version.
  */
-export const omitDefaultGroups = (members: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> =>
+export const omitDefaultGroups = (settings: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> =>
   Object.fromEntries(
-    Object.entries(members).filter(([, value]) => typeof value !== 'string' || !value.startsWith('default.')),
+    Object.entries(settings).filter(([, value]) => typeof value !== 'string' || !value.startsWith('default.')),
   );
 
 /** The number of connected clients, with a data point a minute, newest first. */

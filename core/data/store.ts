@@ -58,15 +58,15 @@ export const noLoss = (how: string): Loss => ({ loss: 'none', rpo_s: 0, how });
 export const boundedLoss = (max_s: number, how: string): Loss => ({ loss: 'up-to', rpo_s: Math.ceil(max_s), how });
 export const unmeasuredLoss = (how: string): Loss => ({ loss: 'not-measured', rpo_s: null, how });
 
-export const formatFaults = (faults: readonly CopyFault[]): string => faults.map(({ says }) => says).join('; ');
+export const formatCopyFaults = (faults: readonly CopyFault[]): string => faults.map(({ says }) => says).join('; ');
 /** No lag limits a loss with these causes. */
 export const unboundedLoss = (faults: readonly CopyFault[]): Loss => ({
-  ...unmeasuredLoss(formatFaults(faults)),
+  ...unmeasuredLoss(formatCopyFaults(faults)),
   faults,
 });
 
 /** Returns the loss of a planned move, which loses nothing if the region that takes over has everything. */
-export function plannedLoss(verdict: ReplicationVerdict): Loss {
+export function toPlannedMoveLoss(verdict: ReplicationVerdict): Loss {
   if (verdict.follows === 'yes') return noLoss(verdict.says);
   return verdict.behind_s === undefined ? unmeasuredLoss(verdict.says) : boundedLoss(verdict.behind_s, verdict.says);
 }

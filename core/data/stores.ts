@@ -1,5 +1,5 @@
 import type { StoreConfig } from '../base/config/data.ts';
-import { storeName } from '../base/config/data-rules.ts';
+import { getStoreName } from '../base/config/data-rules.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
 import type { StoreLoss } from './store.ts';
@@ -31,19 +31,22 @@ export const listStoresOfKind = <Kind extends StoreConfig['kind']>(
 export const listOneRegionTables = ({ data = [] }: Pick<ApplicationConfig, 'data'>): readonly string[] =>
   data.flatMap((store) => (store.kind === 'dynamodb-table' && store.writes === 'one-region' ? [store.name] : []));
 
-const isSameStore = (a: StoreConfig, b: StoreConfig): boolean => a.kind === b.kind && storeName(a) === storeName(b);
+const isSameStore = (a: StoreConfig, b: StoreConfig): boolean =>
+  a.kind === b.kind && getStoreName(a) === getStoreName(b);
 
 /**
  * Returns the largest measured loss of the database and the stores. It is 0 only if nothing of any of them is lost.
  * `database` is undefined if there is none, and `stores` if muster.yaml names none.
  */
-export function largestLoss_s(
+export function getLargestLoss_s(
   database: Observed<number> | undefined,
   stores: readonly StoreLoss[] | undefined,
 ): Observed<number> {
   if (database?.known === false) return database;
   if (database === undefined && stores === undefined) return unknown(NO_STORE_REASON);
   const max_s = Math.max(database?.value ?? 0, ...(stores ?? []).map(({ rpo_s }) => rpo_s ?? 0));
-  const unmeasured = stores?.find(({ loss }) => loss === 'not-measured');
-  return max_s === 0 && unmeasured !== undefined ? unknown(`${unmeasured.name}: ${unmeasured.how}`) : known(max_s);
+  const unmeasuredStore = stores?.find(({ loss }) => loss === 'not-measured');
+  return max_s === 0 && unmeasuredStore !== undefined
+    ? unknown(`${unmeasuredStore.name}: ${unmeasuredStore.how}`)
+    : known(max_s);
 }

@@ -26,7 +26,7 @@ export interface AbortState {
   /** Points of no return that were not withdrawn. While there are any, Muster accepts no abort. */
   readonly openNoReturns: readonly NoReturn[];
   /** The operation is about to end, or has ended, so an abort comes too late. */
-  readonly isOver: boolean;
+  readonly isOperationEnding: boolean;
   readonly abort: Abort | undefined;
 }
 
@@ -46,7 +46,7 @@ export function countNoReturnEntries(events: readonly LedgerEvent[], act: Act): 
  */
 export function foldAbort(events: readonly LedgerEvent[]): AbortState {
   let openNoReturns: readonly NoReturn[] = [];
-  let isOver = false;
+  let isOperationEnding = false;
   let abort: Abort | undefined;
   for (const event of events) {
     switch (event.type) {
@@ -54,7 +54,7 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         const { how, act } = event.data;
         // An entry after an abort has already given way to it.
         if (abort !== undefined) break;
-        if (how === 'ended') isOver = true;
+        if (how === 'ended') isOperationEnding = true;
         else if (!openNoReturns.some((entry) => isSameAct(entry.act, act)))
           openNoReturns = [...openNoReturns, { how, act, at: event.at }];
         break;
@@ -65,7 +65,7 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         break;
       }
       case 'abort-accepted': {
-        if (openNoReturns.length > 0 || isOver) break;
+        if (openNoReturns.length > 0 || isOperationEnding) break;
         const { identity, slackUser, reason, click } = event.data;
         abort ??= { identity, slackUser, reason, at: event.at, click };
         break;
@@ -74,5 +74,5 @@ export function foldAbort(events: readonly LedgerEvent[]): AbortState {
         break;
     }
   }
-  return { openNoReturns, isOver, abort };
+  return { openNoReturns, isOperationEnding, abort };
 }

@@ -1,13 +1,13 @@
 import type { ApprovalConfig, Config } from '../base/config/schema.ts';
 import { describeMismatch, normalizeName } from '../base/name-matching.ts';
 import {
+  checkRole,
   findIdentity,
-  formatNames,
   formatNamesById,
+  formatPeopleNames,
   type Identity,
-  listAccounts,
   listIdentities,
-  requireRole,
+  listPersonAccounts,
 } from '../base/people.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { err, ok, type Result } from '../base/result.ts';
@@ -20,7 +20,7 @@ import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from './extension.
 import { type ApprovalRound, isApproval, type Vote } from './folds/rounds.ts';
 import { getRetryLabel, type StepState } from './folds/steps.ts';
 import { formatNoReturn } from './format/acts.ts';
-import { stepTitle } from './format/text.ts';
+import { getStepTitle } from './format/text.ts';
 import type { VoteChoice } from './ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
 import { getDeclineEffect } from './rounds.ts';
@@ -70,18 +70,18 @@ export const formatSingleApproverWarning = (rule: ApprovalConfig): string | unde
  * drafted have such a vote. Today's list can take away an undecided vote, and never adds one. So a deploy cannot
  * complete an approval, undo a decided one, or stop an operation past the point of no return. Pure.
  */
-function canAdvance(
+function canVoteAdvance(
   config: Config,
   { request: { terms }, noReturn }: Pick<Operation, 'request' | 'noReturn'>,
   { identity, slackUser }: { readonly identity: string; readonly slackUser: string },
-  isDecided = false,
+  isRoundApproved = false,
 ): boolean {
   const configuredPerson = config.people[identity];
-  const isApproverNow = configuredPerson?.approver === true && listAccounts(configuredPerson).includes(slackUser);
+  const isApproverNow = configuredPerson?.approver === true && listPersonAccounts(configuredPerson).includes(slackUser);
   const wasApprover = terms.approvers.some(
-    (approver) => approver.id === identity && listAccounts(approver).includes(slackUser),
+    (approver) => approver.id === identity && listPersonAccounts(approver).includes(slackUser),
   );
-  return wasApprover && (isApproverNow || isDecided || noReturn !== undefined);
+  return wasApprover && (isApproverNow || isRoundApproved || noReturn !== undefined);
 }
 
 /** Returns the people whose vote can take the operation further now. */
@@ -90,7 +90,9 @@ export const listEligibleApprovers = (
   operation: Pick<Operation, 'request' | 'noReturn'>,
 ): readonly Identity[] =>
   listIdentities(config).filter((person) =>
-    listAccounts(person).some((slackUser) => canAdvance(config, operation, { identity: person.id, slackUser })),
+    listPersonAccounts(person).some((slackUser) =>
+      canVoteAdvance(config, operation, { identity: person.id, slackUser }),
+    ),
   );
 
 /**
@@ -98,7 +100,7 @@ export const listEligibleApprovers = (
  * starts early.
  */
 export const isRequesterEligible = (config: Config, operation: Operation): boolean =>
-  operation.request.notCounted === undefined && canAdvance(config, operation, getRequester(operation));
+  operation.request.notCounted === undefined && canVoteAdvance(config, operation, getRequester(operation));
 
 const getRequester = ({ request: { requester, requesterSlack } }: Operation) => ({
   identity: requester,
@@ -118,22 +120,23 @@ export type QuorumState =
  */
 export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string): QuorumState {
   const { config, rule, operation } = ballot;
-  const isDecided = round.decision?.outcome === 'approved';
+  const isRoundApproved = round.decision?.outcome === 'approved';
   const isEligible = (voter: { readonly identity: string; readonly slackUser: string }): boolean =>
-    canAdvance(config, operation, voter, isDecided);
+    canVoteAdvance(config, operation, voter, isRoundApproved);
   if (operation.abort !== undefined) {
     return { state: 'aborted', by: [operation.abort.identity], reason: operation.abort.reason ?? '' };
   }
   // A recorded decline was accepted, so the quorum was not complete then. A later deploy with more approvers does not
   // undo it.
-  const no = round.votes.find((vote) => vote.choice === 'decline');
-  if (no !== undefined && round.decision?.outcome !== 'approved')
-    return { state: 'declined', by: [no.identity], reason: no.reason ?? '' };
-  const armed = findArmedVote(operation, round);
-  if (armed !== undefined) return { state: 'approved', by: [armed.identity], at: armed.at };
-  const by = new Set<string>();
-  if (isRequestCountedAsVote(ballot, round) && isEligible(getRequester(operation))) by.add(operation.request.requester);
-  if (by.size >= rule.people) return { state: 'approved', by: [...by], at: round.askedAt };
+  const declineVote = round.votes.find((vote) => vote.choice === 'decline');
+  if (declineVote !== undefined && round.decision?.outcome !== 'approved')
+    return { state: 'declined', by: [declineVote.identity], reason: declineVote.reason ?? '' };
+  const armedVote = findArmedVote(operation, round);
+  if (armedVote !== undefined) return { state: 'approved', by: [armedVote.identity], at: armedVote.at };
+  const approverIds = new Set<string>();
+  if (isRequestCountedAsVote(ballot, round) && isEligible(getRequester(operation)))
+    approverIds.add(operation.request.requester);
+  if (approverIds.size >= rule.people) return { state: 'approved', by: [...approverIds], at: round.askedAt };
   for (const vote of round.votes) {
     if (!isApproval(vote.choice) || !isEligible(vote)) continue;
     if (vote.choice === 'approve-alone') {
@@ -141,11 +144,11 @@ export function evaluateQuorum(ballot: Ballot, round: ApprovalRound, now: string
       return { state: 'approved', by: [vote.identity], at: vote.at };
     }
     if (!rule.requesterCounts && vote.identity === operation.request.requester) continue;
-    by.add(vote.identity);
-    if (by.size >= rule.people) return { state: 'approved', by: [...by], at: vote.at };
+    approverIds.add(vote.identity);
+    if (approverIds.size >= rule.people) return { state: 'approved', by: [...approverIds], at: vote.at };
   }
   if (now > round.deadline) return { state: 'expired' };
-  return { state: 'pending', votes: [...by], missing: rule.people - by.size };
+  return { state: 'pending', votes: [...approverIds], missing: rule.people - approverIds.size };
 }
 
 /**
@@ -157,10 +160,10 @@ export function isRequestCountedAsVote(
   { rule, operation }: Pick<Ballot, 'rule' | 'operation'>,
   round: ApprovalRound,
 ): boolean {
-  const isSpent = operation.rounds.some(
+  const hasEarlierApproval = operation.rounds.some(
     (approvalRound) => approvalRound.round < round.round && approvalRound.decision?.outcome === 'approved',
   );
-  if (operation.request.notCounted !== undefined || isSpent) return false;
+  if (operation.request.notCounted !== undefined || hasEarlierApproval) return false;
   return rule.requesterCounts && round.planHash === operation.rounds[0]?.planHash;
 }
 
@@ -185,21 +188,21 @@ export type VoteEvaluation =
 export function evaluateVote(ballot: Ballot, request: VoteRequest, now: string): VoteEvaluation {
   const { config, operation } = ballot;
   const identity = findIdentity(config, request.slackUser);
-  const no = (refusal: Refusal): VoteEvaluation => ({ accepted: false, identity, refusal });
+  const rejectVote = (refusal: Refusal): VoteEvaluation => ({ accepted: false, identity, refusal });
   const person = isStopChoice(request.choice)
     ? // The requester may always withdraw the request.
-      requireRole(config, identity?.id === operation.request.requester ? 'listed' : 'approver', identity)
+      checkRole(config, identity?.id === operation.request.requester ? 'listed' : 'approver', identity)
     : requireEligibleApprover(config, operation, identity, request.slackUser);
-  if (!person.ok) return no(person.failure);
+  if (!person.ok) return rejectVote(person.failure);
   const endedRefusal = checkNotEnded(operation);
-  if (endedRefusal !== undefined) return no(endedRefusal);
+  if (endedRefusal !== undefined) return rejectVote(endedRefusal);
   const refusal =
     request.choice === 'abort'
       ? checkAbort(operation)
       : request.choice === 'retry' || request.choice === 'skip'
         ? checkPauseDecision(ballot, person.value, request)
         : checkApprovalVote(ballot, person.value, request, now);
-  return refusal === undefined ? { accepted: true, identity: person.value } : no(refusal);
+  return refusal === undefined ? { accepted: true, identity: person.value } : rejectVote(refusal);
 }
 
 /** The person, if their word takes the operation further, or why it does not. */
@@ -209,9 +212,9 @@ function requireEligibleApprover(
   identity: Identity | undefined,
   slackUser: string,
 ): Result<Identity, Refusal> {
-  if (identity === undefined) return requireRole(config, 'approver', identity);
-  if (canAdvance(config, operation, { identity: identity.id, slackUser })) return ok(identity);
-  const approvers = formatNames(listEligibleApprovers(config, operation));
+  if (identity === undefined) return checkRole(config, 'approver', identity);
+  if (canVoteAdvance(config, operation, { identity: identity.id, slackUser })) return ok(identity);
+  const approvers = formatPeopleNames(listEligibleApprovers(config, operation));
   return err(refuse(identity.approver ? 'approver-since' : 'not-an-approver', { approvers }));
 }
 
@@ -243,7 +246,7 @@ export function findPauseDecision(config: Config, operation: Operation, { step, 
     .find((vote) => {
       const { choice, at, pausedAt = at } = vote;
       const isForThisPause = vote.step === step && at >= pause.at && pausedAt >= pause.at;
-      return isForThisPause && (choice === 'retry' || choice === 'skip') && canAdvance(config, operation, vote);
+      return isForThisPause && (choice === 'retry' || choice === 'skip') && canVoteAdvance(config, operation, vote);
     });
 }
 
@@ -256,19 +259,21 @@ function checkPauseDecision(
   if (step?.status !== 'paused') return refuse('nothing-to-decide', { application: operation.application });
   const { noSkipReason: why, skipNeedsSecondPerson } = getStepRules(step.step);
   if (request.choice === 'skip' && why !== undefined && step.pause?.canSkip !== true)
-    return refuse('skip-not-allowed', { step: stepTitle(step.step, operation), why });
+    return refuse('skip-not-allowed', { step: getStepTitle(step.step, operation), why });
   // An approver who decided the promote alone may also retry alone, because Retry calls what they approved.
-  const isAlone = findSoloVote(findApprovedRound(operation)) !== undefined;
-  const needsAnother = request.choice === 'retry' ? !isAlone : skipNeedsSecondPerson;
-  if (needsAnother && rule.people >= 2 && person.id === operation.request.requester) {
+  const wasApprovedAlone = findSoloVote(findApprovedRound(operation)) !== undefined;
+  const needsSecondPerson = request.choice === 'retry' ? !wasApprovedAlone : skipNeedsSecondPerson;
+  if (needsSecondPerson && rule.people >= 2 && person.id === operation.request.requester) {
     return refuse('requester-not-alone', {
       choice: request.choice === 'retry' ? getRetryLabel(step) : 'Skip',
-      others: formatNames(listEligibleApprovers(config, operation).filter((identity) => identity.id !== person.id)),
+      others: formatPeopleNames(
+        listEligibleApprovers(config, operation).filter((identity) => identity.id !== person.id),
+      ),
     });
   }
   // Like an approval, a decision counts only from Muster's own question about this very pause.
   if (step.pause === undefined || request.nonce !== step.pause.nonce)
-    return refuse('decision-outdated', { step: stepTitle(step.step, operation) });
+    return refuse('decision-outdated', { step: getStepTitle(step.step, operation) });
   // The step may need a minute to notice a decision. A second one would have no effect.
   const firstDecision = findPauseDecision(config, operation, step);
   if (firstDecision === undefined) return undefined;
@@ -291,23 +296,23 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
   }
   // A command that starts operations of a kind is called like the kind (core/slack/commands.ts).
   const retryCommand = getRepeatCommand(operation.plan);
-  const state = evaluateQuorum(ballot, round, now);
+  const quorum = evaluateQuorum(ballot, round, now);
   const roundDecision = round.decision;
   if (roundDecision?.outcome === 'not-needed')
     return refuse('request-not-needed', { application: operation.application });
-  if (state.state === 'approved' || roundDecision?.outcome === 'approved') {
-    const by = state.state === 'approved' ? state.by : (roundDecision?.by ?? []);
-    const at = state.state === 'approved' ? state.at : (roundDecision?.at ?? now);
+  if (quorum.state === 'approved' || roundDecision?.outcome === 'approved') {
+    const by = quorum.state === 'approved' ? quorum.by : (roundDecision?.by ?? []);
+    const at = quorum.state === 'approved' ? quorum.at : (roundDecision?.at ?? now);
     if (request.choice === 'decline') {
       const { application } = operation;
       return checkAbort(operation) ?? refuse('declined-too-late', { by: formatNamesById(config, by), at, application });
     }
     return refuse('already-decided', { decision: 'approved', by: formatNamesById(config, by), at });
   }
-  if (state.state === 'declined' || state.state === 'aborted') {
-    return refuse('already-decided', { decision: state.state, by: formatNamesById(config, state.by), at: now });
+  if (quorum.state === 'declined' || quorum.state === 'aborted') {
+    return refuse('already-decided', { decision: quorum.state, by: formatNamesById(config, quorum.by), at: now });
   }
-  if (state.state === 'expired' || roundDecision?.outcome === 'expired') {
+  if (quorum.state === 'expired' || roundDecision?.outcome === 'expired') {
     return refuse('request-expired', { at: round.deadline, ...retryCommand });
   }
   if (request.choice === 'extend' && countExtensions(round) >= MAX_EXTENSIONS) {
@@ -317,7 +322,7 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
   if (!isApproval(request.choice)) return undefined;
   const otherApprovers = formatRemainingApprovers(ballot, round);
   // An approval counts only from Muster's own question about this very round.
-  const isOutdated = request.nonce !== round.nonce;
+  const isNonceOutdated = request.nonce !== round.nonce;
   if (request.choice === 'approve-alone') {
     const soloAllowedAt = getSoloApprovalTime(rule, operation, round);
     // Once preflight is done, no page goes to people who could still decline. So one person cannot decide alone.
@@ -329,17 +334,17 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
         others: otherApprovers,
         application: operation.application,
       });
-    return isOutdated ? refuse('request-outdated') : undefined;
+    return isNonceOutdated ? refuse('request-outdated') : undefined;
   }
-  const ownVote = round.votes.find((vote) => vote.choice === 'approve' && vote.identity === identity.id);
-  if (ownVote !== undefined) return refuse('already-voted', { at: ownVote.at, others: otherApprovers });
+  const earlierApproval = round.votes.find((vote) => vote.choice === 'approve' && vote.identity === identity.id);
+  if (earlierApproval !== undefined) return refuse('already-voted', { at: earlierApproval.at, others: otherApprovers });
   if (identity.id === operation.request.requester && (!rule.requesterCounts || isRequestCountedAsVote(ballot, round))) {
     const explanation = rule.requesterCounts
       ? 'Your request already counts as your approval'
       : 'Your approval does not count, because you requested this';
     return refuse('requester-does-not-count', { counted: explanation, others: otherApprovers });
   }
-  return isOutdated ? refuse('request-outdated') : undefined;
+  return isNonceOutdated ? refuse('request-outdated') : undefined;
 }
 
 /**
@@ -348,13 +353,13 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
  */
 export function listRemainingApprovers(ballot: Ballot, round: ApprovalRound): readonly Identity[] {
   const { config, rule, operation } = ballot;
-  const excluded = new Set(round.votes.filter((vote) => vote.choice === 'approve').map((vote) => vote.identity));
-  if (!rule.requesterCounts || isRequestCountedAsVote(ballot, round)) excluded.add(operation.request.requester);
-  return listEligibleApprovers(config, operation).filter((person) => !excluded.has(person.id));
+  const excludedIds = new Set(round.votes.filter((vote) => vote.choice === 'approve').map((vote) => vote.identity));
+  if (!rule.requesterCounts || isRequestCountedAsVote(ballot, round)) excludedIds.add(operation.request.requester);
+  return listEligibleApprovers(config, operation).filter((person) => !excludedIds.has(person.id));
 }
 
 export const formatRemainingApprovers = (ballot: Ballot, round: ApprovalRound): string =>
-  formatNames(listRemainingApprovers(ballot, round));
+  formatPeopleNames(listRemainingApprovers(ballot, round));
 
 /**
  * Returns a refusal if the typed name is not that of the target to move to or to delete. Typing it prevents a mix-up.

@@ -17,8 +17,8 @@ export const isArmedRequest = ({ request }: Pick<Operation, 'request'>): boolean
 /** Returns whether the plan is a managed failover, or has no database. A detach leaves two writers, so people decide it. */
 export function canRunUnattended(plan: Plan): boolean {
   if (!leavesHome(plan) || !plan.forced || plan.without !== undefined) return false;
-  const { call, oldSide } = getMoveRules(plan);
-  return oldSide === 'unchanged' || (call !== null && oldSide === 'follows');
+  const { call, oldDatabaseAfterMove } = getMoveRules(plan);
+  return oldDatabaseAfterMove === 'unchanged' || (call !== null && oldDatabaseAfterMove === 'follows');
 }
 
 /** The announcement names a time before anyone has accepted it. This margin usually keeps that time true. */
@@ -28,8 +28,8 @@ const ANNOUNCEMENT_MARGIN_S = 4;
 export function getVetoEnd({ request }: Pick<Operation, 'request'>, round: ApprovalRound): string | undefined {
   const armed = request.terms.app?.armed;
   if (armed === undefined || !isArmedRequest({ request }) || round.round !== 1) return undefined;
-  const [planned, { announcedAt = '' }] = [addSeconds(round.askedAt, ANNOUNCEMENT_MARGIN_S), round];
-  return addSeconds(announcedAt > planned ? announcedAt : planned, armed.veto_s);
+  const [plannedAnnouncementAt, { announcedAt = '' }] = [addSeconds(round.askedAt, ANNOUNCEMENT_MARGIN_S), round];
+  return addSeconds(announcedAt > plannedAnnouncementAt ? announcedAt : plannedAnnouncementAt, armed.veto_s);
 }
 
 /** Returns the vote `armed` if it approves the round: after an announcement, and after the whole veto window. */
@@ -69,4 +69,4 @@ export function findVetoWindow(operation: Operation): VetoWindow | undefined {
   return endsAt === undefined ? undefined : { round, endsAt };
 }
 
-export const formatHold = (says: string): string => `Muster does not move it by itself: ${says}`;
+export const formatArmedHold = (says: string): string => `Muster does not move it by itself: ${says}`;

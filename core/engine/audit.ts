@@ -2,8 +2,8 @@ import { isSameAct } from '../aws/acts.ts';
 import type { Result } from '../base/result.ts';
 import type { StreamNames } from '../base/streams.ts';
 import { formatAct } from './format/acts.ts';
-import { containsHead, EVENT_VERSION, type LedgerEvent, type LedgerRecord } from './ledger.ts';
-import { describeChainFault, parseEvent } from './stored.ts';
+import { containsStreamHead, EVENT_VERSION, type LedgerEvent, type LedgerRecord } from './ledger.ts';
+import { describeChainFault, parseStoredEvent } from './stored.ts';
 
 /** An item of the table, unchanged. An item that Muster wrote has all fields. */
 export interface LedgerItem {
@@ -23,7 +23,7 @@ export interface StreamAudit {
 }
 
 /** The items of one stream, in order. */
-export function auditItems(items: readonly LedgerItem[]): StreamAudit {
+export function auditStreamItems(items: readonly LedgerItem[]): StreamAudit {
   const records: LedgerRecord[] = [];
   for (const item of items) {
     const parsed = parseLedgerItem(item);
@@ -42,7 +42,7 @@ export function parseLedgerItem({ stream, seq, id, type, at, body, mac }: Ledger
   if (body === undefined || mac === undefined) return { ok: false, failure: 'is no event: it has no text or no MAC' };
   let event: LedgerEvent;
   try {
-    event = parseEvent(body);
+    event = parseStoredEvent(body);
   } catch {
     return { ok: false, failure: 'is no event: its text cannot be read' };
   }
@@ -100,7 +100,7 @@ function findMissingRecord(event: LedgerEvent, { op, vote, abort }: OperationRec
     }
     case 'approval-decided': {
       const { votes, round } = event.data;
-      if (votes === undefined || containsHead(vote, votes)) return undefined;
+      if (votes === undefined || containsStreamHead(vote, votes)) return undefined;
       return {
         from: 'vote',
         description: `event ${votes.seq}, the newest when round ${round} was decided, is missing`,

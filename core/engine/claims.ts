@@ -25,7 +25,7 @@ export const toUserClaims = ({
 export const withClaims = (block: Block, claims: MessageClaims): Block =>
   Object.keys(claims).length === 0 ? block : { ...block, block_id: `${BLOCK_ID_PREFIX}${JSON.stringify(claims)}` };
 
-export function readClaims(blocks: readonly { readonly block_id?: unknown }[]): MessageClaims {
+export function readMessageClaims(blocks: readonly { readonly block_id?: unknown }[]): MessageClaims {
   const id = blocks.map(({ block_id }) => String(block_id)).find((blockId) => blockId.startsWith(BLOCK_ID_PREFIX));
   return id === undefined ? {} : (JSON.parse(id.slice(BLOCK_ID_PREFIX.length)) as MessageClaims);
 }

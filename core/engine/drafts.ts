@@ -18,12 +18,12 @@ interface DraftState {
  * Reads the draft from an operation's own stream. Undefined if there is none. No check is written after the request.
  */
 export function readDraft(events: readonly LedgerEvent[]): DraftState | undefined {
-  const drafted = events.find((event) => event.type === 'operation-drafted');
+  const draftEvent = events.find((event) => event.type === 'operation-drafted');
   const rechecks = events.filter((event) => event.type === 'draft-seen-again');
-  const [first, ...others] = (rechecks.at(-1) ?? drafted)?.data.choices ?? [];
-  if (drafted === undefined || first === undefined) return undefined;
+  const [first, ...others] = (rechecks.at(-1) ?? draftEvent)?.data.choices ?? [];
+  if (draftEvent === undefined || first === undefined) return undefined;
   const revision = rechecks.filter(({ data }) => data.isNews).length;
-  return { choices: [first, ...others], revision, terms: drafted.data.terms };
+  return { choices: [first, ...others], revision, terms: draftEvent.data.terms };
 }
 
 /** Returns whether a proposal waits for another check. One time-out makes no verdict, and one check no forced move. */

@@ -1,6 +1,6 @@
 import type { Config } from '../base/config/schema.ts';
 import { hasQuorum } from './gate.ts';
-import { containsHead, type LedgerEvent, type LedgerRecord, toEvents } from './ledger.ts';
+import { containsStreamHead, type LedgerEvent, type LedgerRecord, toEvents } from './ledger.ts';
 import { findApprovedRound, foldOperation, type Operation } from './operation.ts';
 import { describeChainFault } from './stored.ts';
 
@@ -38,7 +38,7 @@ export function findEvidenceFault({ events, votes }: ApprovalEvidence): string |
   if (chainFault !== undefined) return chainFault;
   for (const { event } of events) {
     if (event.type !== 'approval-decided' || event.data.votes === undefined) continue;
-    if (containsHead(votes, event.data.votes)) continue;
+    if (containsStreamHead(votes, event.data.votes)) continue;
     return `${event.stream}: vote ${event.data.votes.seq}, which was there when round ${event.data.round} was decided, is missing`;
   }
   return undefined;

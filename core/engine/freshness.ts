@@ -18,8 +18,8 @@ export function findApprovalStaleness(operation: Operation, valid_minutes: numbe
     return `${plan.from} has answered while the standby’s instance started`;
   const [oldestAt, eventText] =
     observedAt < approvedAt ? [observedAt, 'what was approved was seen'] : [approvedAt, 'it was approved'];
-  const minutes = Math.floor((now_ms - Date.parse(oldestAt)) / 60_000);
-  return minutes < valid_minutes
+  const age_minutes = Math.floor((now_ms - Date.parse(oldestAt)) / 60_000);
+  return age_minutes < valid_minutes
     ? undefined
-    : `${eventText} ${formatCount(minutes, 'minute')} ago, and an approval lasts ${formatCount(valid_minutes, 'minute')}`;
+    : `${eventText} ${formatCount(age_minutes, 'minute')} ago, and an approval lasts ${formatCount(valid_minutes, 'minute')}`;
 }

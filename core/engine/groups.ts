@@ -5,9 +5,9 @@ import { getCurrentRound, type Operation } from './operation.ts';
 /** Returns the applications that must serve users before this operation moves its own. */
 export function listAwaitedApplications({ id, request: { group } }: Operation): readonly string[] {
   const { members = [], leftOut = [] } = group ?? {};
-  const own = members.find(({ operation }) => operation === id)?.wave ?? 1;
+  const ownWave = members.find(({ operation }) => operation === id)?.wave ?? 1;
   return [...members, ...leftOut.filter(({ isAwaited }) => isAwaited)]
-    .filter(({ wave }) => wave < own)
+    .filter(({ wave }) => wave < ownWave)
     .map(({ application }) => application);
 }
 
@@ -18,7 +18,7 @@ export const isPausedForWave = (operation: Operation): boolean =>
   isAwaitingWave(operation) && operation.steps.get('preflight')?.pause?.isOfWave === true;
 
 /** Returns whether Muster has observed that the promote's target serves users. */
-export const hasServed = ({ plan, steps }: Operation): boolean =>
+export const hasTargetServedUsers = ({ plan, steps }: Operation): boolean =>
   leavesHome(plan) && steps.get('verify')?.outcome === 'done';
 
 /**
@@ -28,15 +28,20 @@ export const hasServed = ({ plan, steps }: Operation): boolean =>
 export function isGroupRound(operation: Operation, round: ApprovalRound | undefined): boolean {
   if (operation.request.group === undefined || round === undefined) return false;
   if (round.plan.database.method === 'detach') return false;
-  const before = operation.rounds.find((other) => other.round === round.round - 1);
+  const previousRound = operation.rounds.find((other) => other.round === round.round - 1);
   return round.askedBy === 'step:read-approval'
-    ? isGroupRound(operation, before)
+    ? isGroupRound(operation, previousRound)
     : round.round === 1 || round.isRenewal;
 }
 
 /** Returns whether the operation needs the group's approval. An expired round counts, because it is asked again. */
 export function isAskingWithGroup(operation: Operation): boolean {
   const round = getCurrentRound(operation);
-  const isOpen = (round?.decision?.outcome ?? 'expired') === 'expired';
-  return isOpen && operation.ended === undefined && operation.abort === undefined && isGroupRound(operation, round);
+  const isUndecidedOrExpired = (round?.decision?.outcome ?? 'expired') === 'expired';
+  return (
+    isUndecidedOrExpired &&
+    operation.ended === undefined &&
+    operation.abort === undefined &&
+    isGroupRound(operation, round)
+  );
 }

@@ -3,12 +3,12 @@ import { findIntentHolder, getIntent } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { getApprovedApp } from './terms.ts';
 import { getPreviousCapacity } from './undo.ts';
-import { isWorkDue } from './work-due.ts';
+import { isAdjustmentDue } from './work-due.ts';
 
-/** A service whose minimum Muster has raised to `held`. `min` is what it gets back. */
+/** A service whose minimum Muster has raised to `heldMin`. `min` is what it gets back. */
 export interface HeldMinimum {
   readonly service: string;
-  readonly held: number;
+  readonly heldMin: number;
   readonly min: number;
 }
 
@@ -18,27 +18,27 @@ const listChanges = (operations: readonly Operation[]) =>
   );
 
 /** Returns whether a minimum that followed the load would show as a change in the infrastructure code's plan. */
-const differsFromCode = (holder: Operation): boolean =>
+const wouldDriftFromCode = (holder: Operation): boolean =>
   (getApprovedApp(holder)?.infrastructureCode?.plans.length ?? 0) > 0 && (holder.facts.load?.grown.length ?? 0) > 0;
 
 /** Returns the minimums to give back now. An expired request may have raised them, before the one that moved. Pure. */
 export function listHeldMinimums(
-  holder: Operation,
+  intentHolder: Operation,
   newestFirst: readonly Operation[],
   now_ms: number,
   /** That step asks before its start is recorded. */
-  isCodePlanned = holder.steps.has('restore-infrastructure-code'),
+  hasCodePlanStarted = intentHolder.steps.has('restore-infrastructure-code'),
 ): readonly HeldMinimum[] {
-  const since = holder.steps.get('verify')?.endedAt ?? holder.ended?.at;
-  if (since === undefined || holder.notes.some(({ note }) => note.kind === 'minimum-released')) return [];
-  const held_ms = isCodePlanned && differsFromCode(holder) ? 0 : MINIMUM_HELD_MINUTES * 60_000;
-  if (!isWorkDue(Date.parse(since) + held_ms, undefined, now_ms)) return [];
-  const { region, services } = getIntent(holder).capacity;
-  const older = newestFirst.slice(newestFirst.indexOf(holder) + 1);
-  const lastMove = findIntentHolder(older);
+  const heldSince = intentHolder.steps.get('verify')?.endedAt ?? intentHolder.ended?.at;
+  if (heldSince === undefined || intentHolder.notes.some(({ note }) => note.kind === 'minimum-released')) return [];
+  const holdDuration_ms = hasCodePlanStarted && wouldDriftFromCode(intentHolder) ? 0 : MINIMUM_HELD_MINUTES * 60_000;
+  if (!isAdjustmentDue(Date.parse(heldSince) + holdDuration_ms, undefined, now_ms)) return [];
+  const { region, services } = getIntent(intentHolder).capacity;
+  const olderOperations = newestFirst.slice(newestFirst.indexOf(intentHolder) + 1);
+  const lastMove = findIntentHolder(olderOperations);
   // Their pre-warm was still there, and the load may have given them another count.
-  const expiredRequests = older
-    .slice(0, lastMove && older.indexOf(lastMove))
+  const expiredRequests = olderOperations
+    .slice(0, lastMove && olderOperations.indexOf(lastMove))
     .filter(({ ended, undone }) => ended?.outcome === 'expired' && undone === undefined);
   return services.flatMap(({ service, min: plannedMin, desired }) => {
     const listRaises = (operations: readonly Operation[]) =>
@@ -50,9 +50,9 @@ export function listHeldMinimums(
     const heldMin = Math.max(desired, ...leftoverRaises.map(({ to }) => to));
     const minBeforeRaise = listRaises(newestFirst).find(({ to }) => to === heldMin)?.from ?? heldMin;
     const originalMin = leftoverRaises.reduce((min, { from, to }) => (to === min ? from : min), minBeforeRaise);
-    const configuredMin = getApprovedApp(holder)?.services.find(({ name }) => name === service)?.active.min;
+    const configuredMin = getApprovedApp(intentHolder)?.services.find(({ name }) => name === service)?.active.min;
     // A higher minimum that people had set stays.
     const min = Math.max(Math.min(plannedMin, configuredMin ?? plannedMin), originalMin);
-    return min < heldMin ? [{ service, held: heldMin, min }] : [];
+    return min < heldMin ? [{ service, heldMin, min }] : [];
   });
 }

@@ -1,7 +1,7 @@
 import { getMoveRules } from '../data/kinds.ts';
 import { deriveIntent, type Intent } from '../plan/intent.ts';
 import { isMove } from '../plan/plan.ts';
-import { findGap } from './folds/interruption.ts';
+import { findUnsettledInterruption } from './folds/interruption.ts';
 import { hasReachedGoal } from './goal-state.ts';
 import type { LedgerEvent } from './ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
@@ -22,27 +22,28 @@ export const mayHaveMovedApplication = (operation: Operation): boolean =>
     (operation.steps.get('switch-traffic')?.acts.length ?? 0) > 0 ||
     (hasReachedGoal(operation, 'switch-traffic') && operation.abort === undefined));
 
-export const hasMoved = ({ ended, plan }: Operation): boolean => ended?.outcome === 'succeeded' && isMove(plan);
+export const isSuccessfulMove = ({ ended, plan }: Operation): boolean => ended?.outcome === 'succeeded' && isMove(plan);
 
 /**
  * Returns whether an approved operation may have moved something. A request that found the writer already moved decides
  * nothing.
  */
-const isApprovedMove = (operation: Operation): boolean =>
+const hasApprovedMoveBegun = (operation: Operation): boolean =>
   mayHaveMovedApplication(operation) && findApprovedRound(operation) !== undefined;
 
 /** Returns whether an operation's intent has come into force. It stays so, however the operation ends. */
-const isCommitted = (operation: Operation): boolean => hasMoved(operation) || isApprovedMove(operation);
+const isIntentCommitted = (operation: Operation): boolean =>
+  isSuccessfulMove(operation) || hasApprovedMoveBegun(operation);
 
 /**
  * Returns the operation whose intent is in force, or undefined if the application was never moved. A newer request
  * changes nothing about that until it is committed itself. Pure.
  */
 export const findIntentHolder = (newestFirst: readonly Operation[]): Operation | undefined =>
-  newestFirst.find(isCommitted);
+  newestFirst.find(isIntentCommitted);
 
 /** Returns whether the steps that users notice have begun and are not over. They then decide what runs where. */
-export const isMoving = (operation: Operation): boolean =>
+export const isMoveUnderWay = (operation: Operation): boolean =>
   operation.ended === undefined &&
   isMove(operation.plan) &&
   (operation.steps.get('preflight')?.status === 'done' || operation.steps.has('fence')) &&
@@ -53,7 +54,8 @@ export const isMoving = (operation: Operation): boolean =>
  * Returns whether an operation has ended and decided where the application runs. Older operations no longer matter
  * then.
  */
-export const isDecisive = (operation: Operation): boolean => operation.ended !== undefined && isCommitted(operation);
+export const hasDecidedPlacement = (operation: Operation): boolean =>
+  operation.ended !== undefined && isIntentCommitted(operation);
 
 /**
  * Returns the operation that decided where an application runs now. Operations that ended before anything moved
@@ -63,7 +65,7 @@ export const isDecisive = (operation: Operation): boolean => operation.ended !==
 export function findDecidingOperation(newestFirst: readonly Operation[]): Operation | undefined {
   for (const operation of newestFirst) {
     if (operation.ended === undefined) return undefined;
-    if (isDecisive(operation)) return operation;
+    if (hasDecidedPlacement(operation)) return operation;
   }
   return undefined;
 }
@@ -76,7 +78,7 @@ export function isFencing(operation: Operation): boolean {
   if (getIntent(operation).fenced.parts !== 'everything' || operation.home.fenceLifted !== undefined) return false;
   // The move had begun before this request, so its point of no return is already passed.
   if (operation.plan.database.method === 'adopt' && operation.steps.has('promote-database')) return true;
-  return isApprovedMove(operation);
+  return hasApprovedMoveBegun(operation);
 }
 
 /**
@@ -89,12 +91,12 @@ export function findFenceHolder(newestFirst: readonly Operation[]): Operation | 
     if (isFencing(operation)) {
       // A move back into that region decides what runs there, as soon as it starts its tasks. Until then, which may be
       // hours of copying, the region stays fenced.
-      const isMovedBack =
+      const isMovingBack =
         newest?.ended === undefined && newest?.plan.to === operation.plan.from && newest.steps.has('scale-out');
-      return isMovedBack ? undefined : operation;
+      return isMovingBack ? undefined : operation;
     }
     // Home has served again since then, which ended the fences of older operations.
-    if (operation.home.fenceLifted !== undefined || isDecisive(operation)) return undefined;
+    if (operation.home.fenceLifted !== undefined || hasDecidedPlacement(operation)) return undefined;
   }
   return undefined;
 }
@@ -109,9 +111,9 @@ export function isHomeNeeded(operation: Operation): boolean {
   const { decidingStep } = getMoveRules(plan);
   const movingStep = steps.get(decidingStep);
   if (movingStep === undefined || movingStep.status === 'done') return false;
-  const isAtHome =
+  const isStillAtHome =
     decidingStep === 'switch-traffic' || (database?.movement === 'settled' && database.writer === plan.from);
-  return isAtHome && (movingStep.status === 'paused' || getCurrentRound(operation)?.decision === undefined);
+  return isStillAtHome && (movingStep.status === 'paused' || getCurrentRound(operation)?.decision === undefined);
 }
 
 const OLD_WRITER_LASTS_S = 30 * 60;
@@ -120,10 +122,10 @@ const OLD_WRITER_LASTS_S = 30 * 60;
  * Returns whether a writer in the region that is left can only be the old one, which this move is about to replace. After
  * an interruption, or long after the writer has moved, people may have brought it back. Pure.
  */
-export function isReplacingWriter(operation: Operation, now: string): boolean {
+export function isReplacingOldWriter(operation: Operation, now: string): boolean {
   if (operation.ended !== undefined || isHomeNeeded(operation)) return false;
   const sinceMove_s = secondsSince(operation.steps.get('promote-database')?.endedAt, Date.parse(now));
-  return sinceMove_s < OLD_WRITER_LASTS_S && findGap(operation, now) === undefined;
+  return sinceMove_s < OLD_WRITER_LASTS_S && findUnsettledInterruption(operation, now) === undefined;
 }
 
 /** Returns whether the fence that stands since the newest irreversible call was already lifted. Pure. */

@@ -11,4 +11,4 @@ declare module './ledger.ts' {
 }
 
 /** The name of their stream beside the application's watch#. */
-export const getFaultsStreamName = (application: string): string => `${application}/buckets`;
+export const getCopyFaultsStreamName = (application: string): string => `${application}/buckets`;

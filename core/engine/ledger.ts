@@ -1,16 +1,16 @@
 import type { Act } from '../aws/acts.ts';
 import type { Adjustments, Change } from '../aws/changes.ts';
-import { canonicalJson } from '../base/canonical.ts';
+import { toCanonicalJson } from '../base/canonical.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import type { Stream } from '../base/streams.ts';
 import type { MethodChoice } from '../data/database-plan.ts';
-import type { Movement } from '../data/database-state.ts';
+import type { WriterMovement } from '../data/database-state.ts';
 import type { DatabaseShape } from '../data/shape.ts';
 import type { HomeVerdict } from '../plan/home.ts';
 import type { Intent } from '../plan/intent.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
-import type { FenceState, LiftCause } from './fence/observation.ts';
+import type { FenceLiftCause, FenceState } from './fence/observation.ts';
 import type { GroupRequest } from './group-request.ts';
 import type { Note } from './notes.ts';
 import type { Readiness, ReadinessNotice, ReadinessRun } from './readiness.ts';
@@ -142,7 +142,7 @@ export interface EventData {
   'database-observed': {
     readonly step: StepId;
     readonly writer: string | null;
-    readonly movement: Movement;
+    readonly movement: WriterMovement;
     readonly says: string;
   };
   'step-done': {
@@ -203,7 +203,7 @@ export interface EventData {
    */
   'operations-counted': { readonly inFlight: number };
   /** The fence of home has ended. `restores` means that Muster restores home's old state. */
-  'fence-lifted': { readonly cause: LiftCause; readonly why: string; readonly restores: boolean };
+  'fence-lifted': { readonly cause: FenceLiftCause; readonly why: string; readonly restores: boolean };
   /** Resources of home that were restored after its fence was lifted. `left` are those that failed. */
   'home-restored': Adjustments;
   /**
@@ -321,7 +321,7 @@ export type VoteChoice = 'approve' | 'approve-alone' | 'decline' | 'abort' | 're
 export type EventType = keyof EventData;
 
 /**
- * The version of the types and fields of events. Events are never rewritten, and `parseEvent` (stored.ts) translates older
+ * The version of the types and fields of events. Events are never rewritten, and `parseStoredEvent` (stored.ts) translates older
  * ones. A reader refuses an event that is newer than itself, because a state without it would be wrong
  * (docs/architecture.md, "Choices you cannot change after the first deployment").
  */
@@ -358,7 +358,7 @@ export const getStreamHead = (records: readonly LedgerRecord[]): StreamHead => {
 };
 
 /** Returns whether the event that was once the newest is still at its place. */
-export const containsHead = (records: readonly LedgerRecord[], { seq, mac }: StreamHead): boolean =>
+export const containsStreamHead = (records: readonly LedgerRecord[], { seq, mac }: StreamHead): boolean =>
   seq === 0 || records[seq - 1]?.mac === mac;
 
 /** An event with the canonical text that is stored, and the keyed hash over exactly that text. */
@@ -395,4 +395,4 @@ export function createNextEvent(
   } as LedgerEvent;
 }
 
-export const serializeEvent = (event: LedgerEvent): string => canonicalJson(event);
+export const serializeEvent = (event: LedgerEvent): string => toCanonicalJson(event);

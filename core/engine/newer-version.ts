@@ -6,10 +6,10 @@ type Events = readonly LedgerEvent[];
 
 /** Returns what to tell people if a newer Muster wrote an event before it was rolled back. */
 export const findNewerVersionProblem = (events: Events): string | undefined => {
-  const newer = events.find(({ v }) => v > EVENT_VERSION);
+  const newerVersionEvent = events.find(({ v }) => v > EVENT_VERSION);
   return (
-    newer &&
-    `the ledger stream ${newer.stream} holds an event of version ${newer.v}, and this Muster knows ${EVENT_VERSION}: deploy the newer Muster again`
+    newerVersionEvent &&
+    `the ledger stream ${newerVersionEvent.stream} holds an event of version ${newerVersionEvent.v}, and this Muster knows ${EVENT_VERSION}: deploy the newer Muster again`
   );
 };
 
@@ -17,16 +17,17 @@ export const findNewerVersionProblem = (events: Events): string | undefined => {
  * Folds an operation like `foldOperation`. Events of a newer version may mean anything. So an operation with one is an
  * error if it is open, or if it may have moved the application. Other operations are over and block nothing.
  */
-export function foldIfSupported(
+export function foldOperationIfSupported(
   id: string,
   events: Events,
   votes: Events,
   aborts: Events,
 ): Operation | undefined | Error {
-  const newer = findNewerVersionProblem([...events, ...votes, ...aborts]);
-  if (newer === undefined || events[0]?.type !== 'operation-drafted') return foldOperation(id, events, votes, aborts);
+  const versionProblem = findNewerVersionProblem([...events, ...votes, ...aborts]);
+  if (versionProblem === undefined || events[0]?.type !== 'operation-drafted')
+    return foldOperation(id, events, votes, aborts);
   const endEvent = events.find((event) => event.type === 'operation-ended');
-  if (endEvent === undefined || mayHaveMoved(id, events, aborts)) return new Error(newer);
+  if (endEvent === undefined || mayHaveMoved(id, events, aborts)) return new Error(versionProblem);
   try {
     return foldOperation(id, events, votes, aborts);
   } catch {

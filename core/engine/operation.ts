@@ -1,9 +1,9 @@
-import type { Movement } from '../data/database-state.ts';
+import type { WriterMovement } from '../data/database-state.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
 import type { UsersObserved } from '../plan/users.ts';
 import { type Abort, foldAbort, type NoReturn } from './abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, refenceAfterNoReturn } from './folds/home.ts';
-import { type Activity, foldActivity, resumeInterruptedSteps } from './folds/interruption.ts';
+import { foldActivity, type OperationActivity, resumeInterruptedSteps } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
 import { foldRequest, type OperationRequest, readRequest } from './folds/request.ts';
 import { type ApprovalRound, foldRounds, foldVote } from './folds/rounds.ts';
@@ -16,7 +16,7 @@ import type { StepId } from './steps.ts';
 /** Where the writer was according to AWS, since when, and the movement before that. */
 type WriterObservation = EventData['database-observed'] & {
   readonly at: string;
-  readonly before: Movement | undefined;
+  readonly previousMovement: WriterMovement | undefined;
 };
 
 /** The plan in force: the one of the request, or of a later approval. */
@@ -47,7 +47,7 @@ export interface Operation extends CurrentPlan {
   /** A region that did not answer in the last observation while the move was planned. */
   readonly lostRegion?: LostRegion | undefined;
   /** Undefined while it is only a draft. */
-  readonly activity?: Activity;
+  readonly activity?: OperationActivity;
   /** Undefined if nothing was rolled back yet. */
   readonly undone: (EventData['operation-undone'] & { readonly at: string }) | undefined;
   /** The reconciler's last count of the operations that run at the same time, including this one. */
@@ -139,7 +139,7 @@ function applyEvent(state: FoldState, event: LedgerEvent): void {
       state.notes.push({ ...event.data, at: event.at });
       return;
     case 'database-observed':
-      state.database = { ...event.data, at: event.at, before: state.database?.movement };
+      state.database = { ...event.data, at: event.at, previousMovement: state.database?.movement };
       return;
     case 'users-observed':
       state.users = [...state.users, event.data];

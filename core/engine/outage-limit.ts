@@ -11,15 +11,17 @@ const MIN_STEP_TIME_S = 120;
 
 /** Returns whether users have waited for so long since people last decided something that this step must give up. */
 export function isOutageLimitExceeded(operation: Operation, step: StepState | undefined, now_ms: number): boolean {
-  const observed = listUsersObserved(operation);
-  const outage = observed.slice(observed.findLastIndex(({ canWrite }) => canWrite === 'all') + 1).find(isOutage);
+  const userObservations = listUsersObserved(operation);
+  const outage = userObservations
+    .slice(userObservations.findLastIndex(({ canWrite }) => canWrite === 'all') + 1)
+    .find(isOutage);
   const decidedAt = operation.rounds.at(-1)?.decision?.at;
   if (outage === undefined || decidedAt === undefined || step === undefined) return false;
   const areAllOlderThan = (limit_s: number, ...times: readonly (string | undefined)[]): boolean =>
     times.every((at) => at === undefined || secondsSince(at, now_ms) >= limit_s);
-  const retriedAt = [...operation.steps.values()].map(({ resumedAt }) => resumedAt);
+  const retryTimes = [...operation.steps.values()].map(({ resumedAt }) => resumedAt);
   return (
-    areAllOlderThan(MAX_OUTAGE_S, outage.at, decidedAt, ...retriedAt) &&
+    areAllOlderThan(MAX_OUTAGE_S, outage.at, decidedAt, ...retryTimes) &&
     areAllOlderThan(MIN_STEP_TIME_S, step.startedAt, step.acts[0]?.at)
   );
 }

@@ -16,16 +16,16 @@ const MAX_CALLS_PER_S = 8;
 const MAX_POLL_INTERVAL_S = 40;
 
 /**
- * Returns the least seconds between two checks of a step. `calls` is the most calls that one check makes to one API.
+ * Returns the least seconds between two checks of a step. `callsPerPoll` is the most calls that one check makes to one API.
  */
-export const minPollInterval_s = (inFlight: number, calls = 1): number =>
-  Math.min(MAX_POLL_INTERVAL_S, Math.max(1, (inFlight * calls) / MAX_CALLS_PER_S));
+export const minPollInterval_s = (inFlight: number, callsPerPoll = 1): number =>
+  Math.min(MAX_POLL_INTERVAL_S, Math.max(1, (inFlight * callsPerPoll) / MAX_CALLS_PER_S));
 
 /**
  * Returns the seconds until a throttled check is repeated. They double each time in a row, up to 20 s. The SDK's own
  * retries have already waited before. Where users wait for the step (`areUsersWaiting`), at most 5 s. `jitter`, from 0 to 1, spreads operations that were throttled in the same second.
  */
-export const backoff_s = (consecutiveThrottles: number, jitter: number, areUsersWaiting = false): number =>
+export const throttleBackoff_s = (consecutiveThrottles: number, jitter: number, areUsersWaiting = false): number =>
   Math.min(areUsersWaiting ? 5 : 20, 1.25 * 2 ** consecutiveThrottles) * (0.5 + jitter / 2);
 
 /**
@@ -46,7 +46,7 @@ export const progressInterval_s = (inFlight: number, waited_s: number): number =
 export const roundUpToPowerOfTwo = (inFlight: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, inFlight)));
 
 /** Returns the new count, or undefined if the operation's present one is close enough. */
-export function getInFlightUpdate(recorded: number, inFlight: number): number | undefined {
-  const count = roundUpToPowerOfTwo(inFlight);
-  return count > recorded || count * 2 < recorded ? count : undefined;
+export function getInFlightUpdate(recordedInFlight: number, inFlight: number): number | undefined {
+  const roundedInFlight = roundUpToPowerOfTwo(inFlight);
+  return roundedInFlight > recordedInFlight || roundedInFlight * 2 < recordedInFlight ? roundedInFlight : undefined;
 }

@@ -1,4 +1,4 @@
-import { canonicalJson } from '../base/canonical.ts';
+import { toCanonicalJson } from '../base/canonical.ts';
 import type { Observed } from '../base/observed.ts';
 import { getUserAccess, isRegionLost, type Placement } from '../plan/placement.ts';
 import type { LedgerEvent } from './ledger.ts';
@@ -28,52 +28,55 @@ declare module './ledger.ts' {
 /** An unchanged placement is recorded so often, which shows that the watch runs. */
 const HEARTBEAT_MS = 900_000;
 /** The watch runs every minute, and one run may be late or missing. */
-const GRACE_MS = 150_000;
+const MAX_WATCH_GAP_MS = 150_000;
 
 export const listPlacements = (events: readonly LedgerEvent[]): readonly RecordedPlacement[] =>
   events.flatMap((event) => (event.type === 'placement-observed' ? [event.data] : []));
 
 /** During an outage every observation is recorded, because a bound of the loss relies on an unbroken row of them. */
-const getInterval_ms = ({ outage }: RecordedPlacement): number => (outage === undefined ? HEARTBEAT_MS : 0);
+const getRecordingInterval_ms = ({ outage }: RecordedPlacement): number => (outage === undefined ? HEARTBEAT_MS : 0);
 
 /** Returns whether the record still stands for that instant: the watch would have replaced it by then. */
 export const isPlacementCurrent = (recorded: RecordedPlacement, at: string): boolean =>
-  Date.parse(at) - Date.parse(recorded.placement.at) <= getInterval_ms(recorded) + GRACE_MS;
+  Date.parse(at) - Date.parse(recorded.placement.at) <= getRecordingInterval_ms(recorded) + MAX_WATCH_GAP_MS;
 
 /**
  * Returns the record of a new placement, continuing the last one. `lastObservedAt` is the watch's last observation, which may
  * be newer than its last record.
  */
-export function continueHistory(
-  last: RecordedPlacement | undefined,
+export function continuePlacementHistory(
+  lastRecord: RecordedPlacement | undefined,
   placement: Placement,
   lastObservedAt = '',
 ): RecordedPlacement {
   const { at } = placement;
-  const previous = last !== undefined && isPlacementCurrent(last, at) ? last : undefined;
+  const lastIfCurrent = lastRecord !== undefined && isPlacementCurrent(lastRecord, at) ? lastRecord : undefined;
   const lostRegions = Object.keys(placement.regions).filter((region) => isRegionLost(placement, region));
-  const lostSince = Object.fromEntries(lostRegions.map((region) => [region, previous?.lostSince[region] ?? at]));
+  const lostSince = Object.fromEntries(lostRegions.map((region) => [region, lastIfCurrent?.lostSince[region] ?? at]));
   const access = getUserAccess(placement);
   // An observation that tells nothing neither begins an outage nor ends one.
-  if (!access.known) return { placement, lostSince, ...(previous?.outage && { outage: previous.outage }) };
+  if (!access.known) return { placement, lostSince, ...(lastIfCurrent?.outage && { outage: lastIfCurrent.outage }) };
   if (access.value.canWrite === 'all') return { placement, lostSince };
-  const hasNoGap = [last?.placement.at ?? '', lastObservedAt].some(
-    (before) => Date.parse(at) - Date.parse(before) <= GRACE_MS,
+  const hasNoGap = [lastRecord?.placement.at ?? '', lastObservedAt].some(
+    (earlierAt) => Date.parse(at) - Date.parse(earlierAt) <= MAX_WATCH_GAP_MS,
   );
-  const wasObserved = previous !== undefined && hasNoGap && getUserAccess(previous.placement).known;
-  const outage = previous?.outage ?? { since: at, ...(wasObserved ? {} : { isUnobservedBefore: true as const }) };
+  const wasAccessKnownBefore = lastIfCurrent !== undefined && hasNoGap && getUserAccess(lastIfCurrent.placement).known;
+  const outage = lastIfCurrent?.outage ?? {
+    since: at,
+    ...(wasAccessKnownBefore ? {} : { isUnobservedBefore: true as const }),
+  };
   return { placement, lostSince, outage };
 }
 
 /** A resolver that never led to a healthy region says nothing by leading elsewhere now. */
-export const listRoutedWhileUp = (
+export const listRegionsRoutedWhileUp = (
   last: RecordedPlacement | undefined,
   { dns, regions }: Placement,
 ): readonly string[] =>
   Object.entries(regions).flatMap(([region, { frontDoor }]) => {
     if (dns.known && dns.value.includes(region)) return [region];
-    const isPassedBy = dns.known && frontDoor.known && frontDoor.value.result === 'ok';
-    return !isPassedBy && last?.routedWhileUp?.includes(region) === true ? [region] : [];
+    const isHealthyButUnrouted = dns.known && frontDoor.known && frontDoor.value.result === 'ok';
+    return !isHealthyButUnrouted && last?.routedWhileUp?.includes(region) === true ? [region] : [];
   });
 
 export function isWorthRecording(last: RecordedPlacement | undefined, placement: Placement): boolean {
@@ -81,30 +84,34 @@ export function isWorthRecording(last: RecordedPlacement | undefined, placement:
   const elapsed_ms = Date.parse(placement.at) - Date.parse(last.placement.at);
   return (
     elapsed_ms > 0 &&
-    (elapsed_ms >= getInterval_ms(last) || fingerprintPlacement(last.placement) !== fingerprintPlacement(placement))
+    (elapsed_ms >= getRecordingInterval_ms(last) ||
+      fingerprintPlacement(last.placement) !== fingerprintPlacement(placement))
   );
 }
 
 /** Leaves out what changes all the time: times, texts, and the counts of autoscaling. */
 function fingerprintPlacement({ writer, dns, users, regions }: Placement): string {
-  const pick = <T>(field: Observed<T> | undefined, select: (value: T) => unknown = (value) => value): unknown =>
+  const pickIfKnown = <T>(field: Observed<T> | undefined, select: (value: T) => unknown = (value) => value): unknown =>
     field?.known === true ? select(field.value) : null;
-  return canonicalJson([
-    pick(writer),
-    pick(dns),
-    pick(users, ({ result }) => result),
+  return toCanonicalJson([
+    pickIfKnown(writer),
+    pickIfKnown(dns),
+    pickIfKnown(users, ({ result }) => result),
     Object.keys(regions)
       .toSorted()
       .map((region) => {
         const { frontDoor, showsPage, cluster, services = {}, workers = {} } = regions[region] ?? {};
-        const byName = <T>(entries: Readonly<Record<string, Observed<T>>>, select?: (value: T) => unknown): unknown =>
-          Object.fromEntries(Object.entries(entries).map(([name, observed]) => [name, pick(observed, select)]));
+        const pickByName = <T>(
+          entries: Readonly<Record<string, Observed<T>>>,
+          select?: (value: T) => unknown,
+        ): unknown =>
+          Object.fromEntries(Object.entries(entries).map(([name, observed]) => [name, pickIfKnown(observed, select)]));
         return [
-          pick(frontDoor, ({ result }) => result),
-          pick(showsPage),
-          pick(cluster, ({ isDown }) => isDown),
-          byName(services, ({ desired, running }) => [desired > 0, running > 0]),
-          byName(workers),
+          pickIfKnown(frontDoor, ({ result }) => result),
+          pickIfKnown(showsPage),
+          pickIfKnown(cluster, ({ isDown }) => isDown),
+          pickByName(services, ({ desired, running }) => [desired > 0, running > 0]),
+          pickByName(workers),
         ];
       }),
   ]);

@@ -1,12 +1,12 @@
 import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { ApplicationLoad } from '../aws/load.ts';
-import type { CheckId } from '../base/readiness-ids.ts';
+import type { ReadinessCheckId } from '../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../base/verdicts.ts';
 
 /** Something that does not pass, of one application. */
 export interface ReadinessFinding {
   /** The checks that found it. One cause can affect several checks. */
-  readonly checks: readonly CheckId[];
+  readonly checks: readonly ReadinessCheckId[];
   readonly verdict: Exclude<ReadinessVerdict, 'pass'>;
   /** Names it within the application, whatever `what` says (core/checks/check.ts). */
   readonly id: string;
@@ -20,7 +20,7 @@ export interface ReadinessFinding {
 
 /** How ready an application's standby is. It contains no time of the check, so the same state is the same object. */
 export interface Readiness {
-  readonly passed: readonly CheckId[];
+  readonly passed: readonly ReadinessCheckId[];
   /** Worst first. */
   readonly findings: readonly ReadinessFinding[];
   /** The findings that people were told of. */
@@ -73,7 +73,7 @@ export interface ReadinessNotice {
 
 const MAX_LISTED_FAILURES = 5;
 
-export const countFindings = ({ findings }: Readiness): ReadinessNotice['counts'] => {
+export const countFindingsByVerdict = ({ findings }: Readiness): ReadinessNotice['counts'] => {
   const count = (verdict: string): number => findings.filter((finding) => finding.verdict === verdict).length;
   return { fail: count('fail'), unknown: count('unknown'), warn: count('warn') };
 };
@@ -83,5 +83,5 @@ export const toReadinessNotice = (state: Readiness, lookedAt: string | null): Re
   fails: state.findings
     .flatMap(({ verdict, what }) => (verdict === 'fail' ? [what] : []))
     .slice(0, MAX_LISTED_FAILURES),
-  counts: countFindings(state),
+  counts: countFindingsByVerdict(state),
 });

@@ -13,20 +13,22 @@ export type RecordedAct = EventData['step-acting'] & {
  * Records that AWS accepted the act. The old state that the accepted try found counts, because earlier tries may have
  * been refused for minutes.
  */
-export function markAccepted(
-  recorded: RecordedAct,
+export function markActAccepted(
+  recordedAct: RecordedAct,
   { at, data }: Extract<LedgerEvent, { type: 'step-accepted' }>,
 ): RecordedAct {
-  if (!isSameAct(recorded.act, data.act)) return recorded;
-  const { change } = recorded;
+  if (!isSameAct(recordedAct.act, data.act)) return recordedAct;
+  const { change } = recordedAct;
   const changeUpdate =
     change === undefined || data.before === undefined ? {} : { change: { ...change, before: data.before } };
-  return { ...recorded, ...changeUpdate, acceptedAt: at };
+  return { ...recordedAct, ...changeUpdate, acceptedAt: at };
 }
 
 /** Marks the act as refused while it is tried again. */
-export const markRefused = (
-  acted: readonly RecordedAct[],
+export const markActRefused = (
+  acts: readonly RecordedAct[],
   { at, data }: Extract<LedgerEvent, { type: 'step-noted' }>,
 ): readonly RecordedAct[] =>
-  acted.map((recorded) => (isSameAct(recorded.act, data.refused) ? { ...recorded, refusedAt: at } : recorded));
+  acts.map((recordedAct) =>
+    isSameAct(recordedAct.act, data.refused) ? { ...recordedAct, refusedAt: at } : recordedAct,
+  );

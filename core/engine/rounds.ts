@@ -4,7 +4,7 @@ import { getCurrentRound, type Operation } from './operation.ts';
 /** People are asked about one operation at most so often, beside the renewals. */
 export const MAX_ROUNDS = 3;
 
-export const countRounds = (operation: Operation): number =>
+export const countNonRenewalRounds = (operation: Operation): number =>
   operation.rounds.filter(({ isRenewal }) => !isRenewal).length;
 
 /**

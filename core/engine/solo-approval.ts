@@ -1,7 +1,7 @@
 import type { ApprovalConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
 import { getTypedConfirmation, type TypedConfirmation, targetRegionConfirmation } from '../plan/approval.ts';
-import { getModeRules } from '../plan/live-drill.ts';
+import { getRunModeRules } from '../plan/live-drill.ts';
 import { addSeconds } from '../plan/loss.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { ApprovalRound, Vote } from './folds/rounds.ts';
@@ -17,10 +17,10 @@ export function getSoloApprovalTime(
   { rounds }: Pick<Operation, 'rounds'>,
   round: ApprovalRound,
 ): string | undefined {
-  const { alone_after_minutes: minutes } = rule;
-  const isAllowed = KIND_TRAITS[round.plan.kind].mayApproveAlone && !getModeRules(round.plan).isPractice;
-  if (minutes === undefined || !isAllowed) return undefined;
-  return addSeconds(listUnansweredRounds(rounds, round)[0]?.askedAt ?? round.askedAt, 60 * minutes);
+  const { alone_after_minutes: soloAfter_minutes } = rule;
+  const isAllowed = KIND_TRAITS[round.plan.kind].mayApproveAlone && !getRunModeRules(round.plan).isPractice;
+  if (soloAfter_minutes === undefined || !isAllowed) return undefined;
+  return addSeconds(listUnansweredRounds(rounds, round)[0]?.askedAt ?? round.askedAt, 60 * soloAfter_minutes);
 }
 
 /** Returns the unanswered requests up to this round. After a declined or approved request, the wait begins again. */
@@ -29,10 +29,10 @@ export function listUnansweredRounds(
   round: ApprovalRound | undefined,
 ): readonly ApprovalRound[] {
   const roundsSoFar = rounds.filter((candidate) => candidate.round <= (round?.round ?? 0));
-  const lastAnswered = roundsSoFar
+  const lastAnsweredIndex = roundsSoFar
     .slice(0, -1)
     .findLastIndex(({ decision }) => decision !== undefined && decision.outcome !== 'expired');
-  return roundsSoFar.slice(lastAnswered + 1);
+  return roundsSoFar.slice(lastAnsweredIndex + 1);
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { GenericSchema } from 'valibot';
 import { StepCheckData } from '../base/check-results.ts';
-import type { OwnPoint } from '../base/config/own-steps.ts';
+import type { OwnStepPoint } from '../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
-import type { SharedKind } from '../config/shared.ts';
+import type { SharedResourceKind } from '../config/shared.ts';
 import type { DatabaseTask } from '../data/database-rules.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import type { Plan, PlanFacts } from '../plan/plan.ts';
@@ -45,7 +45,7 @@ export type Permission =
   | 'remove-test-record'
   | 'run-smoke-tests'
   | 'run-experiment'
-  | `run-own-${OwnPoint}`
+  | `run-own-${OwnStepPoint}`
   | 'undo-own-capacity'
   | 'plan-infrastructure-code'
   | 'wake-execution'
@@ -96,13 +96,13 @@ export interface StepDefinition<Id extends string = string, Data = unknown> exte
    * much.
    */
   readonly typicalDuration_s: ((plan: Plan) => readonly [number, number]) | undefined;
-  /** The schema of the `data` that the step records at its end. Undefined if it records none. */
-  readonly data: GenericSchema<unknown, Data> | undefined;
+  /** The schema of the `dataSchema` that the step records at its end. Undefined if it records none. */
+  readonly dataSchema: GenericSchema<unknown, Data> | undefined;
   /**
    * Parts of AWS that it changes and another application may use, with the effect on that application. Left out if
    * there are none.
    */
-  readonly sharedResources?: { readonly kinds: readonly SharedKind[]; readonly effect: string };
+  readonly sharedResources?: { readonly kinds: readonly SharedResourceKind[]; readonly effect: string };
   /** Pure. `app` is as in muster.yaml, and the sides are the plan's. */
   describe(plan: Plan, app: ApplicationConfig): StepDescription;
   /** Returns why the facts of a plan already rule the step out, so that the plan does not list it. Pure. */
@@ -114,29 +114,29 @@ export const STEP_DEFAULTS = {
   isShown: true,
   overdueAfter_minutes: 60,
   typicalDuration_s: undefined,
-  data: undefined,
+  dataSchema: undefined,
 } as const;
 
 /** The properties of a rehearsal's checks. A check that cannot see its subject reports it as not measured. */
-export const DRILL_CHECK_STEP = {
+export const DRILL_CHECK_DEFAULTS = {
   ...STEP_DEFAULTS,
   side: 'to',
   overdueAfter_minutes: 15,
-  data: StepCheckData,
+  dataSchema: StepCheckData,
 } as const;
 
 /** The properties of steps that ask people or end the operation. */
-export const INTERNAL_STEP = {
+export const INTERNAL_STEP_DEFAULTS = {
   side: 'to',
   isShown: false,
   overdueAfter_minutes: 60,
   typicalDuration_s: undefined,
-  data: undefined,
-  describe: (plan: Plan): StepDescription => readOnly(plan.to, 'writes to the ledger only'),
+  dataSchema: undefined,
+  describe: (plan: Plan): StepDescription => describeReadOnlyStep(plan.to, 'writes to the ledger only'),
 } as const;
 
 /** Describes a step that changes nothing in AWS. */
-export const readOnly = (region: string, note: string): StepDescription => ({
+export const describeReadOnlyStep = (region: string, note: string): StepDescription => ({
   applies: true,
   region,
   calls: [],
@@ -145,7 +145,7 @@ export const readOnly = (region: string, note: string): StepDescription => ({
 });
 
 /** A step that changes something, and can be undone or made again. */
-export const mutating = (region: string, calls: readonly string[], note: string): StepDescription => ({
+export const describeReversibleStep = (region: string, calls: readonly string[], note: string): StepDescription => ({
   applies: true,
   region,
   calls,
@@ -156,7 +156,7 @@ export const mutating = (region: string, calls: readonly string[], note: string)
 export const notApplicable = (why: string): StepDescription => ({ applies: false, why });
 
 /** Describes a step whose work depends on the kind of database. */
-export function describeTask(task: DatabaseTask, { to }: Plan, app: ApplicationConfig): StepDescription {
-  const work = getDatabaseRules(app).describe(task);
-  return typeof work === 'string' ? notApplicable(work) : mutating(to, work.calls, work.note);
+export function describeDatabaseTask(task: DatabaseTask, { to }: Plan, app: ApplicationConfig): StepDescription {
+  const work = getDatabaseRules(app).describeTask(task);
+  return typeof work === 'string' ? notApplicable(work) : describeReversibleStep(to, work.calls, work.note);
 }

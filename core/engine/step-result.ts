@@ -7,9 +7,12 @@ import type { StepId } from './steps.ts';
  * Returns the data that a finished step recorded. Undefined if the step is not done, recorded nothing, or recorded data
  * of a different schema.
  */
-export function getStepData<Data>(operation: Operation, { id, data }: StepDefinition<StepId, Data>): Data | undefined {
-  const recorded = operation.steps.get(id)?.data;
-  if (data === undefined || recorded === undefined) return undefined;
-  const parsed = v.safeParse(data, recorded);
+export function getStepData<Data>(
+  operation: Operation,
+  { id, dataSchema }: StepDefinition<StepId, Data>,
+): Data | undefined {
+  const recordedData = operation.steps.get(id)?.data;
+  if (dataSchema === undefined || recordedData === undefined) return undefined;
+  const parsed = v.safeParse(dataSchema, recordedData);
   return parsed.success ? parsed.output : undefined;
 }

@@ -1,4 +1,4 @@
-import type { OwnPoint } from '../base/config/own-steps.ts';
+import type { OwnStepPoint } from '../base/config/own-steps.ts';
 
 /** What the engine must know of a step: how people may decide about it, and what becomes of its changes. */
 export interface StepRules {
@@ -25,7 +25,7 @@ export interface StepRules {
   /** It ends an operation that stops early, so it runs whatever has happened. */
   readonly alwaysRuns: boolean;
   /** The key of `steps` in muster.yaml that says what it does, and gives its title. Left out for Muster's steps. */
-  readonly point?: OwnPoint;
+  readonly point?: OwnStepPoint;
 }
 
 /** Most steps run after the approval, and two people may skip them. People are asked when they crash. */

@@ -1,9 +1,9 @@
-import { canonicalJson } from '../base/canonical.ts';
+import { toCanonicalJson } from '../base/canonical.ts';
 import { type LedgerEvent, type LedgerRecord, serializeEvent } from './ledger.ts';
 import { type StoredEvent, upgradeFromVersion2 } from './version-2.ts';
 
 /** The event of a stored text, in the form of today's version. Throws where the text is no JSON. */
-export function parseEvent(body: string): LedgerEvent {
+export function parseStoredEvent(body: string): LedgerEvent {
   const stored = JSON.parse(body) as StoredEvent;
   // Version 4 only adds events and optional fields to version 3.
   return stored.v < 3 ? upgradeFromVersion2(stored) : (stored as unknown as LedgerEvent);
@@ -20,10 +20,10 @@ export interface ChainFault {
 export function findChainFault(records: readonly LedgerRecord[]): ChainFault | undefined {
   let expectedMac = '';
   for (const [index, record] of records.entries()) {
-    const { stream, seq, prev: before } = record.event;
+    const { stream, seq, prev: previousMac } = record.event;
     if (stream !== records[0]?.event.stream) return { stream, seq, fault: 'of-another-stream' };
     if (seq !== index + 1) return { stream, seq: index + 1, fault: 'missing' };
-    if (before !== expectedMac) return { stream, seq, fault: 'not-chained' };
+    if (previousMac !== expectedMac) return { stream, seq, fault: 'not-chained' };
     if (!matchesSignedBody(record)) return { stream, seq, fault: 'not-as-signed' };
     expectedMac = record.mac;
   }
@@ -43,7 +43,7 @@ const CHAIN_FAULT_TEXTS = {
 } as const satisfies Record<ChainFault['fault'], string>;
 
 const matchesSignedBody = ({ event, body }: LedgerRecord): boolean =>
-  canonicalJson(JSON.parse(body)) === body && serializeEvent(parseEvent(body)) === serializeEvent(event);
+  toCanonicalJson(JSON.parse(body)) === body && serializeEvent(parseStoredEvent(body)) === serializeEvent(event);
 
 /** The streams of an operation, and the MAC of the ledger's newest event. */
 export interface OperationHistory {

@@ -1,4 +1,4 @@
-import { canonicalJson, type Digest } from '../base/canonical.ts';
+import { type Digest, toCanonicalJson } from '../base/canonical.ts';
 import type { ApplicationConfig, ApprovalConfig, Config } from '../base/config/schema.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
@@ -32,7 +32,7 @@ interface Approver {
  * Operation kinds without their own approval rule use the one for promote. Only in a promote may one person decide
  * alone.
  */
-export function getConfiguredRule({ approvals }: Config, kind: OperationKind): ApprovalConfig {
+export function getConfiguredApprovalRule({ approvals }: Config, kind: OperationKind): ApprovalConfig {
   const { alone_after_minutes: _, ...withoutSolo } = approvals.promote;
   return approvals[kind] ?? withoutSolo;
 }
@@ -47,10 +47,11 @@ export function createTerms(config: Config, kind: OperationKind, application: st
     approver ? [{ id, slack, ...(aws === undefined ? {} : { aws }) }] : [],
   );
   const neighbours = listNeighbours(config, application);
-  const canDelete = KIND_TRAITS[kind].mayDelete && app !== undefined && getDatabaseRules(app).recreate !== null;
+  const canDelete =
+    KIND_TRAITS[kind].mayDeleteStaleDatabase && app !== undefined && getDatabaseRules(app).recreate !== null;
   return {
     ...(app === undefined ? {} : { app }),
-    rule: getConfiguredRule(config, kind),
+    rule: getConfiguredApprovalRule(config, kind),
     ...(canDelete ? { deletion: config.approvals.delete } : {}),
     approvers,
     ...(neighbours.length === 0 ? {} : { neighbours }),
@@ -58,10 +59,10 @@ export function createTerms(config: Config, kind: OperationKind, application: st
 }
 
 /** The plan carries this hash, so that a vote on the plan is also a vote on its terms. */
-export const hashTerms = (terms: Terms, digest: Digest): string => digest(canonicalJson(terms));
+export const hashTerms = (terms: Terms, digest: Digest): string => digest(toCanonicalJson(terms));
 
 /** Returns whether both are equal, whatever the order of their keys. */
-export const isSameTerms = (left: Terms, right: Terms): boolean => canonicalJson(left) === canonicalJson(right);
+export const isSameTerms = (left: Terms, right: Terms): boolean => toCanonicalJson(left) === toCanonicalJson(right);
 
 /** An operation. */
 export interface HasTerms {

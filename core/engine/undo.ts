@@ -1,12 +1,12 @@
 import type { Capacity } from '../aws/capacity.ts';
-import type { Change, OwnCall } from '../aws/changes.ts';
+import type { Change, OwnStepEvent } from '../aws/changes.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../base/config/schema.ts';
-import { byTime } from '../base/order.ts';
+import { compareByTime } from '../base/order.ts';
 import { getResourceKey } from '../base/resources.ts';
 import { getSide, type Side } from '../base/side.ts';
-import { isWorker } from '../plan/capacity-calls.ts';
+import { isWorkerService } from '../plan/capacity-calls.ts';
 import { isMove } from '../plan/plan.ts';
-import { hasMoved, mayHaveMovedApplication } from './intent.ts';
+import { isSuccessfulMove, mayHaveMovedApplication } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { getStepRules, type StepId } from './steps.ts';
 
@@ -21,7 +21,7 @@ export type RestoreTarget = { readonly change: Change; readonly side: Side } & (
   /** Users who were moved before the writer are moved home again. */
   | { readonly kind: 'traffic' }
   /** The team's function is asked to undo this call. */
-  | { readonly kind: 'function'; readonly call: OwnCall }
+  | { readonly kind: 'function'; readonly call: OwnStepEvent }
   /** The database instance that Muster added is deleted. */
   | { readonly kind: 'instance' }
   /** The name that a rehearsal pointed to the standby is deleted. */
@@ -44,10 +44,10 @@ type RecordedChange = { readonly at: string; readonly step?: string; readonly ch
 export function planRollback(operation: Operation, app: ApplicationConfig): readonly DesiredSetting[] {
   if (mayHaveMovedApplication(operation)) return [];
   const changesToUndo = listChanges(operation).filter(
-    (recorded) =>
-      isHomeChange(recorded, operation) ||
-      recorded.change?.resource.kind === 'db-instance' ||
-      (recorded.step !== undefined && getStepRules(recorded.step as StepId).isRolledBack),
+    (recordedChange) =>
+      isHomeChange(recordedChange, operation) ||
+      recordedChange.change?.resource.kind === 'db-instance' ||
+      (recordedChange.step !== undefined && getStepRules(recordedChange.step as StepId).isRolledBack),
   );
   // Home got these back when its fence was lifted, and people use them again.
   const restoredKeys = operation.home.restored?.done.map(getResourceKey) ?? [];
@@ -62,14 +62,17 @@ export function planRollback(operation: Operation, app: ApplicationConfig): read
  * `newestFirst` begins with the operation whose fence was lifted. Pure.
  */
 export function planHomeRestore(newestFirst: readonly Operation[], app: ApplicationConfig): readonly DesiredSetting[] {
-  const [liftedOperation, ...older] = newestFirst;
+  const [liftedOperation, ...olderOperations] = newestFirst;
   if (liftedOperation === undefined) return [];
-  const lastNormalIndex = older.findIndex(isHomeBackToNormal);
-  const operationsSince = [liftedOperation, ...(lastNormalIndex < 0 ? older : older.slice(0, lastNormalIndex))].filter(
-    (operation) => operation === liftedOperation || operation.undone?.left.length !== 0,
-  );
+  const lastNormalIndex = olderOperations.findIndex(isHomeBackToNormal);
+  const operationsSinceNormal = [
+    liftedOperation,
+    ...(lastNormalIndex < 0 ? olderOperations : olderOperations.slice(0, lastNormalIndex)),
+  ].filter((operation) => operation === liftedOperation || operation.undone?.left.length !== 0);
   return toOriginalSettings(
-    operationsSince.flatMap((operation) => listChanges(operation).filter((change) => isHomeChange(change, operation))),
+    operationsSinceNormal.flatMap((operation) =>
+      listChanges(operation).filter((change) => isHomeChange(change, operation)),
+    ),
     app,
     liftedOperation,
   );
@@ -77,7 +80,7 @@ export function planHomeRestore(newestFirst: readonly Operation[], app: Applicat
 
 /** Returns whether home was in its normal state after this operation. Then no older change is left to restore. */
 export const isHomeBackToNormal = (operation: Operation): boolean =>
-  hasMoved(operation) || operation.home.fenceLifted !== undefined;
+  isSuccessfulMove(operation) || operation.home.fenceLifted !== undefined;
 
 /** Returns what the steps changed, and what the reconciler stopped at home during the move. */
 const listChanges = ({ steps, home: { fenceActs } }: Operation): readonly RecordedChange[] => [
@@ -98,14 +101,17 @@ function toOriginalSettings(
   { plan }: Operation,
 ): readonly DesiredSetting[] {
   const byResource = new Map<string, RestoreTarget>();
-  for (const { step, change } of changes.toSorted(byTime)) {
+  for (const { step, change } of changes.toSorted(compareByTime)) {
     if (change === undefined) continue;
     const key = getResourceKey(change);
-    const before = byResource.get(key);
-    const restore =
-      step === 'early-traffic' ? toTrafficTarget(change) : (findRestoreTarget(change, app) ?? findPageTarget(change));
-    if (before !== undefined) byResource.set(key, { ...before, change: fillMissingValues(before.change, change) });
-    else if (restore !== undefined) byResource.set(key, restore);
+    const earlierTarget = byResource.get(key);
+    const restoreTarget =
+      step === 'early-traffic'
+        ? toTrafficTarget(change)
+        : (findRestoreTarget(change, app) ?? findListenerPageTarget(change));
+    if (earlierTarget !== undefined)
+      byResource.set(key, { ...earlierTarget, change: fillMissingValues(earlierTarget.change, change) });
+    else if (restoreTarget !== undefined) byResource.set(key, restoreTarget);
   }
   // The last change is restored first: users move home, then the standby stops, then home starts.
   return [...byResource.values()].toReversed().map((target) => ({ ...target, role: getSettingRole(target, plan.to) }));
@@ -113,11 +119,11 @@ function toOriginalSettings(
 
 function getSettingRole(target: RestoreTarget, to: string): DesiredSetting['role'] {
   if (target.change.region !== to) return 'active';
-  return target.kind === 'service' && isWorker(target.service) ? 'off' : 'idle';
+  return target.kind === 'service' && isWorkerService(target.service) ? 'off' : 'idle';
 }
 
 /** An older Muster kept no copy of what the listener showed. */
-const findPageTarget = (change: Change): RestoreTarget | undefined =>
+const findListenerPageTarget = (change: Change): RestoreTarget | undefined =>
   change.listenerAction === undefined ? undefined : { kind: 'page', side: 'standby', change };
 
 const toTrafficTarget = (change: Change): RestoreTarget => ({ kind: 'traffic', side: 'home', change });
@@ -140,9 +146,9 @@ export function findRestoreTarget(change: Change, app: ApplicationConfig): Resto
   if (kind === 'db-instance') return { kind: 'instance', side: 'standby', change };
   const base = { change, side: getSide(app, change.region) } as const;
   if (change.call !== undefined) return { ...base, kind: 'function', call: change.call };
-  const service = app.services.find((recorded) => recorded.kind === kind && recorded.name === name);
+  const service = app.services.find((candidate) => candidate.kind === kind && candidate.name === name);
   if (service !== undefined) return { ...base, kind: 'service', service };
-  const worker = app.workers.find((recorded) => recorded.kind === kind && recorded.name === name);
+  const worker = app.workers.find((candidate) => candidate.kind === kind && candidate.name === name);
   if (worker !== undefined) return { ...base, kind: 'worker', worker };
   const listener = app.fence?.listeners.find((arn) => kind === 'listener' && arn === name);
   return listener === undefined ? undefined : { ...base, kind: 'users', listener };

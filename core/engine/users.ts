@@ -1,4 +1,4 @@
-import { byTime } from '../base/order.ts';
+import { compareByTime } from '../base/order.ts';
 import { needsWritesStopped } from '../data/kinds.ts';
 import { isServedByWorkers } from '../plan/capacity-calls.ts';
 import type { UsersObserved } from '../plan/users.ts';
@@ -12,10 +12,10 @@ import { getApprovedApp } from './terms.ts';
 export const listUsersObserved = ({ request, rounds, users }: Operation): readonly UsersObserved[] =>
   [request.choices[0]?.facts.users, ...rounds.map(({ facts }) => facts.users), ...users]
     .filter((observation) => observation !== undefined)
-    .toSorted(byTime);
+    .toSorted(compareByTime);
 
 /** Returns the times of Muster's own changes that may interrupt users, oldest first. An older observation is outdated. */
-export function listInterruptions(operation: Operation): readonly string[] {
+export function listUserImpactTimes(operation: Operation): readonly string[] {
   const { steps, plan } = operation;
   const app = getApprovedApp(operation);
   // A fence stops the workers of a planned move, too: users notice if only workers serve them.
@@ -29,7 +29,7 @@ export function listInterruptions(operation: Operation): readonly string[] {
 }
 
 /** Returns the newest observation, unless Muster has changed something since that users notice. */
-export function getCurrentUsers(operation: Operation): UsersObserved | undefined {
+export function getCurrentUsersObserved(operation: Operation): UsersObserved | undefined {
   const newest = listUsersObserved(operation).at(-1);
-  return newest !== undefined && newest.at >= (listInterruptions(operation).at(-1) ?? '') ? newest : undefined;
+  return newest !== undefined && newest.at >= (listUserImpactTimes(operation).at(-1) ?? '') ? newest : undefined;
 }

@@ -26,12 +26,12 @@ export function upgradeFromVersion2(event: StoredEvent): LedgerEvent {
 
 /** Fields that the first events did not have. */
 const MISSING_FIELD_DEFAULTS: Readonly<Record<string, (event: StoredEvent) => Data>> = {
-  'operation-drafted': () => ({ terms: { rule: UNKNOWN_RULE, approvers: [] }, tool: 'unknown' }),
+  'operation-drafted': () => ({ terms: { rule: FALLBACK_APPROVAL_RULE, approvers: [] }, tool: 'unknown' }),
   'approval-asked': ({ prev }) => ({ nonce: prev }),
   'step-paused': ({ prev }) => ({ nonce: prev }),
   'approval-decided': () => ({ votes: { seq: 0, mac: '' } }),
 };
-const UNKNOWN_RULE = {
+const FALLBACK_APPROVAL_RULE = {
   people: 2,
   requesterCounts: true,
   expires_minutes: 15,
@@ -67,11 +67,11 @@ function upgradeActEvent({ action, change }: Data): Data {
 
 /** The first sentence that fits gives the kind, and its named groups the parameters. */
 function matchSentence<Kind extends string>(
-  sentences: Readonly<Record<Kind, RegExp>>,
+  patterns: Readonly<Record<Kind, RegExp>>,
   sentenceText: string,
 ): (Data & { readonly kind: Kind }) | undefined {
-  for (const [kind, sentence] of Object.entries(sentences) as [Kind, RegExp][]) {
-    const match = sentence.exec(sentenceText);
+  for (const [kind, pattern] of Object.entries(patterns) as [Kind, RegExp][]) {
+    const match = pattern.exec(sentenceText);
     if (match !== null) return { kind, ...match.groups };
   }
   return undefined;
@@ -139,11 +139,11 @@ function parseAct(sentenceText: string): Act {
 /** `min 4, desired 6, max 24, scaling suspended` */
 function parseCapacity(sentenceText: string): Data {
   const readNumber = (name: string): number | undefined => {
-    const match = new RegExp(`${name} (\\d+)`).exec(sentenceText)?.[1];
-    return match === undefined ? undefined : Number(match);
+    const digits = new RegExp(`${name} (\\d+)`).exec(sentenceText)?.[1];
+    return digits === undefined ? undefined : Number(digits);
   };
-  const isSuspended = sentenceText.endsWith('suspended') ? { isSuspended: true } : {};
-  return { min: readNumber('min'), desired: readNumber('desired'), max: readNumber('max'), ...isSuspended };
+  const suspendedField = sentenceText.endsWith('suspended') ? { isSuspended: true } : {};
+  return { min: readNumber('min'), desired: readNumber('desired'), max: readNumber('max'), ...suspendedField };
 }
 
 /** `shop.example.com (A, AAAA), www.example.com (A)` */
@@ -153,8 +153,7 @@ const parseNames = (sentenceText: string): readonly DnsNameAndTypes[] =>
     types: types.split(', '),
   }));
 
-/** Version 2 had none of them. */
-type NewerNote =
+type NoteKindAfterVersion2 =
   | 'writes-stopped'
   | 'writes-again'
   | 'fence-broken'
@@ -188,7 +187,7 @@ const NOTE_PATTERNS = {
   'out-of-sync': /^not in step any more: (?<says>.*)$/s,
   'capacity-kept': /^capacity stays as it is/,
   'prewarm-kept': /^the standby stays pre-warmed until (?<until>[^,]+),/,
-} as const satisfies Readonly<Record<Exclude<Note['kind'], NewerNote>, RegExp>>;
+} as const satisfies Readonly<Record<Exclude<Note['kind'], NoteKindAfterVersion2>, RegExp>>;
 
 function parseNote(sentenceText: string): Note {
   const match = matchSentence(NOTE_PATTERNS, sentenceText);

@@ -9,7 +9,7 @@ import { findApprovedRound, type Operation } from './operation.ts';
  * which people may sleep through. So the longer it takes, and the more often people choose Retry, the rarer its calls
  * are. test/statemachines/history.slow.test.ts plays the worst case on the compiled machine.
  */
-export interface HistoryUsage {
+export interface ExecutionHistoryUsage {
   /**
    * Seconds since the first approval, or since the request before that. Neither Retry nor a further approval resets it.
    * But in the hour after users first notice the operation, it is checked as often as in the first hour.
@@ -19,13 +19,13 @@ export interface HistoryUsage {
   readonly retries: number;
 }
 
-export function getHistoryUsage(operation: Operation, now_ms: number): HistoryUsage {
-  const approvedAt = operation.rounds.flatMap(({ decision }) =>
+export function getExecutionHistoryUsage(operation: Operation, now_ms: number): ExecutionHistoryUsage {
+  const approvalTimes = operation.rounds.flatMap(({ decision }) =>
     decision?.outcome === 'approved' ? [decision.at] : [],
   );
   const retries = [...operation.steps.values()].reduce((sum, step) => sum + step.retries, 0);
-  const age_s = secondsSince(approvedAt[0] ?? operation.request.requestedAt, now_ms);
-  const sinceSecondApproval_s = secondsSince(findSecondApprovalTime(operation, approvedAt), now_ms);
+  const age_s = secondsSince(approvalTimes[0] ?? operation.request.requestedAt, now_ms);
+  const sinceSecondApproval_s = secondsSince(findSecondApprovalTime(operation, approvalTimes), now_ms);
   return {
     age_s: sinceSecondApproval_s > 0 && sinceSecondApproval_s < HOUR_S ? sinceSecondApproval_s : age_s,
     retries,
@@ -33,9 +33,9 @@ export function getHistoryUsage(operation: Operation, now_ms: number): HistoryUs
 }
 
 /** Returns when people approved that users may notice the operation, after a wait of hours. */
-function findSecondApprovalTime({ plan, steps }: Operation, approvedAt: readonly string[]): string | undefined {
-  const readyAt = KIND_TRAITS[plan.kind].needsSecondApproval ? steps.get('preflight')?.startedAt : undefined;
-  return readyAt === undefined ? undefined : approvedAt.find((at) => at > readyAt);
+function findSecondApprovalTime({ plan, steps }: Operation, approvalTimes: readonly string[]): string | undefined {
+  const preflightStartedAt = KIND_TRAITS[plan.kind].needsSecondApproval ? steps.get('preflight')?.startedAt : undefined;
+  return preflightStartedAt === undefined ? undefined : approvalTimes.find((at) => at > preflightStartedAt);
 }
 
 /**
@@ -57,22 +57,23 @@ export function getPausedPollInterval_s(paused_s: number): number {
 }
 
 /** The least time from the beginning of one call of a step to the next, in seconds. */
-export const minInvocationInterval_s = ({ age_s, retries }: HistoryUsage): number =>
+export const minInvocationInterval_s = ({ age_s, retries }: ExecutionHistoryUsage): number =>
   Math.max(pickByAge(age_s, [1, 60, 300, 600, 900]), retries <= 5 ? 1 : retries <= 20 ? 20 : 60);
 
 /**
  * Returns the seconds until Muster calls a step again whose function failed more often than Step Functions retries it.
  * Such a call costs more than twice as much of the history.
  */
-export const crashBackoff_s = ({ age_s }: HistoryUsage): number => pickByAge(age_s, [60, 240, 600, 1_200, 1_800]);
+export const crashBackoff_s = ({ age_s }: ExecutionHistoryUsage): number =>
+  pickByAge(age_s, [60, 240, 600, 1_200, 1_800]);
 
 /**
  * Returns a wait in seconds if several steps are open. They share the execution's history, so with more than two, each
  * is called less often. Waits of a second belong to the first hour, which has room for all.
  */
 export function scaleWaitByOpenSteps_s(wait_s: number, { steps }: Operation): number {
-  const openSteps = [...steps.values()].filter(({ status }) => status !== 'done').length;
-  return wait_s <= 1 ? wait_s : Math.ceil(wait_s * Math.max(1, openSteps / 2));
+  const openStepCount = [...steps.values()].filter(({ status }) => status !== 'done').length;
+  return wait_s <= 1 ? wait_s : Math.ceil(wait_s * Math.max(1, openStepCount / 2));
 }
 
 type ValuesByAge = readonly [first: number, toFour: number, toEight: number, toDay: number, later: number];
@@ -92,10 +93,10 @@ function pickByAge(age_s: number, [inFirstHour, upTo4Hours, upTo8Hours, upToOneD
  * Returns the seconds since the step began, since people last decided how to go on, or since an interruption. The step is
  * checked often again then.
  */
-export function getWaitTime_s(operation: Operation, elapsed_s: number, now_ms: number): number {
+export function getStepElapsed_s(operation: Operation, elapsed_s: number, now_ms: number): number {
   const decidedAt = findApprovedRound(operation)?.decision?.at;
-  const restarts = [decidedAt, operation.activity?.settledAt].filter((at) => at !== undefined);
-  return Math.min(elapsed_s, ...restarts.map((at) => secondsSince(at, now_ms)));
+  const clockRestartTimes = [decidedAt, operation.activity?.settledAt].filter((at) => at !== undefined);
+  return Math.min(elapsed_s, ...clockRestartTimes.map((at) => secondsSince(at, now_ms)));
 }
 
 const HOUR_S = 3_600;

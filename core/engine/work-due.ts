@@ -4,8 +4,9 @@ import type { Adjustments } from '../aws/changes.ts';
 const RETRY_WINDOW_HOURS = 24;
 
 /** Returns whether work that begins at this time is to be done now. `last` is how far it got. */
-export const isWorkDue = (
-  from_ms: number,
+export const isAdjustmentDue = (
+  dueAt_ms: number,
   lastAttempt: Pick<Adjustments, 'left'> | undefined,
   now_ms: number,
-): boolean => lastAttempt?.left.length !== 0 && now_ms >= from_ms && now_ms - from_ms <= RETRY_WINDOW_HOURS * 3_600_000;
+): boolean =>
+  lastAttempt?.left.length !== 0 && now_ms >= dueAt_ms && now_ms - dueAt_ms <= RETRY_WINDOW_HOURS * 3_600_000;

@@ -11,17 +11,17 @@ export const needsLease = (spec: FunctionSpec, { deployment }: Pick<Config, 'dep
 /** Returns the function as `deployment.reserveConcurrency` has it deployed. */
 export function applyConcurrency(spec: FunctionSpec, config: Pick<Config, 'deployment'>, prefix: string): FunctionSpec {
   if (config.deployment.reserveConcurrency) return spec;
-  const { reservedConcurrency: _reserved, ...unreserved } = spec;
-  if (!needsLease(spec, config)) return unreserved;
+  const { reservedConcurrency: _reserved, ...unreservedSpec } = spec;
+  if (!needsLease(spec, config)) return unreservedSpec;
   // It may wait for one whole run of another invocation, and then still has its own time (lambdas/base/lease.ts).
-  const wait_s = Math.min(spec.timeout_s, MAX_LAMBDA_TIMEOUT_S - spec.timeout_s);
+  const leaseWait_s = Math.min(spec.timeout_s, MAX_LAMBDA_TIMEOUT_S - spec.timeout_s);
   return {
-    ...unreserved,
-    timeout_s: spec.timeout_s + wait_s,
+    ...unreservedSpec,
+    timeout_s: spec.timeout_s + leaseWait_s,
     environment: {
       ...spec.environment,
       MUSTER_LEASE_TABLE: leaseTableName(prefix),
-      MUSTER_LEASE_WAIT_S: String(wait_s),
+      MUSTER_LEASE_WAIT_S: String(leaseWait_s),
     },
   };
 }

@@ -17,7 +17,7 @@ export const listVisibleSteps = (kind: OperationKind): readonly StepDefinition<S
   listSteps(kind).filter(({ isShown }) => isShown);
 
 /** Returns the facts of each plan of an operation. A step that one of them needed stays in its list. */
-export const listFacts = ({ facts, rounds }: Operation): readonly PlanFacts[] => [
+export const listPlanFacts = ({ facts, rounds }: Operation): readonly PlanFacts[] => [
   facts,
   ...rounds.map((round) => round.facts),
 ];
@@ -32,7 +32,7 @@ export function describeSteps(
   facts: readonly PlanFacts[] = [],
 ): readonly DescribedStep[] {
   return sortByExecutionOrder(listVisibleSteps(plan.kind), plan).map((definition) => {
-    const step = withOwnTitle(definition, plan, app);
+    const step = withOwnStepTitle(definition, plan, app);
     const description = step.describe(plan, app);
     const obstacles = description.applies ? facts.map((planFacts) => step.findObstacle?.(plan, app, planFacts)) : [];
     const [why] = obstacles;
@@ -40,7 +40,7 @@ export function describeSteps(
   });
 }
 
-function withOwnTitle(step: StepDefinition<StepId>, plan: Plan, app: ApplicationConfig): StepDefinition<StepId> {
+function withOwnStepTitle(step: StepDefinition<StepId>, plan: Plan, app: ApplicationConfig): StepDefinition<StepId> {
   const ownStep = step.point && findOwnStep(step.point, app, plan);
   return ownStep === undefined ? step : { ...step, title: ownStep.title };
 }

@@ -22,8 +22,8 @@ export function listDrillChecks(operation: Operation): readonly DrillCheck[] {
   return listVisibleSteps(operation.plan.kind).flatMap((step): readonly DrillCheck[] => {
     const state = operation.steps.get(step.id);
     if (state?.outcome === 'not-needed') return [];
-    const recorded = getStepData(operation, step) as { readonly checks: readonly StepCheck[] } | undefined;
-    if (recorded !== undefined) return recorded.checks.map((check) => ({ ...check, step: step.id }));
+    const stepData = getStepData(operation, step) as { readonly checks: readonly StepCheck[] } | undefined;
+    if (stepData !== undefined) return stepData.checks.map((check) => ({ ...check, step: step.id }));
     return [{ step: step.id, name: step.title, result: 'not-measured', says: explainUnmeasured(state) }];
   });
 }
@@ -51,10 +51,10 @@ export function getDrillOutcome(operation: Operation): {
 
 /**
  * Returns the resources that rehearsals failed to clean up, one sentence each. Status lists them until they are
- * deleted. `recent` are the application's newest operations. Pure.
+ * deleted. `recentOperations` are the application's newest operations. Pure.
  */
-export const listAllDrillLeftovers = (recent: readonly Operation[]): readonly string[] =>
-  recent.flatMap((operation) =>
+export const listAllDrillLeftovers = (recentOperations: readonly Operation[]): readonly string[] =>
+  recentOperations.flatMap((operation) =>
     listDrillLeftovers(operation).map((description) => `${description} (left by ${operation.id})`),
   );
 

@@ -4,10 +4,10 @@ import { findFenceHolder, findIntentHolder } from '../engine/intent.ts';
 import type { LedgerEvent } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { Rescue } from '../engine/report.ts';
-import { isUnfenced } from '../steps/fence/verdict.ts';
+import { lacksConfirmedFence } from '../steps/fence/verdict.ts';
 import { hasNoStandby } from '../steps/report/failback-summary.ts';
-import { findRescue } from '../steps/report/rescue.ts';
-import { isUnpinned } from '../steps/switch-traffic/moved.ts';
+import { findRescueSnapshot } from '../steps/report/rescue.ts';
+import { lacksConfirmedPin } from '../steps/switch-traffic/moved.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
 
 /** What a move may leave to do, most dangerous first. People type these words to dismiss one. */
@@ -37,8 +37,8 @@ export function listFollowUps(
   newestFirst: readonly Operation[],
   lockEvents: readonly LedgerEvent[] = [],
 ): readonly FollowUp[] {
-  const ended = newestFirst.filter((operation) => operation.ended !== undefined);
-  const [intentHolder, fenceHolder] = [findIntentHolder(ended), findFenceHolder(newestFirst)];
+  const endedOperations = newestFirst.filter((operation) => operation.ended !== undefined);
+  const [intentHolder, fenceHolder] = [findIntentHolder(endedOperations), findFenceHolder(newestFirst)];
   const entryIfOpen = (
     kind: Exclude<FollowUp['kind'], 'snapshot'>,
     operation: Operation | undefined,
@@ -49,38 +49,38 @@ export function listFollowUps(
       : [];
   const commands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
   const followUps: readonly FollowUp[] = [
-    ...entryIfOpen('fence', fenceHolder, isUnfenced),
-    ...entryIfOpen('code', intentHolder, isCodeOutdated),
-    ...listSnapshots(ended),
+    ...entryIfOpen('fence', fenceHolder, lacksConfirmedFence),
+    ...entryIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
+    ...listSnapshotFollowUps(endedOperations),
     ...entryIfOpen(
       'pin',
       intentHolder,
-      (operation) => getTrafficMove(operation.plan)?.needsPin === true && isUnpinned(operation),
+      (operation) => getTrafficMove(operation.plan)?.needsPin === true && lacksConfirmedPin(operation),
     ),
     ...entryIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
       ...entry,
       ...(commands.length > 0 && { commands }),
     })),
   ];
-  const dismissed = lockEvents.flatMap((event) => (event.type === 'follow-up-dismissed' ? [event.data] : []));
+  const dismissals = lockEvents.flatMap((event) => (event.type === 'follow-up-dismissed' ? [event.data] : []));
   return followUps.filter(
-    ({ kind, operation }) => !dismissed.some((entry) => entry.kind === kind && entry.operation === operation),
+    ({ kind, operation }) => !dismissals.some((entry) => entry.kind === kind && entry.operation === operation),
   );
 }
 
 /** The code describes the application at home. A failback checks that it does so again, unless people skip that. */
-const isCodeOutdated = ({ home, plan, steps }: Operation): boolean =>
+const isInfrastructureCodeOutdated = ({ home, plan, steps }: Operation): boolean =>
   KIND_TRAITS[plan.kind].moves.to === 'standby'
     ? home.fenceLifted?.restores !== true
     : ['skipped', 'unconfirmed'].includes(steps.get('restore-infrastructure-code')?.outcome ?? '');
 
 /** A failback's report carries the entry of the promote before it, which may be many operations ago by then. */
-function listSnapshots(newestFirst: readonly Operation[]): readonly FollowUp[] {
+function listSnapshotFollowUps(newestFirst: readonly Operation[]): readonly FollowUp[] {
   const carriedRescues = newestFirst.flatMap(({ ended }) => ended?.report?.rescue ?? []);
-  const ownRescues = newestFirst.flatMap(
+  const recentRescues = newestFirst.flatMap(
     (entry) =>
-      findRescue(entry, carriedRescues.find(({ operation }) => operation === entry.id)?.snapshot ?? null) ?? [],
+      findRescueSnapshot(entry, carriedRescues.find(({ operation }) => operation === entry.id)?.snapshot ?? null) ?? [],
   );
   const olderRescues = carriedRescues.filter(({ operation }) => newestFirst.every(({ id }) => id !== operation));
-  return [...ownRescues, ...olderRescues].map((rescue) => ({ kind: 'snapshot', ...rescue }));
+  return [...recentRescues, ...olderRescues].map((rescue) => ({ kind: 'snapshot', ...rescue }));
 }

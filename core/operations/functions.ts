@@ -1,6 +1,6 @@
 import { SELF_TEST } from '../base/kinds.ts';
 import type { StepId } from '../engine/steps.ts';
-import { STEPS } from './registry.ts';
+import { STEP_DEFINITIONS } from './registry.ts';
 
 /**
  * Every Lambda function, in one table for the build, the sandbox and the deployment. Deployed names are
@@ -23,12 +23,12 @@ export interface FunctionSpec {
   /** A schedule expression for EventBridge Scheduler. Cron is in UTC. */
   readonly schedule?: string;
   /** Called by EventBridge when an execution of ours ends so. */
-  readonly onExecution?: readonly ('FAILED' | 'TIMED_OUT' | 'ABORTED')[];
+  readonly onExecutionStatuses?: readonly ('FAILED' | 'TIMED_OUT' | 'ABORTED')[];
   /** Environment variables that differ between functions. They tell the step bundle which step it is. */
   readonly environment: Readonly<Record<string, string>>;
 }
 
-const stepFunctionSpec = (id: StepId): FunctionSpec => ({
+const buildStepLambdaSpec = (id: StepId): FunctionSpec => ({
   name: `step-${id}`,
   bundle: 'step',
   // A step checks for 50 s (lambdas/engine/runner/poll.ts), and its last check may take its full time.
@@ -39,7 +39,7 @@ const stepFunctionSpec = (id: StepId): FunctionSpec => ({
   environment: { MUSTER_STEP: id },
 });
 
-export const FUNCTIONS: readonly FunctionSpec[] = [
+export const MAIN_FUNCTIONS: readonly FunctionSpec[] = [
   // A promote must not start hours later. So there are no retries, and an event older than a minute is dropped and
   // reported.
   {
@@ -112,7 +112,7 @@ export const FUNCTIONS: readonly FunctionSpec[] = [
     memory_mb: 512,
     retries: 2,
     maximumAge_s: 3600,
-    onExecution: ['FAILED', 'TIMED_OUT', 'ABORTED'],
+    onExecutionStatuses: ['FAILED', 'TIMED_OUT', 'ABORTED'],
     environment: {},
   },
   // Only one runs at a time. The table's stream has several shards, and an older state must never replace a newer one
@@ -200,14 +200,14 @@ export const FUNCTIONS: readonly FunctionSpec[] = [
     environment: {},
   },
   { name: 'crashed', bundle: 'crashed', timeout_s: 30, memory_mb: 512, retries: 0, maximumAge_s: 60, environment: {} },
-  ...STEPS.map(({ id }) => stepFunctionSpec(id)),
+  ...STEP_DEFINITIONS.map(({ id }) => buildStepLambdaSpec(id)),
 ];
 
 /**
  * Answers the health check of the traffic strategy `stop`. It is in a stack of its own, so that no fault of Muster can
  * make it fail (infra/stacks/stop-stack.ts).
  */
-export const FLAG_ENDPOINT: FunctionSpec = {
+export const FLAG_ENDPOINT_FUNCTION: FunctionSpec = {
   name: 'flag-endpoint',
   bundle: 'flag-endpoint',
   timeout_s: 3,
@@ -221,7 +221,7 @@ export const FLAG_ENDPOINT: FunctionSpec = {
 };
 
 /** CloudFormation calls it before the stack Stop writes records. It waits until their health check has data. */
-export const AWAIT_CHECK: FunctionSpec = {
+export const AWAIT_CHECK_FUNCTION: FunctionSpec = {
   name: 'await-check',
   bundle: 'await-check',
   timeout_s: 900,
@@ -232,7 +232,7 @@ export const AWAIT_CHECK: FunctionSpec = {
 };
 
 /** Receives the webhooks of incident tools. It is deployed only if `deployment.webhooks` is set. */
-export const WEBHOOK: FunctionSpec = {
+export const WEBHOOK_FUNCTION: FunctionSpec = {
   name: 'webhook',
   bundle: 'webhook',
   timeout_s: 10,
@@ -245,7 +245,12 @@ export const WEBHOOK: FunctionSpec = {
 };
 
 /** With those of the stack Stop, and the optional one. */
-export const ALL_FUNCTIONS: readonly FunctionSpec[] = [...FUNCTIONS, FLAG_ENDPOINT, AWAIT_CHECK, WEBHOOK];
+export const ALL_FUNCTIONS: readonly FunctionSpec[] = [
+  ...MAIN_FUNCTIONS,
+  FLAG_ENDPOINT_FUNCTION,
+  AWAIT_CHECK_FUNCTION,
+  WEBHOOK_FUNCTION,
+];
 
 /** Every bundle, each once: several functions may run the same. */
 export const BUNDLES: readonly string[] = [...new Set(ALL_FUNCTIONS.map((spec) => spec.bundle))];

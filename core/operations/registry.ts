@@ -1,4 +1,4 @@
-import { KINDS, type OperationKind } from '../base/kinds.ts';
+import { OPERATION_KINDS, type OperationKind } from '../base/kinds.ts';
 import type { StepDefinition } from '../engine/step-definition.ts';
 import type { StepId } from '../engine/steps.ts';
 import type { OperationDefinition } from './definition.ts';
@@ -10,26 +10,29 @@ import { selfTest } from './self-test.ts';
 import { unfence } from './unfence.ts';
 
 /** Every kind of operation. */
-export const OPERATIONS = { promote, failback, 'self-test': selfTest, unfence, drill } as const satisfies Record<
-  OperationKind,
-  OperationDefinition
->;
+export const OPERATION_DEFINITIONS = {
+  promote,
+  failback,
+  'self-test': selfTest,
+  unfence,
+  drill,
+} as const satisfies Record<OperationKind, OperationDefinition>;
 
 /** Returns the steps of a kind in the order of its flow. The one that ends it early comes last. */
 export function listSteps(kind: OperationKind): readonly StepDefinition<StepId>[] {
-  const { flow, close }: OperationDefinition<StepId> = OPERATIONS[kind];
+  const { flow, close }: OperationDefinition<StepId> = OPERATION_DEFINITIONS[kind];
   return [...flattenSteps(flow), close];
 }
 
-const definitions = new Map<string, StepDefinition<StepId>>(
-  KINDS.flatMap((kind) => listSteps(kind)).map((step) => [step.id, step]),
+const stepDefinitionsById = new Map<string, StepDefinition<StepId>>(
+  OPERATION_KINDS.flatMap((kind) => listSteps(kind)).map((step) => [step.id, step]),
 );
 
 /** Every step, each once. */
-export const STEPS: readonly StepDefinition<StepId>[] = [...definitions.values()];
+export const STEP_DEFINITIONS: readonly StepDefinition<StepId>[] = [...stepDefinitionsById.values()];
 
 export function getStepDefinition(id: StepId): StepDefinition<StepId> {
-  const definition = definitions.get(id);
+  const definition = stepDefinitionsById.get(id);
   if (definition === undefined) throw new Error(`no operation has the step ${id}`);
   return definition;
 }

@@ -1,8 +1,8 @@
 import { type DatabaseObserved, findWriter } from '../aws/topology.ts';
 import { unknown } from '../base/observed.ts';
 import type { DatabasePlan } from '../data/database-plan.ts';
-import { findMember, getMovement, getWriterKind } from '../data/database-state.ts';
-import { findDeletedName, getDeletion } from '../data/rebuild.ts';
+import { findMember, getWriterKind, getWriterMovement } from '../data/database-state.ts';
+import { findDatabaseToDelete, getDeletion } from '../data/rebuild.ts';
 import { currentLossBound_s, type HomeResponse } from './loss.ts';
 import type { Plan, PlanFacts } from './plan.ts';
 import type { Topology } from './topology.ts';
@@ -35,7 +35,7 @@ export const targetRegionConfirmation = ({ to }: Pick<Plan, 'to'>): TypedConfirm
 
 /** Returns what the approvers of a plan type. Undefined if the plan gives up nothing and risks nothing. */
 export function getTypedConfirmation(plan: Plan): TypedConfirmation | undefined {
-  const name = findDeletedName(plan);
+  const name = findDatabaseToDelete(plan);
   if (name !== undefined)
     return {
       field: 'cluster',
@@ -48,7 +48,7 @@ export function getTypedConfirmation(plan: Plan): TypedConfirmation | undefined 
 }
 
 /** Returns whether approvers have to give a reason. They have to if the plan disconnects clients. */
-export const needsReason = (plan: Plan): boolean => getDeletion(plan)?.despiteClients === true;
+export const needsApproverReason = (plan: Plan): boolean => getDeletion(plan)?.despiteClients === true;
 
 /**
  * Returns why the approval no longer holds, or undefined if it does. It is void only if the writer or the target has
@@ -66,9 +66,9 @@ export function findApprovalInvalidation(
   if ((method !== 'failover' && method !== 'detach') || plan.maxLoss_s === null) return undefined;
   // A home that writes makes the loss grow whether or not the database can be seen.
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
-  const bound = currentLossBound_s(facts, { at, lag, home });
-  return bound.known && bound.value > plan.maxLoss_s
-    ? `up to ${Math.ceil(bound.value)} s of writes may be lost now, more than the ${plan.maxLoss_s} s that was approved`
+  const lossBound_s = currentLossBound_s(facts, { at, lag, home });
+  return lossBound_s.known && lossBound_s.value > plan.maxLoss_s
+    ? `up to ${Math.ceil(lossBound_s.value)} s of writes may be lost now, more than the ${plan.maxLoss_s} s that was approved`
     : undefined;
 }
 
@@ -79,13 +79,15 @@ function findTargetChange(plan: DatabasePlan, observed: DatabaseObserved): strin
     return `the target was ${targetArn} and is now ${cluster.value.arn}`;
   }
   const globalWriterArn = findWriter(observed)?.clusterArn ?? null;
-  const writer = cluster.known && getWriterKind(observed, targetArn) !== undefined ? targetArn : globalWriterArn;
+  const currentWriterArn =
+    cluster.known && getWriterKind(observed, targetArn) !== undefined ? targetArn : globalWriterArn;
   if (method === 'adopt') {
     // It was there, or on its way there: if it is neither now, there is nothing to adopt.
-    if (writer === targetArn || getMovement(observed) === 'moving') return undefined;
-    return `the writer was ${writerArn === targetArn ? 'there' : 'being moved'} and is now ${writer ?? 'unknown'}`;
+    if (currentWriterArn === targetArn || getWriterMovement(observed) === 'moving') return undefined;
+    return `the writer was ${writerArn === targetArn ? 'there' : 'being moved'} and is now ${currentWriterArn ?? 'unknown'}`;
   }
-  if (writer !== writerArn) return `the writer was ${writerArn ?? 'unknown'} and is now ${writer ?? 'unknown'}`;
+  if (currentWriterArn !== writerArn)
+    return `the writer was ${writerArn ?? 'unknown'} and is now ${currentWriterArn ?? 'unknown'}`;
   const member = findMember(observed, targetArn);
   if (member === undefined) return `${targetArn} no longer follows the writer of ${plan.globalCluster}`;
   return method === 'switchover' && member.synchronization === 'pending-resync'

@@ -6,14 +6,14 @@ import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
 import type { Plan } from './plan.ts';
 
 /** Returns whether the service must run in one region only. */
-export const isWorker = (service: ServiceConfig): boolean => 'worker' in service && service.worker;
+export const isWorkerService = (service: ServiceConfig): boolean => 'worker' in service && service.worker;
 
 /**
  * Returns whether all services behind home's load balancer are workers. Then home serves users only after the fence.
  */
 export function isServedByWorkers({ services }: Pick<ApplicationConfig, 'services'>): boolean {
   const loadBalanced = services.filter(({ home }) => home.targetGroupArn !== undefined);
-  return loadBalanced.length > 0 && loadBalanced.every(isWorker);
+  return loadBalanced.length > 0 && loadBalanced.every(isWorkerService);
 }
 
 /**
@@ -22,15 +22,15 @@ export function isServedByWorkers({ services }: Pick<ApplicationConfig, 'service
  * consumers. They do so too if the old region must have stopped writing. Returns undefined if AWS has no such service
  * there, and people approved a move without it.
  */
-export function getStartingStep(
+export function findServiceStartStep(
   service: ServiceConfig,
   { kind, without = [], oneRegion, database }: Pick<Plan, 'kind' | 'without' | 'oneRegion' | 'database'>,
 ): 'scale-out' | 'switch-workers' | undefined {
   if (without.includes(service.name)) return undefined;
   // Such a database's fence waits for the scale-out.
-  const fencesLate = getMoveRules({ database }).findCallObstacle !== null;
-  const waitsForFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegion !== undefined || fencesLate;
-  return isWorker(service) && waitsForFence ? 'switch-workers' : 'scale-out';
+  const fenceWaitsForScaleOut = getMoveRules({ database }).findCallObstacle !== null;
+  const waitsForFence = KIND_TRAITS[kind].fence === 'awaited' || oneRegion !== undefined || fenceWaitsForScaleOut;
+  return isWorkerService(service) && waitsForFence ? 'switch-workers' : 'scale-out';
 }
 
 /**
@@ -42,7 +42,7 @@ export const listServicesToFence = (
   app: ApplicationConfig,
 ): ApplicationConfig['services'] =>
   app.services.filter(
-    (service) => plan.forced || getDatabaseRules(app).plannedFence === 'everything' || isWorker(service),
+    (service) => plan.forced || getDatabaseRules(app).plannedFence === 'everything' || isWorkerService(service),
   );
 
 /** Returns each call once. A plan's hash covers the order, which is that of the kinds and not that of muster.yaml. */

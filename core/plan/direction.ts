@@ -11,7 +11,7 @@ import type { Topology } from './topology.ts';
  * `home`. The standby's listener and alarms and home's fence belong to their own side, and are not exchanged
  * (docs/architecture.md, "Failback"). Pure.
  */
-export function forDirection(
+export function orientAppForMove(
   app: ApplicationConfig,
   { from, to }: { readonly from: string; readonly to?: string },
 ): ApplicationConfig {

@@ -9,24 +9,24 @@ import { findOwnStep } from './own-steps.ts';
  */
 const WRITE_STOP_DURATION_S = [40, 330] as const;
 
-/** Returns the low and the high estimate of the downtime. `writer_s` is that of the writer's move. */
+/** Returns the low and the high estimate of the downtime. `writerMove_s` is that of the writer's move. */
 export function estimateDowntime(
   app: ApplicationConfig,
   plan: { readonly kind: OperationKind; readonly oneRegion?: readonly string[] },
-  writer_s: readonly [number, number],
+  writerMove_s: readonly [number, number],
 ): { readonly expectedDowntime_s: readonly [number, number]; readonly isDowntimeOpen?: true } {
   const { traffic } = app;
   // Users follow after the health check and the TTL.
   const routing_s = traffic.ttl_s + getTrafficRules(traffic).propagation_s;
   const writeStop_s = plan.oneRegion === undefined ? ([0, 0] as const) : WRITE_STOP_DURATION_S;
   // Users wait for the team's step `ready`: for a function up to its limit, and for people without one.
-  const ready = findOwnStep('ready', app, plan);
-  const ready_s = ready?.function === undefined ? 0 : ready.within_minutes * 60;
+  const ownReadyStep = findOwnStep('ready', app, plan);
+  const ownReadyLimit_s = ownReadyStep?.function === undefined ? 0 : ownReadyStep.within_minutes * 60;
   return {
     expectedDowntime_s: [
-      writer_s[0] + Math.round(routing_s / 2) + writeStop_s[0],
-      writer_s[1] + routing_s + writeStop_s[1] + ready_s,
+      writerMove_s[0] + Math.round(routing_s / 2) + writeStop_s[0],
+      writerMove_s[1] + routing_s + writeStop_s[1] + ownReadyLimit_s,
     ],
-    ...(ready?.ask === undefined ? {} : { isDowntimeOpen: true }),
+    ...(ownReadyStep?.ask === undefined ? {} : { isDowntimeOpen: true }),
   };
 }

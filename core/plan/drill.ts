@@ -60,6 +60,6 @@ function findStandbyActivity(standby: string, { database, traffic }: Topology): 
   const observed = database?.known === true ? database.value : undefined;
   if (observed !== undefined && (findWriter(observed)?.region === standby || isStandalone(observed)))
     return 'the writer is there';
-  const isRouted = traffic.known && (traffic.value.answer === 'standby' || traffic.value.answer === 'mixed');
-  return isRouted ? 'users are led there' : undefined;
+  const isRoutedToStandby = traffic.known && (traffic.value.answer === 'standby' || traffic.value.answer === 'mixed');
+  return isRoutedToStandby ? 'users are led there' : undefined;
 }

@@ -5,7 +5,7 @@ import type { FailbackDecision } from '../data/database-plan.ts';
 import { estimateStoreLosses } from '../data/evaluate.ts';
 import { getDatabaseRules, getMoveRules } from '../data/kinds.ts';
 import { NO_MOVE_RULES } from '../data/none/rules.ts';
-import { findDeclaredStores, largestLoss_s } from '../data/stores.ts';
+import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { estimateDowntime } from './downtime.ts';
 import { toHomeFacts } from './home.ts';
@@ -30,9 +30,9 @@ export function planFailback(
 ): PlanResult {
   const refusal = checkHomeReachable(name, app, topology);
   if (refusal !== undefined) return err(refusal);
-  const homeDatabase = getDatabaseRules(app).planFailback({ ...topology, application: name });
-  if (!homeDatabase.ok) return homeDatabase;
-  if (!topology.isBegun && isHome(app, topology, homeDatabase.value)) {
+  const databaseDecision = getDatabaseRules(app).planFailback({ ...topology, application: name });
+  if (!databaseDecision.ok) return databaseDecision;
+  if (!topology.isBegun && isEverythingHome(app, topology, databaseDecision.value)) {
     return err(refuse('already-home', { application: name, region: app.home }));
   }
   const load =
@@ -44,7 +44,7 @@ export function planFailback(
     application: name,
     from: app.standby,
     to: app.home,
-    database: homeDatabase.value.plan,
+    database: databaseDecision.value.plan,
     forced: false,
     capacity: app.services.map((service) => ({ service: service.name, ...getPlannedCapacity(service, load) })),
     traffic: planTrafficHome(app),
@@ -52,7 +52,7 @@ export function planFailback(
     ...planOneRegionTables(app),
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
-  return ok({ plan, facts: buildFailbackFacts(app, topology, homeDatabase.value, plan, load) });
+  return ok({ plan, facts: buildFailbackFacts(app, topology, databaseDecision.value, plan, load) });
 }
 
 /** Returns a refusal if home does not answer, or differs from muster.yaml. */
@@ -63,16 +63,18 @@ function checkHomeReachable(name: string, app: ApplicationConfig, topology: Topo
   if (topology.database !== undefined && !topology.database.known) {
     return refuse('database-unobservable', { region: app.standby, why: topology.database.why });
   }
-  const nameRefusal = topology.database && getDatabaseRules(app).findMisnamed(name, topology.database.value);
+  const nameRefusal = topology.database && getDatabaseRules(app).findNameMismatch(name, topology.database.value);
   if (nameRefusal !== undefined) return nameRefusal;
-  const unobserved = topology.homeServices.find((service) => !service.known);
+  const unobservedService = topology.homeServices.find((service) => !service.known);
   if (topology.home.verdict === 'lost') return refuseUnreachable('its APIs and its application do not answer');
-  return unobserved === undefined || unobserved.known ? undefined : refuseUnreachable(unobserved.why);
+  return unobservedService === undefined || unobservedService.known
+    ? undefined
+    : refuseUnreachable(unobservedService.why);
 }
 
 /** Returns whether writer, users and capacity are home, so that nothing is left to move. */
-function isHome(app: ApplicationConfig, topology: Topology, homeDatabase: FailbackDecision): boolean {
-  if (!homeDatabase.isHome) return false;
+function isEverythingHome(app: ApplicationConfig, topology: Topology, databaseDecision: FailbackDecision): boolean {
+  if (!databaseDecision.isWriterHome) return false;
   // People have moved it home by hand. A failback moves the rest, and records that it belongs there again.
   if (topology.intendedRegion === app.standby) return false;
   const isRoutedHome = topology.traffic.known && topology.traffic.value.answer === 'home';
@@ -99,7 +101,7 @@ function planTrafficHome({ traffic }: ApplicationConfig): Plan['traffic'] {
 function buildFailbackFacts(
   app: ApplicationConfig,
   topology: Topology,
-  homeDatabase: FailbackDecision,
+  databaseDecision: FailbackDecision,
   plan: Plan,
   load: PlannedLoad,
 ): PlanFacts {
@@ -107,21 +109,21 @@ function buildFailbackFacts(
   const storeLosses =
     stores && estimateStoreLosses(stores, topology.homeStores, { from: plan.from, to: plan.to, isForced: false });
   const loadNotices = listLoadNotices(load);
-  const warnings = [...listWriteStopNotices(plan, app), ...homeDatabase.warnings, ...loadNotices.warnings];
+  const warnings = [...listWriteStopNotices(plan, app), ...databaseDecision.warnings, ...loadNotices.warnings];
   return {
     observedAt: topology.at,
     verdict: topology.home.verdict,
     home: toHomeFacts(topology.home),
     users: summarizeUsers(toPlacement(topology, app)),
-    why: homeDatabase.why,
+    why: databaseDecision.why,
     lag: getLag(topology.homeDatabase),
-    expectedLoss_s: homeDatabase.loss_s ?? largestLoss_s(undefined, storeLosses),
+    expectedLoss_s: databaseDecision.loss_s ?? getLargestLoss_s(undefined, storeLosses),
     ...(storeLosses === undefined ? {} : { data: storeLosses }),
     ...toLoadFacts(load),
     writesAcross: null,
-    ...estimateDowntime(app, plan, (homeDatabase.isHome ? NO_MOVE_RULES : getMoveRules(plan)).duration_s),
+    ...estimateDowntime(app, plan, (databaseDecision.isWriterHome ? NO_MOVE_RULES : getMoveRules(plan)).duration_s),
     notices: [
-      ...homeDatabase.notices,
+      ...databaseDecision.notices,
       ...warnings,
       ...getTrafficRules(app.traffic).failback.notices,
       ...loadNotices.notices,

@@ -16,10 +16,10 @@ export const areUsersUnanswered = ({ fronts }: Pick<Topology, 'fronts'>): boolea
   fronts?.users.known === true && fronts.users.value.result === 'silent';
 
 /** Returns whether any fact of an observation is unknown. It searches all fields, so a new fact needs no line here. */
-export const hasUnknown = (topology: Topology): boolean => hasGap(topology) || areUsersUnanswered(topology);
+export const hasUnknownFacts = (topology: Topology): boolean => hasGap(topology) || areUsersUnanswered(topology);
 
 /** Returns `first`, with each unknown fact taken from `later`. Known facts stay, because the bound on the loss relies on them. */
-export function fillUnknown(first: Topology, later: Topology): Topology {
+export function fillUnknownFacts(first: Topology, later: Topology): Topology {
   const { home: _, ...facts } = first;
   const database = rebaseLagAge(later.database, later.at, first.at);
   const homeDatabase = rebaseLagAge(later.homeDatabase, later.at, first.at);
@@ -46,16 +46,16 @@ function fillGaps(first: unknown, later: unknown): unknown {
 }
 
 /**
- * Returns the database with its lag's age counted to `at`, and no longer to `readAt`. A data point from after `at` gets the
+ * Returns the database with its lag's age counted to `newReferenceAt`, and no longer to `readAt`. A data point from after `newReferenceAt` gets the
  * age 0, which proves less than it could.
  */
 export function rebaseLagAge(
   database: Observed<DatabaseObserved> | undefined,
   readAt: string,
-  at: string,
+  newReferenceAt: string,
 ): Observed<DatabaseObserved> | undefined {
   if (database?.known !== true || !database.value.lag.known) return database;
   const { lag_ms, age_s } = database.value.lag.value;
-  const shift_s = (Date.parse(at) - Date.parse(readAt)) / 1000;
+  const shift_s = (Date.parse(newReferenceAt) - Date.parse(readAt)) / 1000;
   return known({ ...database.value, lag: known({ lag_ms, age_s: Math.max(0, age_s + shift_s) }) });
 }

@@ -52,7 +52,7 @@ export const MAX_HOME_SAMPLES = 4;
  * Seconds between the end of a check and the next one. This is longer than a burst of lost packets, or a failover of a
  * load balancer's node.
  */
-export const SAMPLE_INTERVAL_S = 5;
+export const HOME_SAMPLE_INTERVAL_S = 5;
 
 const isHealthyProbe = ({ result }: Probe): boolean => result === 'ok' || result === 'throttled';
 
@@ -122,7 +122,7 @@ export function doSamplesAgree({ samples }: HomeObservation): boolean {
 }
 
 /** Returns whether the verdict rests on a single check that timed out, and another check is still to come. */
-export const isUnconfirmed = (home: HomeObservation): boolean =>
+export const isHomeVerdictUnconfirmed = (home: HomeObservation): boolean =>
   home.samples.length < MAX_HOME_SAMPLES &&
   !doSamplesAgree(home) &&
   home.samples.filter(({ probes }) => probes.some(({ result }) => result === 'silent')).length === 1;
@@ -154,18 +154,18 @@ export interface HomeFacts {
 export const toHomeFacts = (home: HomeObservation): HomeFacts => ({
   parts: HOME_PARTS.map((part) => toPartObservation(part, home)),
   lookedAt: home.samples.map(({ at }) => at),
-  ...(isUnconfirmed(home) ? { isUnconfirmed: true } : {}),
+  ...(isHomeVerdictUnconfirmed(home) ? { isUnconfirmed: true } : {}),
 });
 
 /**
  * Returns the first part whose verdict is no longer what people were told, or undefined if there is none. A part
  * without a verdict at either time does not count.
  */
-export function findChangedPart(
-  previousState: HomeFacts | undefined,
+export function describeHomePartChange(
+  previousFacts: HomeFacts | undefined,
   { parts }: Pick<HomeObservation, 'parts'>,
 ): string | undefined {
-  for (const { part, verdict } of previousState?.parts ?? []) {
+  for (const { part, verdict } of previousFacts?.parts ?? []) {
     const currentVerdict = parts[part];
     if (verdict !== currentVerdict && verdict !== 'unknown' && currentVerdict !== 'unknown')
       return `${PART_NAMES[part]} was ${verdict} and is ${currentVerdict} now`;
@@ -184,18 +184,19 @@ function toPartObservation(part: HomePart, { parts, samples }: HomeObservation):
   const verdict = parts[part];
   const isUnhealthySample = ({ probes }: HomeSample): boolean =>
     !['healthy', 'unknown'].includes(evaluateHomePart(part, probes));
-  const lastHealthy = samples.findLastIndex((sample) => !isUnhealthySample(sample));
+  const lastHealthyIndex = samples.findLastIndex((sample) => !isUnhealthySample(sample));
   // Where the newest look found it well again, the last one that did not is what there is to tell.
-  const since = lastHealthy === samples.length - 1 ? samples.findLast(isUnhealthySample) : samples[lastHealthy + 1];
-  const unwell = verdict === 'impaired' || verdict === 'lost';
-  const newest = (samples.at(-1)?.probes ?? []).filter((probe) => probe.part === part);
-  const isFenced = newest.length > 0 && newest.every(({ result }) => result === 'fenced');
+  const faultStartSample =
+    lastHealthyIndex === samples.length - 1 ? samples.findLast(isUnhealthySample) : samples[lastHealthyIndex + 1];
+  const isPartUnhealthy = verdict === 'impaired' || verdict === 'lost';
+  const newestProbes = (samples.at(-1)?.probes ?? []).filter((probe) => probe.part === part);
+  const isFenced = newestProbes.length > 0 && newestProbes.every(({ result }) => result === 'fenced');
   return {
     part,
     verdict,
     says: formatPart(part, samples),
     ...(isFenced ? { isFenced } : {}),
-    since: unwell ? (since?.at ?? null) : null,
+    since: isPartUnhealthy ? (faultStartSample?.at ?? null) : null,
   };
 }
 
@@ -206,20 +207,20 @@ function toPartObservation(part: HomePart, { parts, samples }: HomeObservation):
 function formatPart(part: HomePart, samples: readonly HomeSample[]): string {
   const [newest, previous] = samples.toReversed();
   const probes = (newest?.probes ?? []).filter((probe) => probe.part === part);
-  const unwell = probes.filter((probe) => !isHealthyProbe(probe));
-  const shownProbes = unwell.length > 0 ? unwell : probes;
+  const unhealthyProbes = probes.filter((probe) => !isHealthyProbe(probe));
+  const shownProbes = unhealthyProbes.length > 0 ? unhealthyProbes : probes;
   const descriptions = shownProbes.map(({ what, result, detail }) =>
     // These details are complete answers: `answers`, `no answer in 1.2 s`.
     ['ok', 'untold', 'silent'].includes(result) && detail !== ''
       ? `${what}: ${detail}`
       : `${what}: ${result}${detail === '' ? '' : ` (${detail})`}`,
   );
-  const previousState = previous === undefined ? undefined : evaluateHomePart(part, previous.probes);
+  const previousVerdict = previous === undefined ? undefined : evaluateHomePart(part, previous.probes);
   const currentVerdict = evaluateHomePart(part, newest?.probes ?? []);
-  const hasChanged =
-    previousState !== undefined &&
-    previousState !== 'unknown' &&
+  const hasVerdictChanged =
+    previousVerdict !== undefined &&
+    previousVerdict !== 'unknown' &&
     currentVerdict !== 'unknown' &&
-    previousState !== currentVerdict;
-  return `${descriptions.join('; ')}${hasChanged ? ` (${previousState} in the look before)` : ''}`;
+    previousVerdict !== currentVerdict;
+  return `${descriptions.join('; ')}${hasVerdictChanged ? ` (${previousVerdict} in the look before)` : ''}`;
 }

@@ -18,5 +18,8 @@ export const deriveIntent = ({ from, to, forced, database, capacity }: Plan): In
   users: to,
   workers: to,
   capacity: { region: to, services: capacity },
-  fenced: { region: from, parts: forced || getMoveRules({ database }).oldSide === 'stale' ? 'everything' : 'workers' },
+  fenced: {
+    region: from,
+    parts: forced || getMoveRules({ database }).oldDatabaseAfterMove === 'stale' ? 'everything' : 'workers',
+  },
 });

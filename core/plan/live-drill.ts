@@ -17,13 +17,13 @@ export function getRunMode({ kind, drill, forced }: Pick<Plan, 'kind' | 'drill' 
 }
 
 /** The rules that depend on an operation's nature, whatever its kind. */
-const MODE_RULES = {
+const RUN_MODE_RULES = {
   real: { isPractice: false, mark: '', busy: 'already-running' },
   'live drill': { isPractice: true, mark: 'DRILL: ', busy: 'drill-running' },
   rehearsal: { isPractice: true, mark: '', busy: 'already-running' },
 } as const;
 
-export const getModeRules = (plan: Plan): (typeof MODE_RULES)[RunMode] => MODE_RULES[getRunMode(plan)];
+export const getRunModeRules = (plan: Plan): (typeof RUN_MODE_RULES)[RunMode] => RUN_MODE_RULES[getRunMode(plan)];
 
 /**
  * Marks an ordinary promote or failback as a live drill. It needs all its approvals, and the mark is part of what
@@ -56,7 +56,7 @@ export function hasDrillBecomeReal({
   readonly request: { readonly choices: readonly { readonly plan: Plan }[] };
   readonly plan: Plan;
 }): boolean {
-  return choices[0] !== undefined && getModeRules(choices[0].plan).isPractice && !getModeRules(plan).isPractice;
+  return choices[0] !== undefined && getRunModeRules(choices[0].plan).isPractice && !getRunModeRules(plan).isPractice;
 }
 
 /** Returns the plan as one of a real move, also if a drill asked for it. */

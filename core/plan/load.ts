@@ -32,7 +32,7 @@ export interface PlannedLoad {
 export const NO_GROWTH: PlannedLoad = { grown: [] };
 
 /** The region that a move leaves. */
-interface Source {
+interface SourceRegion {
   readonly region: string;
   /** In the order of the application's services. */
   readonly services: readonly Observed<ServiceObserved>[];
@@ -42,22 +42,22 @@ interface Source {
 export function findGrowth(
   service: ServiceConfig,
   { counts = [], share }: Partial<ServiceLoad> = {},
-  current?: Pick<ServiceObserved, 'region' | 'desired'>,
+  liveCount?: Pick<ServiceObserved, 'region' | 'desired'>,
 ): ServiceGrowth | undefined {
   const { desired, max } = service.active;
-  const sampled = Math.max(desired, ...counts);
-  const peak = Math.max(sampled, current?.desired ?? 0);
+  const sampledPeak = Math.max(desired, ...counts);
+  const peak = Math.max(sampledPeak, liveCount?.desired ?? 0);
   if (peak === desired) return undefined;
   // The share is of the sampled growth. What grew since then has no room in a quota that is full.
   const fittingCount =
-    share === undefined ? max : desired + Math.floor((Math.min(sampled, max) - desired) * share + 1e-9);
+    share === undefined ? max : desired + Math.floor((Math.min(sampledPeak, max) - desired) * share + 1e-9);
   const count = Math.min(peak, fittingCount);
   return {
     service: service.name,
-    unit: getComputeRules(service).unit,
+    unit: getComputeRules(service).countNoun,
     configured: desired,
     peak,
-    ...(current !== undefined && peak > sampled ? { region: current.region } : {}),
+    ...(liveCount !== undefined && peak > sampledPeak ? { region: liveCount.region } : {}),
     count,
     ...(count === peak ? {} : { cap: count === max ? 'active.max' : 'quota' }),
   };
@@ -67,20 +67,20 @@ export function findGrowth(
 export function planLoad(
   app: ApplicationConfig,
   samples: Observed<readonly ServiceLoad[]> | undefined,
-  { region, services }: Source,
+  { region, services }: SourceRegion,
 ): PlannedLoad {
   if (!app.followLoad || app.services.length === 0) return NO_GROWTH;
-  const sampled = samples?.known === true ? samples.value : [];
+  const sampledLoads = samples?.known === true ? samples.value : [];
   const grown = app.services.flatMap((service, index) => {
     const observed = services[index];
     // A daemon takes no count.
-    const current = observed?.known === true && observed.value.isDaemon !== true ? observed.value : undefined;
-    const { counts = [], share } = sampled.find((load) => load.service === service.name) ?? {};
+    const liveService = observed?.known === true && observed.value.isDaemon !== true ? observed.value : undefined;
+    const { counts = [], share } = sampledLoads.find((load) => load.service === service.name) ?? {};
     // The share is of the standby's quota, and says nothing of home's.
     const load = share === undefined || region !== app.home ? { counts } : { counts, share };
-    return findGrowth(service, load, current && { region, desired: current.desired }) ?? [];
+    return findGrowth(service, load, liveService && { region, desired: liveService.desired }) ?? [];
   });
-  if (samples === undefined || sampled.length > 0) return { grown };
+  if (samples === undefined || sampledLoads.length > 0) return { grown };
   return { grown, lacks: samples.known ? 'no-sample' : 'ledger-silent' };
 }
 
@@ -103,7 +103,7 @@ export function formatGrowth({ service, unit, configured, peak, region, count, c
   return `${service}: ${formatCount(count, unit)}, ${why} (muster.yaml: ${configured})`;
 }
 
-const LACK_TEXTS = {
+const MISSING_SAMPLE_TEXTS = {
   'no-sample': 'Muster has no sample of the load yet, so the counts may be below the peak.',
   'ledger-silent': 'Muster could not read its samples of the load, so the counts may be below the peak.',
 } as const;
@@ -120,17 +120,19 @@ export function listLoadNotices({ grown, lacks }: PlannedLoad): Record<'warnings
     const overflowNote = others.length === 0 ? '' : `, and ${formatCount(others.length, 'more service')}`;
     return [`Capped by ${CAP_LABELS[cap]}: ${service} gets ${count} of ${formatCount(peak, unit)}${overflowNote}.`];
   });
-  const unlisted = grown.length - MAX_LISTED_SERVICES;
+  const unlistedCount = grown.length - MAX_LISTED_SERVICES;
   const notices = [
     ...grown.slice(0, MAX_LISTED_SERVICES).map((growth) => `${formatGrowth(growth)}.`),
-    ...(unlisted > 0 ? [`${formatCount(unlisted, 'more service')} grew too. The report lists all counts.`] : []),
-    ...(lacks === undefined ? [] : [LACK_TEXTS[lacks]]),
+    ...(unlistedCount > 0
+      ? [`${formatCount(unlistedCount, 'more service')} grew too. The report lists all counts.`]
+      : []),
+    ...(lacks === undefined ? [] : [MISSING_SAMPLE_TEXTS[lacks]]),
   ];
   return { warnings, notices };
 }
 
 /** Returns the count that users wait for. In a forced move they are not served, so they do not wait for the growth. */
-export function getAwaitedCount(
+export function getAwaitedTaskCount(
   { name, active }: ServiceConfig,
   { plan, facts }: { readonly plan: { readonly forced: boolean }; readonly facts: { readonly load?: PlannedLoad } },
 ): number {

@@ -54,18 +54,22 @@ export function hasWriteAfter(instant: string, lag: Observed<LagPoint>, readAt: 
   return addSeconds(readAt, -(age_s + newest_ms / 1000)) > instant;
 }
 
-const mayOutliveSource = (lag: Observed<LagPoint>): boolean => lag.known && lag.value.newest_ms !== undefined;
+const mayLagOutliveSource = (lag: Observed<LagPoint>): boolean => lag.known && lag.value.newest_ms !== undefined;
 
 /** Returns until when the standby has everything by a later check than the plan's, or else by the plan's own. */
-export function getLatestReplicated(first: PlanObservation, lag: Observed<LagPoint>, at: string): Observed<string> {
-  const planned = getReplicatedUntil(first.lag, first.observedAt);
-  return first.verdict === 'lost' && mayOutliveSource(lag)
-    ? planned
-    : pickLatestReplicated(planned, getReplicatedUntil(lag, at));
+export function getLatestReplicatedUntil(
+  planObservation: PlanObservation,
+  lag: Observed<LagPoint>,
+  at: string,
+): Observed<string> {
+  const replicatedUntilAtPlan = getReplicatedUntil(planObservation.lag, planObservation.observedAt);
+  return planObservation.verdict === 'lost' && mayLagOutliveSource(lag)
+    ? replicatedUntilAtPlan
+    : pickLatestReplicatedUntil(replicatedUntilAtPlan, getReplicatedUntil(lag, at));
 }
 
 /** Returns the latest of several checks, because copied data stays copied. */
-export function pickLatestReplicated(
+export function pickLatestReplicatedUntil(
   first: Observed<string>,
   ...others: readonly Observed<string>[]
 ): Observed<string> {
@@ -83,8 +87,8 @@ export const lossBound_s = (replicatedUntil: Observed<string>, wroteUntil: strin
 /** Returns the latest time at which home can write, as a plan made at `at` must assume. */
 function estimateLastWrite(verdict: HomeVerdict, lag: Observed<LagPoint>, at: string): string {
   if (verdict === 'lost') return addSeconds(at, PROBE_TIMEOUT_S);
-  const isFresh = lag.known && lag.value.age_s <= MAX_METRIC_AGE_S;
-  return addSeconds(at, isFresh ? METRIC_PERIOD_S : APPROVAL_ALLOWANCE_S);
+  const isLagFresh = lag.known && lag.value.age_s <= MAX_METRIC_AGE_S;
+  return addSeconds(at, isLagFresh ? METRIC_PERIOD_S : APPROVAL_ALLOWANCE_S);
 }
 
 /** Returns the loss that a plan made at `at` shows, if it is called in time. */
@@ -118,22 +122,28 @@ export interface PreflightObservation {
  * Returns since when home was silent in both checks. Undefined if it was not, or if it still wrote data. Users who
  * reach a home that Muster cannot see may still be served by it.
  */
-export function findHomeSilentSince(first: PlanObservation, second: PreflightObservation): string | undefined {
-  if (first.verdict !== 'lost' || second.home !== 'silent') return undefined;
-  const checkEnds = [first.lostSince ?? first.observedAt, first.observedAt].map((at) =>
+export function findHomeSilentSince(
+  planObservation: PlanObservation,
+  preflight: PreflightObservation,
+): string | undefined {
+  if (planObservation.verdict !== 'lost' || preflight.home !== 'silent') return undefined;
+  const checkEnds = [planObservation.lostSince ?? planObservation.observedAt, planObservation.observedAt].map((at) =>
     addSeconds(at, PROBE_TIMEOUT_S),
   );
-  return checkEnds.find((end) => !hasWriteAfter(end, second.lag, second.at));
+  return checkEnds.find((end) => !hasWriteAfter(end, preflight.lag, preflight.at));
 }
 
 /** Returns what may be lost if the move is called now. The standby keeps what it had at the first check. */
-export function currentLossBound_s(first: PlanObservation, second: PreflightObservation): Observed<number> {
-  const replicatedUntil = getLatestReplicated(first, second.lag, second.at);
-  return lossBound_s(replicatedUntil, findHomeSilentSince(first, second) ?? second.at);
+export function currentLossBound_s(
+  planObservation: PlanObservation,
+  preflight: PreflightObservation,
+): Observed<number> {
+  const replicatedUntil = getLatestReplicatedUntil(planObservation, preflight.lag, preflight.at);
+  return lossBound_s(replicatedUntil, findHomeSilentSince(planObservation, preflight) ?? preflight.at);
 }
 
 /** What is known at the end of a forced move. */
-export interface ForcedMove {
+export interface ForcedMoveFacts {
   readonly from: string;
   /** Until when the new writer certainly has everything. */
   readonly copiedUntil: Observed<string>;
@@ -153,11 +163,11 @@ export interface ReportedLoss {
   readonly how: string;
 }
 
-export function computeReportedLoss(move: ForcedMove): ReportedLoss {
+export function computeReportedLoss(move: ForcedMoveFacts): ReportedLoss {
   const { from, copiedUntil, fencedAt, writesAcross } = move;
   if (!copiedUntil.known) return { rpo_s: null, how: `not measured: ${copiedUntil.why}` };
-  const until = move.silentSince ?? fencedAt;
-  if (until === undefined) {
+  const wroteUntil = move.silentSince ?? fencedAt;
+  if (wroteUntil === undefined) {
     return {
       rpo_s: null,
       isUnbounded: true,
@@ -172,11 +182,11 @@ export function computeReportedLoss(move: ForcedMove): ReportedLoss {
       how: `not bounded: ${writesAcross}, so the standby may have written to ${from}’s old writer`,
     };
   }
-  const bound = lossBound_s(copiedUntil, until);
+  const bound = lossBound_s(copiedUntil, wroteUntil);
   const stopEvidence =
     move.silentSince === undefined
-      ? `nothing of it was seen to run in ${from} from ${formatClockTime(until)} on`
-      : `${from} was silent in every look from ${formatClockTime(until)} on`;
+      ? `nothing of it was seen to run in ${from} from ${formatClockTime(wroteUntil)} on`
+      : `${from} was silent in every look from ${formatClockTime(wroteUntil)} on`;
   return {
     rpo_s: bound.known ? bound.value : null,
     how: `upper bound: the standby had everything until ${formatClockTime(copiedUntil.value)} (replication lag and age of its data point), and ${stopEvidence}`,

@@ -1,11 +1,11 @@
-import type { GroupOwners } from '../aws/block-rules.ts';
+import type { TargetGroupOwners } from '../aws/block-rules.ts';
 import type { Config } from '../base/config/schema.ts';
-import { findSharedResources, type SharedKind } from '../config/shared.ts';
+import { findSharedResources, type SharedResourceKind } from '../config/shared.ts';
 
 /** Another application that uses a part of AWS that this one uses. */
 export interface Neighbour {
   readonly application: string;
-  readonly kind: SharedKind;
+  readonly kind: SharedResourceKind;
   /** The name of the part in `muster.yaml`. */
   readonly name: string;
   /** Left out if it exists in both regions. */
@@ -23,7 +23,7 @@ export const listNeighbours = (config: Config, application: string): readonly Ne
       : [],
   );
 
-export const getOtherGroupOwners = ({ applications }: Config, application: string): GroupOwners =>
+export const getOtherTargetGroupOwners = ({ applications }: Config, application: string): TargetGroupOwners =>
   new Map(
     Object.entries(applications)
       .filter(([name]) => name !== application)

@@ -43,8 +43,8 @@ function listUnboundedLossNotices(
   { home }: Topology,
   writesAcross: string | null,
 ): string[] {
-  const mayLose = forced && (database.method === 'failover' || database.method === 'detach');
-  if (!mayLose || writesAcross === null || home.verdict === 'lost') return [];
+  const mayLoseData = forced && (database.method === 'failover' || database.method === 'detach');
+  if (!mayLoseData || writesAcross === null || home.verdict === 'lost') return [];
   return [
     `Writes to the old database in ${from} during the move would be lost too. The application may make some (${writesAcross}).`,
   ];
@@ -52,16 +52,16 @@ function listUnboundedLossNotices(
 
 /** Returns the settings of the standby's own scaling that conflict with the planned capacity. */
 function listScalingNotices(plan: NoticeInput, { standbyServices, standbySchedules }: Topology): string[] {
-  const services = standbyServices.flatMap((service) =>
+  const suspendedServices = standbyServices.flatMap((service) =>
     service.known && service.value.suspended?.length ? [service.value] : [],
   );
-  const names = services.map(({ name }) => name).join(', ');
-  const processes = [...new Set(services.flatMap((service) => service.suspended ?? []))].join(', ');
+  const names = suspendedServices.map(({ name }) => name).join(', ');
+  const processes = [...new Set(suspendedServices.flatMap((service) => service.suspended ?? []))].join(', ');
   // One warning for all: each has its first sentence above the buttons.
-  const subject = services.length > 1 ? `${services.length} services` : names;
-  const details = services.length > 1 ? `${names}: ${processes}` : processes;
+  const subject = suspendedServices.length > 1 ? `${suspendedServices.length} services` : names;
+  const details = suspendedServices.length > 1 ? `${names}: ${processes}` : processes;
   const suspensionNotices =
-    services.length === 0
+    suspendedServices.length === 0
       ? []
       : [
           `Scaling of ${subject} in ${plan.to} is suspended, and the promote resumes it. An abort suspends it again (${details}).`,

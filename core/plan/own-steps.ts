@@ -1,11 +1,11 @@
-import type { OwnCall } from '../aws/changes.ts';
-import type { OwnPoint, OwnStepConfig } from '../base/config/own-steps.ts';
+import type { OwnStepEvent } from '../aws/changes.ts';
+import type { OwnStepConfig, OwnStepPoint } from '../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
 
 /** Returns the team's own step at a point of this kind of operation, or undefined if it has none. */
 export function findOwnStep(
-  point: OwnPoint,
+  point: OwnStepPoint,
   app: Pick<ApplicationConfig, 'steps'> | undefined,
   { kind }: { readonly kind: OperationKind },
 ): OwnStepConfig | undefined {
@@ -14,14 +14,14 @@ export function findOwnStep(
 }
 
 /** Returns the regions in which a step runs: those that take over in its operations. */
-export const listOwnRegions = ({ on }: OwnStepConfig, app: ApplicationConfig): readonly string[] => [
+export const listOwnStepRegions = ({ on }: OwnStepConfig, app: ApplicationConfig): readonly string[] => [
   ...new Set(on.map((kind) => app[KIND_TRAITS[kind].moves.to])),
 ];
 
 /** Returns the event that the team's function gets. Teams rely on it: a changed meaning needs a new version. */
-export const buildOwnCall = (
+export const buildOwnStepEvent = (
   operation: string,
-  point: OwnPoint,
+  point: OwnStepPoint,
   {
     application,
     kind,
@@ -29,8 +29,8 @@ export const buildOwnCall = (
     to,
     forced,
     drill,
-  }: Pick<OwnCall, 'application' | 'kind' | 'from' | 'to' | 'forced'> & { readonly drill?: unknown },
-): OwnCall => ({
+  }: Pick<OwnStepEvent, 'application' | 'kind' | 'from' | 'to' | 'forced'> & { readonly drill?: unknown },
+): OwnStepEvent => ({
   version: 1,
   do: 'run',
   operation,

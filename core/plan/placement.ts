@@ -29,7 +29,7 @@ export interface RegionPlacement {
   readonly workers: Readonly<Record<string, TimedObservation<{ readonly isEnabled: boolean }>>>;
 }
 
-export interface Writer {
+export interface WriterPlacement {
   /** Null if AWS names none, or while the writer moves. */
   readonly region: string | null;
   /** Whether tasks in the other region can write to it: through the global endpoint, or by write forwarding. */
@@ -50,7 +50,7 @@ export interface Placement {
   /** When the observation began. */
   readonly at: string;
   /** As the standby's control plane has it. Left out if there is no database. */
-  readonly writer?: TimedObservation<Writer>;
+  readonly writer?: TimedObservation<WriterPlacement>;
   /** The regions to which the resolvers lead. Empty if the addresses belong to neither, or do not tell. */
   readonly dns: TimedObservation<readonly string[]>;
   /** `dns` speaks only for the resolvers that answered. */
@@ -70,10 +70,14 @@ export function getRegionPlacement({ regions }: Placement, region: string): Regi
 /** Returns whether nothing in the region answered: neither its load balancer nor any of its APIs. */
 export function isRegionLost(placement: Placement, region: string): boolean {
   const { frontDoor, cluster, services, workers } = getRegionPlacement(placement, region);
-  const apis = [...(cluster === undefined ? [] : [cluster]), ...Object.values(services), ...Object.values(workers)];
+  const apiObservations = [
+    ...(cluster === undefined ? [] : [cluster]),
+    ...Object.values(services),
+    ...Object.values(workers),
+  ];
   // Behind a CDN, or without a resolver, only the APIs tell.
-  const isLoadBalancerSilent = frontDoor.known ? frontDoor.value.result === 'silent' : apis.length > 0;
-  return isLoadBalancerSilent && apis.every((observed) => !observed.known && observed.code === 'silent');
+  const isLoadBalancerSilent = frontDoor.known ? frontDoor.value.result === 'silent' : apiObservations.length > 0;
+  return isLoadBalancerSilent && apiObservations.every((observed) => !observed.known && observed.code === 'silent');
 }
 
 /** Returns whether the application itself answers a request that reaches the region. */
@@ -93,7 +97,10 @@ function isServing(placement: Placement, region: string): Observed<boolean> {
 }
 
 /** Returns whether a switchover may not have stopped the old writer: it has not begun, or its target is lost. */
-function mayStillWrite(placement: Placement, { from, isPending }: NonNullable<Writer['switchover']>): boolean {
+function mayOldWriterStillWrite(
+  placement: Placement,
+  { from, isPending }: NonNullable<WriterPlacement['switchover']>,
+): boolean {
   if (!(from in placement.regions) || isRegionLost(placement, from)) return false;
   return isPending || Object.keys(placement.regions).some((region) => isRegionLost(placement, region));
 }
@@ -104,7 +111,7 @@ export function canReachWriter(placement: Placement, region: string): Observed<b
   if (writer === undefined) return known(true);
   if (!writer.known) return writer;
   const { region: writerRegion, takesRemoteWrites, switchover } = writer.value;
-  if (switchover !== undefined && mayStillWrite(placement, switchover))
+  if (switchover !== undefined && mayOldWriterStillWrite(placement, switchover))
     return unknown('the old writer may take writes until the switchover stops it');
   if (writerRegion === null || (writerRegion !== region && !takesRemoteWrites)) return known(false);
   const cluster = placement.regions[writerRegion]?.cluster;
@@ -115,7 +122,7 @@ export function canReachWriter(placement: Placement, region: string): Observed<b
 }
 
 /** Returns whether a user who is routed to the region can write. */
-export function canWrite(placement: Placement, region: string): Observed<boolean> {
+export function canWriteIfRoutedTo(placement: Placement, region: string): Observed<boolean> {
   const conditions = [isServing(placement, region), canReachWriter(placement, region)];
   if (conditions.some((observed) => observed.known && !observed.value)) return known(false);
   return conditions.find((observed) => !observed.known) ?? known(true);
@@ -133,7 +140,7 @@ export interface UserAccess {
 }
 
 /** Users of a region whose cluster was left behind by a detach notice nothing, although Muster would route no one there. */
-function withOwnWriter(placement: Placement, region: string): Placement {
+function withOldWriterAsWriter(placement: Placement, region: string): Placement {
   const { writer } = placement;
   if (writer?.known !== true || writer.value.oldRegion !== region) return placement;
   return { ...placement, writer: { ...writer, value: { region, takesRemoteWrites: false } } };
@@ -153,11 +160,12 @@ export function withEndpointVerified(placement: Placement, isVerified: boolean):
 /** Returns whether the users who are in a region write there. */
 function canUsersWrite(placement: Placement, region: string): Observed<boolean> {
   const { writer } = placement;
-  const can = canWrite(withOwnWriter(placement, region), region);
-  const isUnverified = hasUnverifiedEndpoint(placement) && writer?.known === true && writer.value.region === region;
-  return can.known && can.value && isUnverified
+  const writeAccess = canWriteIfRoutedTo(withOldWriterAsWriter(placement, region), region);
+  const isWriterEndpointUnverified =
+    hasUnverifiedEndpoint(placement) && writer?.known === true && writer.value.region === region;
+  return writeAccess.known && writeAccess.value && isWriterEndpointUnverified
     ? unknown(`the database’s endpoint has changed, and no write in ${region} was seen since`)
-    : can;
+    : writeAccess;
 }
 
 /** Returns whether users can write, wherever DNS leads them. */
@@ -169,9 +177,9 @@ export function getUserAccess(placement: Placement): Observed<UserAccess> {
     can: canUsersWrite(placement, region),
   }));
   const regions = verdicts.flatMap(({ region, can }) => (can.known && can.value ? [region] : []));
-  const unobserved = verdicts.map(({ can }) => can).find((can) => !can.known);
+  const unknownAccess = verdicts.map(({ can }) => can).find((can) => !can.known);
   if (dns.value.length > 0) {
-    if (unobserved?.known === false) return unknown(unobserved.why);
+    if (unknownAccess?.known === false) return unknown(unknownAccess.why);
     return known({
       canWrite: regions.length === 0 ? 'none' : regions.length < verdicts.length ? 'some' : 'all',
       regions,
@@ -184,14 +192,14 @@ export function getUserAccess(placement: Placement): Observed<UserAccess> {
     const serves = isServing(placement, region);
     return serves.known && serves.value;
   });
-  const writableRegions = regions.filter((region) => {
+  const possibleOrigins = regions.filter((region) => {
     const { frontDoor } = getRegionPlacement(placement, region);
     const signature = frontDoor.known ? frontDoor.value.signature : undefined;
     return signature === undefined || signature === users.value.signature;
   });
-  if (writableRegions.length > 0)
-    return known({ canWrite: 'all', regions: writableRegions.length === 1 ? writableRegions : [] });
-  return servingRegions.length > 0 && unobserved === undefined
+  if (possibleOrigins.length > 0)
+    return known({ canWrite: 'all', regions: possibleOrigins.length === 1 ? possibleOrigins : [] });
+  return servingRegions.length > 0 && unknownAccess === undefined
     ? known({ canWrite: 'none', regions: [] })
     : unknown('the addresses do not tell which region answers users');
 }

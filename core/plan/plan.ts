@@ -1,7 +1,7 @@
 import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { LagPoint } from '../aws/topology.ts';
-import { accessStackName } from '../base/access.ts';
-import { canonicalJson, type Digest } from '../base/canonical.ts';
+import { getAccessStackName } from '../base/access.ts';
+import { type Digest, toCanonicalJson } from '../base/canonical.ts';
 import type { ApplicationConfig, CapacityConfig } from '../base/config/schema.ts';
 import type { OperationKind } from '../base/kinds.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
@@ -12,7 +12,7 @@ import type { DatabaseDecision, MethodChoice, PlannedDatabase } from '../data/da
 import { estimateStoreLosses } from '../data/evaluate.ts';
 import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../data/kinds.ts';
 import type { StoreLoss } from '../data/store.ts';
-import { findDeclaredStores, largestLoss_s } from '../data/stores.ts';
+import { findDeclaredStores, getLargestLoss_s } from '../data/stores.ts';
 import { getTrafficRules, needsApiIn } from '../traffic/kinds.ts';
 import type { TrafficPlan } from '../traffic/rules.ts';
 import { estimateDowntime } from './downtime.ts';
@@ -22,7 +22,7 @@ import { getLag, hasWriteAfter, plannedLoss_s } from './loss.ts';
 import { listPlanWarnings, listStandardNotices } from './notices.ts';
 import { listWriteStopNotices, planOneRegionTables } from './one-region.ts';
 import { isPromoted } from './promoted.ts';
-import { findReasonToStay, proposeForTopology } from './proposal.ts';
+import { findReasonToStay, proposeMethodForTopology } from './proposal.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
 import { listUnobservedServices } from './unobserved-services.ts';
@@ -114,7 +114,7 @@ export const isMove = ({ from, to }: Pick<Plan, 'from' | 'to'>): boolean => from
 
 export const leavesHome = (plan: Plan): boolean => isMove(plan) && KIND_TRAITS[plan.kind].moves.from === 'home';
 
-export const hashPlan = (plan: Plan, digest: Digest): string => digest(canonicalJson(plan));
+export const hashPlan = (plan: Plan, digest: Digest): string => digest(toCanonicalJson(plan));
 
 /**
  * Plans a promote from (configuration, topology, choice), or returns why none is possible. `terms` is the hash that the
@@ -127,31 +127,36 @@ export function planPromote(
   choice: MethodChoice = 'proposed',
   termsHash?: string,
 ): PlanResult {
-  const missingServices = listUnobservedServices(app, topology).flatMap(({ name, isGone }) => (isGone ? [name] : []));
-  const refusal = checkPromote(name, app, topology, missingServices);
+  const missingServices = listUnobservedServices(app, topology).flatMap(({ name, isMissing }) =>
+    isMissing ? [name] : [],
+  );
+  const refusal = findPromoteRefusal(name, app, topology, missingServices);
   if (refusal !== undefined) return err(refusal);
   const rules = getDatabaseRules(app);
   const homeInstance =
     (topology.database?.known ? topology.database.value.homeInstance : undefined) ?? topology.homeInstance;
-  const decided = rules.planPromote({ ...topology, homeInstance, proposal: proposeForTopology(topology) }, choice);
-  if (!decided.ok) return decided;
-  const database = decided.value;
+  const decisionResult = rules.planPromote(
+    { ...topology, homeInstance, proposal: proposeMethodForTopology(topology) },
+    choice,
+  );
+  if (!decisionResult.ok) return decisionResult;
+  const databaseDecision = decisionResult.value;
   const lag = getLagBeforeSilence(app, topology);
   const users = summarizeUsers(toPlacement(topology, app));
   const outageSince = users.canWrite === 'all' ? undefined : topology.since?.outage;
   const lostSince = findLostSince(topology, lag);
   const stores = findDeclaredStores(app);
-  const move = { from: app.home, to: app.standby, isForced: database.forced };
+  const move = { from: app.home, to: app.standby, isForced: databaseDecision.forced };
   const storeLosses = stores && estimateStoreLosses(stores, topology.stores, move, topology.knownFaults);
   const expectedLoss_s =
-    database.loss === 'no-database'
-      ? largestLoss_s(undefined, storeLosses)
-      : estimateLoss_s(database.loss, lag, topology);
+    databaseDecision.loss === 'no-database'
+      ? getLargestLoss_s(undefined, storeLosses)
+      : estimateLoss_s(databaseDecision.loss, lag, topology);
   // A planned move leaves a region that still delivers its writes.
-  const lossyStores = database.forced
+  const lossyStores = databaseDecision.forced
     ? (storeLosses ?? []).flatMap(({ loss, name }) => (loss === 'none' ? [] : [name]))
     : [];
-  const crossRegionWrites = rules.findCrossRegionWrites(topology.database);
+  const crossRegionWriteReason = rules.findCrossRegionWriteRisk(topology.database);
   const reasonToStay = findReasonToStay(topology, app.home);
   const plannedLoad =
     topology.draftLoad ?? planLoad(app, topology.loadSamples, { region: app.home, services: topology.homeServices });
@@ -163,22 +168,22 @@ export function planPromote(
     application: name,
     from: app.home,
     to: app.standby,
-    database: database.plan,
-    forced: database.forced,
+    database: databaseDecision.plan,
+    forced: databaseDecision.forced,
     capacity: app.services.flatMap((service) =>
       missingServices.includes(service.name) ? [] : [{ service: service.name, ...getPlannedCapacity(service, load) }],
     ),
     ...(missingServices.length === 0 ? {} : { without: missingServices }),
     traffic: planTraffic(app),
-    maxLoss_s: rules.acceptLoss_s(database, expectedLoss_s),
+    maxLoss_s: rules.getAcceptedLoss_s(databaseDecision, expectedLoss_s),
     ...(lossyStores.length === 0 ? {} : { losing: lossyStores }),
-    ...(database.forced ? {} : planOneRegionTables(app)),
+    ...(databaseDecision.forced ? {} : planOneRegionTables(app)),
     ...(termsHash === undefined ? {} : { terms: termsHash }),
   };
   const trafficNotices = getTrafficRules(app.traffic).listNotices(plan.from, plan.to, topology);
   const warnings = [
     ...listWriteStopNotices(plan, app),
-    ...listPlanWarnings(app, topology, plan, database.notices, crossRegionWrites),
+    ...listPlanWarnings(app, topology, plan, databaseDecision.notices, crossRegionWriteReason),
     ...loadNotices.warnings,
   ];
   return ok({
@@ -191,13 +196,13 @@ export function planPromote(
       ...(outageSince === undefined ? {} : { outageSince }),
       ...(lostSince === undefined ? {} : { lostSince }),
       ...(reasonToStay === undefined ? {} : { stay: reasonToStay }),
-      why: database.why,
+      why: databaseDecision.why,
       lag,
       expectedLoss_s,
       ...(storeLosses === undefined ? {} : { data: storeLosses }),
       ...toLoadFacts(load),
       ...(homeInstance === undefined ? {} : { homeInstance }),
-      writesAcross: crossRegionWrites,
+      writesAcross: crossRegionWriteReason,
       ...estimateDowntime(app, plan, getMoveRules(plan).duration_s),
       ...(trafficNotices.isDowntimeOpen ? { isDowntimeOpen: true } : {}),
       notices: [...warnings, ...trafficNotices.notices, ...loadNotices.notices, ...listStandardNotices(plan)],
@@ -210,7 +215,7 @@ export function planPromote(
  * Returns why the application cannot move, whatever its database could do. `without` are the services that AWS does not
  * have in the standby.
  */
-function checkPromote(
+function findPromoteRefusal(
   application: string,
   app: ApplicationConfig,
   topology: Topology,
@@ -218,7 +223,7 @@ function checkPromote(
 ): Refusal | undefined {
   if (topology.accessError !== undefined) {
     const account = app.account?.id ?? '';
-    return refuse('account-closed', { account, why: topology.accessError, stack: accessStackName(account) });
+    return refuse('account-closed', { account, why: topology.accessError, stack: getAccessStackName(account) });
   }
   const why = topology.recordSets?.known
     ? getTrafficRules(app.traffic).findFault(topology.recordSets.value)
@@ -244,7 +249,7 @@ function estimateLoss_s(
 function getLagBeforeSilence(app: ApplicationConfig, { at, database, home, since }: Topology): Observed<LagPoint> {
   if (database?.known !== true || home.verdict !== 'lost') return getLag(database);
   const silentFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
-  return getDatabaseRules(app).findLagBefore(database.value, silentFor_s);
+  return getDatabaseRules(app).findLagBeforeSilence(database.value, silentFor_s);
 }
 
 /** Returns since when the watch has found home silent, unless home answers now or the standby has a later write of it. */

@@ -9,8 +9,8 @@ export function isPromoted(app: ApplicationConfig, topology: Topology): boolean 
     const observed = topology.standbyServices[index];
     return observed?.known === true && observed.value.running >= service.active.desired;
   });
-  const isRouted = topology.traffic.known && topology.traffic.value.answer === 'standby';
-  return hasCapacity && isRouted && !mayUsersReturnHome(app, topology) && hasWriterMoved(topology);
+  const isRoutedToStandby = topology.traffic.known && topology.traffic.value.answer === 'standby';
+  return hasCapacity && isRoutedToStandby && !mayUsersReturnHome(app, topology) && hasWriterMoved(topology);
 }
 
 /**
@@ -20,13 +20,13 @@ export function isPromoted(app: ApplicationConfig, topology: Topology): boolean 
  */
 function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, lastMove, recordSets }: Topology): boolean {
   const { standby, traffic } = app;
-  const { canFailOverAlone, routesHome } = getTrafficRules(traffic);
-  if (database !== undefined || !canFailOverAlone) return false;
-  const isMoved = lastMove?.to === standby;
+  const { canFailOverWithoutMuster, routesHome } = getTrafficRules(traffic);
+  if (database !== undefined || !canFailOverWithoutMuster) return false;
+  const isLastMoveToStandby = lastMove?.to === standby;
   if (routesHome !== null && recordSets?.known === true) {
-    return routesHome(recordSets.value) && !(isMoved && lastMove.hasRecordsLeft);
+    return routesHome(recordSets.value) && !(isLastMoveToStandby && lastMove.hasRecordsLeft);
   }
-  const isHeldInStandby = flag?.known === true ? flag.value : isMoved;
+  const isHeldInStandby = flag?.known === true ? flag.value : isLastMoveToStandby;
   return !isHeldInStandby && home.verdict !== 'healthy';
 }
 
@@ -34,8 +34,11 @@ function mayUsersReturnHome(app: ApplicationConfig, { database, flag, home, last
  * Returns whether only the switch shows that people have moved the users. Without a database, no writer shows it, and
  * Route 53 may move them too.
  */
-export const isHeldBySwitch = ({ database, traffic }: Pick<ApplicationConfig, 'database' | 'traffic'>): boolean =>
-  database.kind === 'none' && getTrafficRules(traffic).canFailOverAlone;
+export const isMoveShownOnlyByRouting = ({
+  database,
+  traffic,
+}: Pick<ApplicationConfig, 'database' | 'traffic'>): boolean =>
+  database.kind === 'none' && getTrafficRules(traffic).canFailOverWithoutMuster;
 
 function hasWriterMoved({ database }: Topology): boolean {
   if (database === undefined) return true;

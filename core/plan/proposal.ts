@@ -17,30 +17,30 @@ export type ReplicationState = 'none' | 'copies' | 'stalled';
  */
 export function proposeMethod(
   { verdict, parts }: Pick<HomeObservation, 'verdict' | 'parts'>,
-  database: ReplicationState,
+  replication: ReplicationState,
 ): Proposal {
   if (verdict === 'healthy') return 'switchover';
   if (verdict === 'lost') return 'failover';
   const areUsersServed = parts.frontDoor === 'healthy' && parts.capacity !== 'lost';
-  if (database === 'none') return areUsersServed && parts.controlPlane === 'lost' ? 'stay' : 'switchover';
+  if (replication === 'none') return areUsersServed && parts.controlPlane === 'lost' ? 'stay' : 'switchover';
   // Only RDS in home reports the database's status. So RDS answers, and can take the call of a switchover. One of two
   // checks is enough.
   const isDatabaseAnswering = parts.database === 'healthy' || parts.database === 'impaired';
-  if (isDatabaseAnswering && database === 'copies') return 'switchover';
+  if (isDatabaseAnswering && replication === 'copies') return 'switchover';
   return areUsersServed && parts.database !== 'lost' ? 'stay' : 'failover';
 }
 
-export const proposeForTopology = ({ home, database }: Pick<Topology, 'home' | 'database'>): Proposal =>
-  proposeMethod(home, database === undefined ? 'none' : isStalled(database) ? 'stalled' : 'copies');
+export const proposeMethodForTopology = ({ home, database }: Pick<Topology, 'home' | 'database'>): Proposal =>
+  proposeMethod(home, database === undefined ? 'none' : isReplicationStalled(database) ? 'stalled' : 'copies');
 
 /** A missing data point proves nothing, because CloudWatch may not answer. */
-const isStalled = (database: NonNullable<Topology['database']>): boolean =>
+const isReplicationStalled = (database: NonNullable<Topology['database']>): boolean =>
   database.known && hasStaleLag(database.value);
 
 const hasStaleLag = ({ lag }: DatabaseObserved): boolean => lag.known && lag.value.age_s > MAX_METRIC_AGE_S;
 
 /** Returns why Muster does not propose a move, or undefined if it does. Pure. */
 export function findReasonToStay(topology: Pick<Topology, 'home' | 'database'>, home: string): string | undefined {
-  if (proposeForTopology(topology) !== 'stay') return undefined;
+  if (proposeMethodForTopology(topology) !== 'stay') return undefined;
   return `Users are served from ${home}; what fails there are AWS APIs. That stops changes, not users, and a move would cut users off`;
 }

@@ -3,7 +3,7 @@ import { getRepeatCommand } from './live-drill.ts';
 import type { Plan } from './plan.ts';
 
 /** Returns the command that requests this kind of operation, or '' if there is none. */
-export const formatCommand = (kind: OperationKind, application: string): string =>
+export const formatRequestCommand = (kind: OperationKind, application: string): string =>
   KIND_TRAITS[kind].isInternal ? '' : `/dr ${kind} ${application}`;
 
 /** Returns the command that requests the same operation again. After a live drill, it requests the second half. */
@@ -14,4 +14,4 @@ export function formatRepeatCommand(plan: Pick<Plan, 'kind' | 'application' | 'd
 
 /** Returns the command that moves an application to the region that this plan leaves. */
 export const formatReverseCommand = ({ kind, application }: Pick<Plan, 'kind' | 'application'>): string =>
-  formatCommand(KIND_TRAITS[kind].moves.to === 'home' ? 'promote' : 'failback', application);
+  formatRequestCommand(KIND_TRAITS[kind].moves.to === 'home' ? 'promote' : 'failback', application);

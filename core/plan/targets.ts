@@ -1,15 +1,15 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getTrafficMove } from '../traffic/kinds.ts';
-import { forDirection } from './direction.ts';
+import { orientAppForMove } from './direction.ts';
 import type { Plan } from './plan.ts';
 
 /**
  * Returns the application as the steps of an operation must use it. Its capacity, names and traffic targets come from
- * the approved plan, and steps know them from nowhere else. `configured` is the rest, which the plan's hash covers
+ * the approved plan, and steps know them from nowhere else. `configuredApp` is the rest, which the plan's hash covers
  * (core/engine/terms.ts). Today's muster.yaml changes none of it. Pure.
  */
-export function applyPlanToApp(plan: Plan, configured: ApplicationConfig): ApplicationConfig {
-  const app = forDirection(configured, plan);
+export function applyPlanToApp(plan: Plan, configuredApp: ApplicationConfig): ApplicationConfig {
+  const app = orientAppForMove(configuredApp, plan);
   return {
     ...app,
     services: app.services.map((entry) => withPlannedCapacity(entry, plan)),

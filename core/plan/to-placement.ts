@@ -1,7 +1,7 @@
 import { type DatabaseObserved, findWriter, type ServiceObserved, type TrafficObserved } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
-import { findWriterRegion, getMovement, isStandalone, isUnpromotable } from '../data/database-state.ts';
+import { findWriterRegion, getWriterMovement, isStandalone, isUnpromotable } from '../data/database-state.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import type { HomeObservation, Probe } from './home.ts';
 import {
@@ -9,12 +9,12 @@ import {
   type Placement,
   type RegionPlacement,
   type TimedObservation,
-  type Writer,
+  type WriterPlacement,
   withEndpointVerified,
 } from './placement.ts';
 import type { Topology } from './topology.ts';
 
-export const mapKnown = <T, U>(field: TimedObservation<T>, map: (value: T) => U): TimedObservation<U> =>
+export const mapKnownValue = <T, U>(field: TimedObservation<T>, map: (value: T) => U): TimedObservation<U> =>
   field.known ? { ...field, value: map(field.value) } : field;
 
 /** Returns where users are sent, and what they get there. One request, `users`, does not speak for resolvers that differ. */
@@ -27,13 +27,13 @@ export function toRouting(
     ? traffic.value
     : ({} as Partial<TrafficObserved>);
   const toUnknown = (why: string) => ({ ...unknown(why), at: traffic.at });
-  const isServedInPart = isPartlyElsewhere && users.known && users.value.result === 'ok';
+  const areOnlySomeUsersServed = isPartlyElsewhere && users.known && users.value.result === 'ok';
   return {
     ...(hasSilentResolver && { hasSilentResolver }),
     dns: isIncomplete
       ? toUnknown('a resolver is silent, and Route 53 may send its users elsewhere')
-      : mapKnown(traffic, (observed) => toRegions(observed, app)),
-    users: isServedInPart ? toUnknown('DNS sends some users to neither region') : users,
+      : mapKnownValue(traffic, (observed) => toRegions(observed, app)),
+    users: areOnlySomeUsersServed ? toUnknown('DNS sends some users to neither region') : users,
   };
 }
 
@@ -44,22 +44,26 @@ const toRegions = (
   ({ home: [home], standby: [standby], mixed: [home, standby], neither: [] })[isPartlyElsewhere ? 'neither' : answer];
 
 /** `isForwarding`: the cluster that is no writer passes writes on. Left out: as the standby's cluster says. */
-export function toWriter(observed: DatabaseObserved, app: ApplicationConfig, isForwarding?: boolean): Writer {
+export function toWriterPlacement(
+  observed: DatabaseObserved,
+  app: ApplicationConfig,
+  isForwarding?: boolean,
+): WriterPlacement {
   const { home, standby } = app;
   const { failover, members, standbyCluster, status } = observed;
-  const region = getMovement(observed) === 'settled' ? findWriterRegion(observed, standby) : null;
+  const region = getWriterMovement(observed) === 'settled' ? findWriterRegion(observed, standby) : null;
   const hasBothMembers = [home, standby].every((entry) => members.some((member) => member.region === entry));
   const hasWriteForwarding =
     isForwarding ?? (standbyCluster.known && standbyCluster.value.writeForwarding === 'enabled');
   const hasGlobalEndpoint = getDatabaseRules(app).hasGlobalEndpoint;
-  const from = region === null && status === 'switching-over' ? findWriter(observed)?.region : undefined;
+  const switchoverFrom = region === null && status === 'switching-over' ? findWriter(observed)?.region : undefined;
   const oldRegion =
     region === null ? undefined : members.find((member) => member.isWriter && member.region !== region)?.region;
   return {
     region,
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
     ...(oldRegion && { oldRegion }),
-    ...(from && { switchover: { from, isPending: failover?.status === 'pending' } }),
+    ...(switchoverFrom && { switchover: { from: switchoverFrom, isPending: failover?.status === 'pending' } }),
     ...(hasGlobalEndpoint && isStandalone(observed) && { isEndpointUnverified: true }),
   };
 }
@@ -77,18 +81,18 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
         const entry = observations[index];
         return entry === undefined
           ? []
-          : [[name, mapKnown({ ...entry, at }, ({ desired, running }) => ({ desired, running }))]];
+          : [[name, mapKnownValue({ ...entry, at }, ({ desired, running }) => ({ desired, running }))]];
       }),
     );
   const standbyCluster = database?.known === true ? database.value.standbyCluster : database;
   const placement: Placement = {
     at,
-    ...(database && { writer: mapKnown({ ...database, at }, (observed) => toWriter(observed, app)) }),
+    ...(database && { writer: mapKnownValue({ ...database, at }, (observed) => toWriterPlacement(observed, app)) }),
     ...toRouting({ ...traffic, at }, fronts?.users ?? notObserved, app),
     regions: {
       [app.home]: {
         frontDoor: { ...toHealthAnswer(home), at },
-        ...(database && { cluster: { ...toCluster(home.probes), at } }),
+        ...(database && { cluster: { ...toClusterStatus(home.probes), at } }),
         services: toServices(topology.homeServices),
         workers: {},
       },
@@ -96,7 +100,10 @@ export function toPlacement(topology: Topology, app: ApplicationConfig): Placeme
         frontDoor: notObserved,
         ...fronts?.standby,
         ...(standbyCluster && {
-          cluster: mapKnown({ ...standbyCluster, at }, ({ status }) => ({ status, isDown: isUnpromotable(status) })),
+          cluster: mapKnownValue({ ...standbyCluster, at }, ({ status }) => ({
+            status,
+            isDown: isUnpromotable(status),
+          })),
         }),
         services: toServices(topology.standbyServices),
         workers: {},
@@ -112,9 +119,9 @@ function toHealthAnswer({ probes }: HomeObservation): Observed<HealthAnswer> {
   return isAnswer ? known({ result, detail }) : unknown(detail);
 }
 
-function toCluster(probes: readonly Probe[]): Observed<{ readonly status: string; readonly isDown: boolean }> {
+function toClusterStatus(probes: readonly Probe[]): Observed<{ readonly status: string; readonly isDown: boolean }> {
   const { result = 'untold', detail = 'not asked' } = probes.find(({ part }) => part === 'database') ?? {};
   if (result === 'ok' || result === 'stopped') return known({ status: detail, isDown: result === 'stopped' });
-  const isSilent = probes.every((probe) => probe.part !== 'controlPlane' || probe.result === 'silent');
-  return unknown(detail, isSilent ? 'silent' : undefined);
+  const isControlPlaneSilent = probes.every((probe) => probe.part !== 'controlPlane' || probe.result === 'silent');
+  return unknown(detail, isControlPlaneSilent ? 'silent' : undefined);
 }

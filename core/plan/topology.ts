@@ -2,7 +2,7 @@ import type { InstanceSize } from '../aws/instance-sizes.ts';
 import type { ServiceLoad } from '../aws/load.ts';
 import type { RecordSetSummary } from '../aws/record-sets.ts';
 import type { StoreObserved } from '../aws/stores.ts';
-import type { DatabaseObserved, ScheduledObserved, ServiceObserved, TrafficObserved } from '../aws/topology.ts';
+import type { DatabaseObserved, ScheduledActionObserved, ServiceObserved, TrafficObserved } from '../aws/topology.ts';
 import type { Observed } from '../base/observed.ts';
 import type { KnownFaults } from '../data/store.ts';
 import type { HomeObservation } from './home.ts';
@@ -41,7 +41,7 @@ export interface Topology {
   /** The counts of the draft, for a later check or round. So scaling never changes the hash of a plan. */
   readonly draftLoad?: PlannedLoad;
   /** The scheduled actions of the standby's services. Absent if Muster did not read them. */
-  readonly standbySchedules?: Observed<readonly ScheduledObserved[]>;
+  readonly standbySchedules?: Observed<readonly ScheduledActionObserved[]>;
   readonly traffic: Observed<TrafficObserved>;
   /** What answers under the users' name, and in the standby. Absent if Muster did not ask. */
   readonly fronts?: {
@@ -61,6 +61,6 @@ export interface Topology {
   readonly isEndpointVerified?: boolean;
   /** Where the intent in force has the users. Absent if there is none, or if the plan does not need it. */
   readonly intendedRegion?: string | undefined;
-  /** Whether the flag holds users in the standby. Absent if another fact shows that (`isHeldBySwitch`, promoted.ts). */
+  /** Whether the flag holds users in the standby. Absent if another fact shows that (`isMoveShownOnlyByRouting`, promoted.ts). */
   readonly flag?: Observed<boolean> | undefined;
 }

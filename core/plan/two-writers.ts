@@ -27,12 +27,12 @@ export function findTwoWriterRisk(home: string, database: Topology['database']):
   if (database === undefined) return undefined;
   if (!database.known) return `the writer cannot be seen (${database.why})`;
   const { members, status } = database.value;
-  const writer = findWriter(database.value)?.region;
-  if (writer != null && writer !== home) return `the writer is in ${writer}`;
-  if (isStandalone(database.value) || (writer === home && members.every(({ region }) => region === home))) {
+  const writerRegion = findWriter(database.value)?.region;
+  if (writerRegion != null && writerRegion !== home) return `the writer is in ${writerRegion}`;
+  if (isStandalone(database.value) || (writerRegion === home && members.every(({ region }) => region === home))) {
     return `the standby has a database of its own, which does not follow ${home}`;
   }
-  if (writer == null) return 'RDS names no writer';
+  if (writerRegion == null) return 'RDS names no writer';
   return status === 'available' ? undefined : `the database is ${status}`;
 }
 

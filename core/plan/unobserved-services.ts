@@ -7,7 +7,7 @@ interface UnobservedService {
   readonly name: string;
   readonly why: string;
   /** AWS says that there is none; otherwise it may be there. */
-  readonly isGone: boolean;
+  readonly isMissing: boolean;
 }
 
 export const listUnobservedServices = (
@@ -16,14 +16,16 @@ export const listUnobservedServices = (
 ): readonly UnobservedService[] =>
   services.flatMap(({ name }, index) => {
     const observed = standbyServices[index];
-    return observed === undefined || observed.known ? [] : [{ name, why: observed.why, isGone: isNotFound(observed) }];
+    return observed === undefined || observed.known
+      ? []
+      : [{ name, why: observed.why, isMissing: isNotFound(observed) }];
   });
 
 /** Shown first beside the plan, because people who continue must know what will not run. */
 export const formatUnobservedService = (
-  { name, why, isGone }: UnobservedService,
+  { name, why, isMissing }: UnobservedService,
   { standby }: ApplicationConfig,
 ): string =>
-  isGone
+  isMissing
     ? `The service ${name} does NOT exist in ${standby}. This plan moves without it. If users need it, create it and ask again (AWS: ${why}).`
     : `Muster could not check the service ${name} in ${standby}. The step "Scale out" may pause for it (${why}).`;

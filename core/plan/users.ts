@@ -38,10 +38,10 @@ export const isOutage = ({ canWrite }: Pick<UsersObserved, 'canWrite'>): boolean
   canWrite === 'none' || canWrite === 'some';
 
 /** Returns a region's part of a placement as the probes by which a plan judges home (home.ts). */
-export function listProbes(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
+export function listRegionProbes(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
   const { frontDoor, cluster, services } = getRegionPlacement(placement, region);
   const side = region === app.home ? 'home' : 'standby';
-  const database = getDatabaseRules(app).parts.flatMap((part): readonly Probe[] => {
+  const databaseProbes = getDatabaseRules(app).parts.flatMap((part): readonly Probe[] => {
     if (part.side !== side || cluster?.known !== true) return [];
     const { isDown, status } = cluster.value;
     return [{ part: 'database', what: `database ${part.name}`, result: isDown ? 'stopped' : 'ok', detail: status }];
@@ -49,7 +49,7 @@ export function listProbes(placement: Placement, app: ApplicationConfig, region:
   return [
     toFrontDoorProbe(`application at ${app.traffic[side].target}`, frontDoor),
     ...(cluster === undefined ? [] : [toApiProbe(`RDS in ${region}`, cluster)]),
-    ...database,
+    ...databaseProbes,
     ...app.services.flatMap((service) => {
       const observed = services[service.name];
       return observed === undefined

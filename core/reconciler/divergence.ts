@@ -1,13 +1,13 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getPropagationTime_s } from '../engine/fence/lift.ts';
 import { formatResource } from '../engine/format/resources.ts';
-import { getIntent, hasMoved, isMoving } from '../engine/intent.ts';
+import { getIntent, isMoveUnderWay, isSuccessfulMove } from '../engine/intent.ts';
 import type { EventData } from '../engine/ledger.ts';
 import type { Operation } from '../engine/operation.ts';
 import type { RecordedPlacement } from '../engine/placement-history.ts';
-import { isWorker } from '../plan/capacity-calls.ts';
+import { isWorkerService } from '../plan/capacity-calls.ts';
 import { getRegionPlacement, listUserRegions, type Placement } from '../plan/placement.ts';
-import { formatCommand } from '../plan/requests.ts';
+import { formatRequestCommand } from '../plan/requests.ts';
 import {
   findExternalMove,
   type GuardFacts,
@@ -16,7 +16,7 @@ import {
   PARTIAL_MOVE_GRACE_S,
 } from '../steps/guard.ts';
 import { findInterruption } from '../steps/interruption.ts';
-import { hasRecordsLeft } from '../steps/switch-traffic/moved.ts';
+import { hasRecordSetsLeadingHome } from '../steps/switch-traffic/moved.ts';
 
 type Workers = Pick<ApplicationConfig, 'services' | 'workers'>;
 type BlockedIntent = EventData['intent-blocked'];
@@ -27,7 +27,7 @@ function listActiveWorkers(placement: Placement, region: string, { services, wor
   return {
     services: services.filter((service) => {
       const observed = regionPlacement.services[service.name];
-      return isWorker(service) && observed?.known === true && observed.value.desired > 0;
+      return isWorkerService(service) && observed?.known === true && observed.value.desired > 0;
     }),
     workers: workers.filter(({ name }) => {
       const observed = regionPlacement.workers[name];
@@ -42,9 +42,10 @@ const countWorkers = ({ services, workers }: Workers): number => services.length
 function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: string }) | undefined {
   const { app, placement } = facts;
   const inBothRegions = listActiveWorkers(placement, app.home, listActiveWorkers(placement, app.standby, app));
-  const keptRegion = chooseWorkersRegion(facts);
-  if (countWorkers(inBothRegions) === 0 || (keptRegion !== app.home && keptRegion !== app.standby)) return undefined;
-  return { ...inBothRegions, region: keptRegion === app.home ? app.standby : app.home };
+  const workersRegion = chooseWorkersRegion(facts);
+  if (countWorkers(inBothRegions) === 0 || (workersRegion !== app.home && workersRegion !== app.standby))
+    return undefined;
+  return { ...inBothRegions, region: workersRegion === app.home ? app.standby : app.home };
 }
 
 /**
@@ -52,21 +53,30 @@ function findDuplicateWorkers(facts: GuardFacts): (Workers & { readonly region: 
  * only until Muster has posted the move: people may want them. Pure.
  */
 export function findWorkersToStop(facts: GuardFacts): ReturnType<typeof findDuplicateWorkers> {
-  const { app, holder, placement, running } = facts;
-  if (holder === undefined || running !== undefined || holder.home.blocked?.cause === 'moved' || !isWholeMove(facts))
+  const { app, intentHolder, placement, otherRunningOperation } = facts;
+  if (
+    intentHolder === undefined ||
+    otherRunningOperation !== undefined ||
+    intentHolder.home.intentBlocked?.cause === 'moved' ||
+    !isExternalMoveComplete(facts)
+  )
     return findDuplicateWorkers(facts);
-  const { workers: region } = getIntent(holder);
-  const leftBehind = listActiveWorkers(placement, region, app);
-  return countWorkers(leftBehind) === 0 ? undefined : { ...leftBehind, region };
+  const { workers: region } = getIntent(intentHolder);
+  const workersLeftBehind = listActiveWorkers(placement, region, app);
+  return countWorkers(workersLeftBehind) === 0 ? undefined : { ...workersLeftBehind, region };
 }
 
 /** Returns whether people have moved the users, and the writer if there is one. */
-const isWholeMove = (facts: GuardFacts): boolean =>
-  findExternalMove(facts)?.moved.length === (facts.placement.writer === undefined ? 1 : 2);
+const isExternalMoveComplete = (facts: GuardFacts): boolean =>
+  findExternalMove(facts)?.movedParts.length === (facts.placement.writer === undefined ? 1 : 2);
 
 /** Returns whether a move outside Muster is half done, and the watch has not seen it so for long. Pure. */
-export function mayMoveGoOn(facts: GuardFacts, recorded: RecordedPlacement | undefined, now_ms: number): boolean {
-  if (recorded === undefined || findExternalMove(facts) === undefined || isWholeMove(facts)) return false;
+export function mayExternalMoveContinue(
+  facts: GuardFacts,
+  recorded: RecordedPlacement | undefined,
+  now_ms: number,
+): boolean {
+  if (recorded === undefined || findExternalMove(facts) === undefined || isExternalMoveComplete(facts)) return false;
   return (
     now_ms - Date.parse(recorded.outage?.since ?? recorded.placement.at) < PARTIAL_MOVE_GRACE_S * 1000 ||
     findExternalMove({ ...facts, placement: recorded.placement }) === undefined
@@ -74,25 +84,31 @@ export function mayMoveGoOn(facts: GuardFacts, recorded: RecordedPlacement | und
 }
 
 /** A move that runs decides, unless it was interrupted. Otherwise workers belong to the writer, or without one to the users. */
-function chooseWorkersRegion({ holder, placement, running }: GuardFacts): string | null | undefined {
-  const moving = running !== undefined && isMoving(running) ? running : undefined;
-  const deciding = moving ?? holder;
-  const interruption = deciding && findInterruption(deciding, placement.at);
-  if (moving !== undefined && interruption === undefined)
-    return moving.abort === undefined ? getIntent(moving).workers : null;
-  const writer = getWriterRegion(placement);
-  const [users, ...otherRegions] = listUserRegions(placement);
+function chooseWorkersRegion({
+  intentHolder,
+  placement,
+  otherRunningOperation,
+}: GuardFacts): string | null | undefined {
+  const runningMove =
+    otherRunningOperation !== undefined && isMoveUnderWay(otherRunningOperation) ? otherRunningOperation : undefined;
+  const decidingOperation = runningMove ?? intentHolder;
+  const interruption = decidingOperation && findInterruption(decidingOperation, placement.at);
+  if (runningMove !== undefined && interruption === undefined)
+    return runningMove.abort === undefined ? getIntent(runningMove).workers : null;
+  const writerRegion = getWriterRegion(placement);
+  const [usersRegion, ...otherRegions] = listUserRegions(placement);
   if (interruption !== undefined) {
-    if (moving !== undefined && interruption.sign === undefined) return null;
-    return writer === undefined && otherRegions.length === 0 ? users : writer;
+    if (runningMove !== undefined && interruption.sign === undefined) return null;
+    return writerRegion === undefined && otherRegions.length === 0 ? usersRegion : writerRegion;
   }
-  if (writer !== undefined) return writer;
-  const isUnsettled = otherRegions.length > 0 || (holder !== undefined && hasRecordsLeft(holder));
-  return isUnsettled ? holder && getIntent(holder).workers : users;
+  if (writerRegion !== undefined) return writerRegion;
+  const isRoutingUnsettled =
+    otherRegions.length > 0 || (intentHolder !== undefined && hasRecordSetsLeadingHome(intentHolder));
+  return isRoutingUnsettled ? intentHolder && getIntent(intentHolder).workers : usersRegion;
 }
 
 const formatMoveCommand = (region: string, name: string, { home }: ApplicationConfig): string =>
-  formatCommand(region === home ? 'failback' : 'promote', name);
+  formatRequestCommand(region === home ? 'failback' : 'promote', name);
 
 /**
  * Returns the message about a move outside Muster, or undefined if there is none. Its command makes users follow the
@@ -103,26 +119,29 @@ export function describeExternalMove(
   facts: GuardFacts,
   stoppedWorkers?: Workers,
 ): BlockedIntent | undefined {
-  const { app, holder, placement } = facts;
+  const { app, intentHolder, placement } = facts;
   const move = findExternalMove(facts);
-  const writer = getWriterRegion(placement);
-  if (holder === undefined || move === undefined || writer === null) return undefined;
-  const subject = isWholeMove(facts)
+  const writerRegion = getWriterRegion(placement);
+  if (intentHolder === undefined || move === undefined || writerRegion === null) return undefined;
+  const subject = isExternalMoveComplete(facts)
     ? `${name} was`
-    : move.moved[0] === 'writer'
+    : move.movedParts[0] === 'writer'
       ? `The writer of ${name} was`
       : `Users of ${name} were`;
-  const { workers: region } = getIntent(holder);
+  const { workers: region } = getIntent(intentHolder);
   const activeWorkers = listActiveWorkers(placement, region, app);
-  const state =
+  const workersStateText =
     countWorkers(activeWorkers) <= (stoppedWorkers === undefined ? 0 : countWorkers(stoppedWorkers))
       ? 'are stopped'
       : 'still run';
-  const wereStopped = holder.home.fenceActs.some(({ change, runsTwice }) => runsTwice && change.region === region);
-  const hasWorkers = wereStopped || countWorkers(activeWorkers) > 0;
-  const workers = hasWorkers && (writer ?? move.to) === move.to ? ` Its workers in ${region} ${state}.` : '';
-  const command = formatMoveCommand(writer ?? move.to, name, app);
-  return { cause: 'moved', command, says: `${subject} moved to ${move.to} outside Muster.${workers}` };
+  const wereWorkersStopped = intentHolder.home.fenceActs.some(
+    ({ change, runsTwice }) => runsTwice && change.region === region,
+  );
+  const hasWorkers = wereWorkersStopped || countWorkers(activeWorkers) > 0;
+  const workersSentence =
+    hasWorkers && (writerRegion ?? move.to) === move.to ? ` Its workers in ${region} ${workersStateText}.` : '';
+  const command = formatMoveCommand(writerRegion ?? move.to, name, app);
+  return { cause: 'moved', command, says: `${subject} moved to ${move.to} outside Muster.${workersSentence}` };
 }
 
 /**
@@ -140,16 +159,17 @@ export function describeGuardRefusal(
     const age_s = adjustments === undefined ? 0 : (now_ms - Date.parse(adjustments.at)) / 1000;
     return age_s > getPropagationTime_s(app) ? (adjustments?.left.filter(isRefusedByGuard) ?? []) : [];
   });
-  const refused = guardRefusals.find(({ why }) => why.code !== 'deferred');
-  if (refused === undefined || home.blocked !== undefined || !('says' in refused.why)) return undefined;
-  const { region, why } = refused;
+  const refusedAdjustment = guardRefusals.find(({ why }) => why.code !== 'deferred');
+  if (refusedAdjustment === undefined || home.intentBlocked !== undefined || !('says' in refusedAdjustment.why))
+    return undefined;
+  const { region, why } = refusedAdjustment;
   const names = guardRefusals
     .flatMap((adjustment) => (adjustment.region === region ? [formatResource(adjustment.resource)] : []))
     .join(', ');
   // The move has a message of its own.
   if (why.code === 'moved') return undefined;
-  const isInUse = why.code === 'users-there' || why.code === 'writer-there';
-  const to = isInUse ? chooseDestination(region, facts) : undefined;
+  const isRegionInUse = why.code === 'users-there' || why.code === 'writer-there';
+  const to = isRegionInUse ? chooseDestination(region, facts) : undefined;
   return {
     cause: 'refused',
     command: to === undefined ? `/dr status ${application}` : formatMoveCommand(to, application, app),
@@ -158,11 +178,12 @@ export function describeGuardRefusal(
 }
 
 /** Returns where a move would put an application that is found in this region, or undefined if it needs none. */
-function chooseDestination(region: string, { holder, placement }: GuardFacts): string | undefined {
-  const writer = getWriterRegion(placement);
-  if (writer === region) return region;
+function chooseDestination(region: string, { intentHolder, placement }: GuardFacts): string | undefined {
+  const writerRegion = getWriterRegion(placement);
+  if (writerRegion === region) return region;
   // A move that ended half-way has taken the writer along, and users have to follow it.
-  if (holder !== undefined && !hasMoved(holder) && getIntent(holder).writer === writer) return writer ?? undefined;
+  if (intentHolder !== undefined && !isSuccessfulMove(intentHolder) && getIntent(intentHolder).writer === writerRegion)
+    return writerRegion ?? undefined;
   // Latency and geolocation records send users to both regions every day.
   return listUserRegions(placement).length > 1 ? undefined : region;
 }

@@ -1,11 +1,11 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { KIND_TRAITS } from '../base/kinds.ts';
-import { findIntentHolder, hasMoved, isHomeNeeded, mayHaveMovedApplication } from '../engine/intent.ts';
+import { findIntentHolder, isHomeNeeded, isSuccessfulMove, mayHaveMovedApplication } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { getStepData } from '../engine/step-result.ts';
 import { getApprovedAppOr } from '../engine/terms.ts';
 import { planRollback } from '../engine/undo.ts';
-import { isWorkDue } from '../engine/work-due.ts';
+import { isAdjustmentDue } from '../engine/work-due.ts';
 import { findBake } from '../slack/bake.ts';
 import { switchWorkers } from '../steps/switch-workers/definition.ts';
 
@@ -19,7 +19,7 @@ export function findDueRollback(
   now_ms: number,
 ): Operation | undefined {
   for (const operation of newestFirst) {
-    if (hasMoved(operation) || mayHaveMovedApplication(operation)) return undefined;
+    if (isSuccessfulMove(operation) || mayHaveMovedApplication(operation)) return undefined;
     const { ended, plan, undone } = operation;
     const approvedApp = getApprovedAppOr(app, operation);
     const settings = planRollback(operation, approvedApp);
@@ -28,9 +28,9 @@ export function findDueRollback(
     if (KIND_TRAITS[plan.kind].changes === 'rolled-back') return undefined;
     const keepsPrewarm =
       ended.outcome === 'expired' && undone === undefined && settings.every(({ side }) => side === 'standby');
-    const from_ms = Date.parse(ended.at) + (keepsPrewarm ? approvedApp.prewarmKept_minutes * 60_000 : 0);
-    if (now_ms < from_ms) return undefined;
-    if (isWorkDue(from_ms, undone, now_ms)) return operation;
+    const dueAt_ms = Date.parse(ended.at) + (keepsPrewarm ? approvedApp.prewarmKept_minutes * 60_000 : 0);
+    if (now_ms < dueAt_ms) return undefined;
+    if (isAdjustmentDue(dueAt_ms, undone, now_ms)) return operation;
   }
   return undefined;
 }
@@ -44,7 +44,7 @@ export function findDueHomeRestore(newestFirst: readonly Operation[], now_ms: nu
   if (operation === undefined || fenceLift?.restores !== true) return undefined;
   // People have said meanwhile how it goes on.
   if (operation.ended === undefined && !isHomeNeeded(operation)) return undefined;
-  return isWorkDue(Date.parse(fenceLift.at), operation.home.restored, now_ms) ? operation : undefined;
+  return isAdjustmentDue(Date.parse(fenceLift.at), operation.home.restored, now_ms) ? operation : undefined;
 }
 
 /** Returns the operation whose old side is to be scaled in now. Pure. */
@@ -54,7 +54,8 @@ export function findDueScaleIn(
   now_ms: number,
 ): Operation | undefined {
   const bake = findBake(newestFirst, app);
-  if (bake === undefined || !isWorkDue(Date.parse(bake.until), bake.operation.home.scaledIn, now_ms)) return undefined;
+  if (bake === undefined || !isAdjustmentDue(Date.parse(bake.until), bake.operation.home.scaledIn, now_ms))
+    return undefined;
   // A newer request may keep its pre-warm there. Its rollback comes first, because it restores the capacity of the bake.
   const isInOldRegion = ({ region }: { readonly region: string }): boolean => region === bake.operation.plan.from;
   const hasPendingRollback = (operation: Operation): boolean =>
@@ -71,6 +72,7 @@ export function hasUnstartedWorkers(holder: Operation, now_ms: number): boolean 
   if (ended === undefined || steps.get('switch-workers')?.outcome !== 'unconfirmed') return false;
   if (getStepData(holder, switchWorkers)?.idle.length === 0 || home.fenceLifted?.restores === true) return false;
   return (
-    !notes.some(({ note }) => note.kind === 'workers-started') && isWorkDue(Date.parse(ended.at), undefined, now_ms)
+    !notes.some(({ note }) => note.kind === 'workers-started') &&
+    isAdjustmentDue(Date.parse(ended.at), undefined, now_ms)
   );
 }

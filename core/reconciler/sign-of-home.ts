@@ -8,23 +8,23 @@ import { getWriterRegion } from '../steps/guard.ts';
  * the placement does not tell. A home that was never left looks like one that people have restored. Both count, because a
  * question costs little while home can serve. `isWriterDisputed`: each region names itself as the writer. Pure.
  */
-export function findSignOfHome(
+export function findSignOfReturnHome(
   operation: Operation,
   placement: Placement,
   isWriterDisputed: boolean,
 ): string | null | undefined {
   const { from } = operation.plan;
   if (isRegionLost(placement, from)) return null;
-  const writer = getWriterRegion(placement);
-  if (writer === undefined) {
+  const writerRegion = getWriterRegion(placement);
+  if (writerRegion === undefined) {
     if (listUserRegions(placement).join() === from) return `DNS sends users to ${from}`;
     if (!hasReachedGoal(operation, 'switch-traffic')) return `${from} answers`;
     return listUserRegions(placement).includes(from) ? undefined : null;
   }
-  if (writer === from) return `the writer is in ${from}`;
+  if (writerRegion === from) return `the writer is in ${from}`;
   if (isWriterDisputed) return `${from} names itself as the writer`;
   // A standby that wakes up may still name itself, so a home that serves must agree.
   const { cluster, frontDoor } = getRegionPlacement(placement, from);
-  const mayDisagree = cluster?.known !== true && (!frontDoor.known || frontDoor.value.result === 'ok');
-  return writer === null || mayDisagree ? undefined : null;
+  const mayHomeClaimWriter = cluster?.known !== true && (!frontDoor.known || frontDoor.value.result === 'ok');
+  return writerRegion === null || mayHomeClaimWriter ? undefined : null;
 }

@@ -23,23 +23,23 @@ export function findStuckReason(operation: Operation, now_ms: number, unpostedSi
   if (round === undefined && minutesSince(operation.request.requestedAt) > REQUEST_TIMEOUT_MINUTES) {
     return 'no one was asked for an approval';
   }
-  const undecided_minutes = getApprovalRule(operation).page_minutes[0] ?? DECISION_TIMEOUT_MINUTES;
+  const decisionTimeout_minutes = getApprovalRule(operation).page_minutes[0] ?? DECISION_TIMEOUT_MINUTES;
   const isOverdue = (at: string): boolean =>
-    minutesSince(at) > undecided_minutes ||
+    minutesSince(at) > decisionTimeout_minutes ||
     (Date.parse(at) >= unpostedSince_ms && minutesSince(at) > UNPOSTED_TIMEOUT_MINUTES);
-  const isOpen = round !== undefined && round.decision === undefined;
-  if (isOpen && !STEPS_THAT_PAGE.includes(round.askedBy) && isOverdue(round.askedAt)) {
+  const isRoundOpen = round !== undefined && round.decision === undefined;
+  if (isRoundOpen && !STEPS_THAT_PAGE.includes(round.askedBy) && isOverdue(round.askedAt)) {
     return 'people were asked again, and have not decided';
   }
   // Nothing goes on until people have answered.
-  const isAwaitingApproval = isOpen && getDeclineEffect(operation) === 'ends';
+  const isAwaitingApproval = isRoundOpen && getDeclineEffect(operation) === 'ends';
   for (const { step, status, startedAt, resumedAt = startedAt, pause } of operation.steps.values()) {
     if (status === 'paused' && pause !== undefined && isOverdue(pause.at)) {
       return `${step} is paused, and no one has decided`;
     }
     const { overdueAfter_minutes } = getStepDefinition(step);
-    const ran_minutes = Math.min(minutesSince(resumedAt), minutesSince(round?.decision?.at ?? resumedAt));
-    if (status === 'running' && !isAwaitingApproval && ran_minutes > overdueAfter_minutes) {
+    const runTime_minutes = Math.min(minutesSince(resumedAt), minutesSince(round?.decision?.at ?? resumedAt));
+    if (status === 'running' && !isAwaitingApproval && runTime_minutes > overdueAfter_minutes) {
       return `${step} has run for more than ${overdueAfter_minutes} minutes`;
     }
   }

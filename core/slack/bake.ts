@@ -1,15 +1,15 @@
-import { type Capacity, planLower, toCapacity } from '../aws/capacity.ts';
+import { type Capacity, planCapacityReduction, toCapacity } from '../aws/capacity.ts';
 import type { ServiceObserved } from '../aws/topology.ts';
 import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
 import { isSameResource } from '../base/resources.ts';
-import { isSameData } from '../base/same.ts';
+import { isSameIgnoringSays } from '../base/same.ts';
 import { getSide } from '../base/side.ts';
 import { getMoveRules } from '../data/kinds.ts';
 import { findIntentHolder } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { type DesiredSetting, getPreviousCapacity } from '../engine/undo.ts';
-import { isWorker } from '../plan/capacity-calls.ts';
+import { isWorkerService } from '../plan/capacity-calls.ts';
 
 /** The old side still has its capacity, so that a move back needs no scale-out. */
 export interface Bake {
@@ -28,9 +28,9 @@ export function findBake(newestFirst: readonly Operation[], app: ApplicationConf
   // A skipped verification proves nothing, and the old side may be the one that still serves.
   if (operation.ended.outcome !== 'succeeded' || operation.steps.get('verify')?.outcome !== 'done') return undefined;
   // A stale side stays fenced. It gets its idle capacity when it has a database that follows.
-  if (getMoveRules(operation.plan).oldSide === 'stale') {
-    const lifted = operation.home.fenceLifted;
-    return lifted?.cause === 'rejoined' ? { operation, until: lifted.at } : undefined;
+  if (getMoveRules(operation.plan).oldDatabaseAfterMove === 'stale') {
+    const fenceLift = operation.home.fenceLifted;
+    return fenceLift?.cause === 'rejoined' ? { operation, until: fenceLift.at } : undefined;
   }
   const until_ms = Date.parse(operation.ended.at) + app.bake_minutes * 60_000;
   return { operation, until: new Date(until_ms).toISOString() };
@@ -48,7 +48,7 @@ export function planScaleIn(
   return app.services.flatMap((service, index): DesiredSetting[] => {
     const entry = observed[index];
     const nextCapacity = entry?.known
-      ? (getRestartCapacity(operation, service, entry.value) ?? planLower(entry.value, service.idle))
+      ? (getRestartCapacity(operation, service, entry.value) ?? planCapacityReduction(entry.value, service.idle))
       : undefined;
     if (!entry?.known || nextCapacity === undefined) return [];
     const region = operation.plan.from;
@@ -69,7 +69,7 @@ function getRestartCapacity(
   const change = (['fence', 'stop-writes'] as const)
     .flatMap((step) => steps.get(step)?.acts ?? [])
     .find((entry) => entry.change !== undefined && isSameResource(entry.change.resource, service))?.change;
-  if (change === undefined || isWorker(service) || observed.desired > 0) return undefined;
+  if (change === undefined || isWorkerService(service) || observed.desired > 0) return undefined;
   const { min, max, suspended = [] } = getPreviousCapacity(change);
   const { idle } = service;
   const nextCapacity: Capacity = {
@@ -78,5 +78,5 @@ function getRestartCapacity(
     max: max === undefined ? undefined : idle.max,
     ...(observed.suspended === undefined ? {} : { suspended }),
   };
-  return isSameData(nextCapacity, toCapacity(observed)) ? undefined : nextCapacity;
+  return isSameIgnoringSays(nextCapacity, toCapacity(observed)) ? undefined : nextCapacity;
 }

@@ -1,6 +1,6 @@
 import { parseOperationKind } from '../base/kinds.ts';
 import { matchName, normalizeName } from '../base/name-matching.ts';
-import { findNearest } from '../base/nearest.ts';
+import { findNearestWord } from '../base/nearest.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import type { Result } from '../base/result.ts';
 
@@ -18,7 +18,7 @@ export type ArgumentParser<Args extends object> = (input: CommandInput) => Resul
 const accept = <Args extends object>(value: Args) => ({ ok: true, value }) as const;
 const reject = (failure: Refusal) => ({ ok: false, failure }) as const;
 
-export const parseOptionalCommand: ArgumentParser<{ readonly topic: string | undefined }> = ({
+export const parseHelpTopic: ArgumentParser<{ readonly topic: string | undefined }> = ({
   command,
   words: [topic, extra],
 }) =>
@@ -28,10 +28,10 @@ export const parseOptionalApplication: ArgumentParser<{ readonly application: st
   const [application, extra] = input.words;
   if (extra !== undefined) return reject(refuseExtraArgument(input.command, extra));
   if (application === undefined) return accept({ application });
-  const matched = matchName(application, input.applications);
-  return matched === undefined
+  const matchedApplication = matchName(application, input.applications);
+  return matchedApplication === undefined
     ? reject(refuseUnknownApplication(application, input.applications))
-    : accept({ application: matched });
+    : accept({ application: matchedApplication });
 };
 
 /** One application. Its name may be left out if there is only one. */
@@ -59,8 +59,8 @@ export const parseApplicationOrPage: ArgumentParser<{
   const [first = '', ...extraWords] = words;
   const page = normalizeName(first);
   if (/^\d{1,4}$/.test(page) && extraWords.length === 0) return accept({ application: undefined, page: Number(page) });
-  const group = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchName(first, applications) : undefined;
-  if (group !== undefined) return accept({ application: group, page: Number(extraWords[0]) });
+  const pagedName = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchName(first, applications) : undefined;
+  if (pagedName !== undefined) return accept({ application: pagedName, page: Number(extraWords[0]) });
   const wantsDetails =
     normalizeName(words.at(-1) ?? '') === 'details' && matchName('details', applications) === undefined;
   const result = parseOptionalApplication(wantsDetails ? { ...input, words: words.slice(0, -1) } : input);
@@ -97,9 +97,9 @@ export const parseApplicationAndReason: ArgumentParser<{ readonly application: s
       ? reject(refuse('application-missing', { command, known: applications.join(', ') }))
       : accept({ application: soleApplication, reason: '' });
   }
-  const matched = matchName(first, applications);
-  if (matched !== undefined) return accept({ application: matched, reason: rest.join(' ') });
-  return soleApplication !== undefined && rest.length > 0 && findNearest(first, [soleApplication]) === undefined
+  const matchedApplication = matchName(first, applications);
+  if (matchedApplication !== undefined) return accept({ application: matchedApplication, reason: rest.join(' ') });
+  return soleApplication !== undefined && rest.length > 0 && findNearestWord(first, [soleApplication]) === undefined
     ? accept({ application: soleApplication, reason: words.join(' ') })
     : reject(refuseUnknownApplication(first, applications));
 };
@@ -115,18 +115,18 @@ export const parseDrillArguments: ArgumentParser<{
 }> = (input) => {
   const [first = '', ...others] = input.words;
   const soleApplication = input.applications.length === 1 ? input.applications : [];
-  const isDrill =
+  const isFirstWordDrillMode =
     matchDrillMode(first) !== undefined ||
-    (others.length === 0 && findNearest(normalizeName(first), DRILL_MODES) !== undefined);
-  const omitsApplication = matchName(first, input.applications) === undefined && isDrill;
+    (others.length === 0 && findNearestWord(normalizeName(first), DRILL_MODES) !== undefined);
+  const omitsApplication = matchName(first, input.applications) === undefined && isFirstWordDrillMode;
   const parsed = parseApplicationAndReason(
     omitsApplication ? { ...input, words: [...soleApplication, first, ...others] } : input,
   );
   if (!parsed.ok) return parsed;
   const { application, reason } = parsed.value;
   const [word = '', ...rest] = reason.split(' ');
-  const drill = matchDrillMode(word);
-  const suggestion = drill === undefined ? findNearest(normalizeName(word), DRILL_MODES) : undefined;
+  const drillMode = matchDrillMode(word);
+  const suggestion = drillMode === undefined ? findNearestWord(normalizeName(word), DRILL_MODES) : undefined;
   if (suggestion !== undefined)
     return reject(
       refuse('drill-unclear', {
@@ -136,7 +136,11 @@ export const parseDrillArguments: ArgumentParser<{
         reason: sanitizeWord(reason),
       }),
     );
-  return accept({ application, drill: drill ?? 'rehearsal', reason: drill === undefined ? reason : rest.join(' ') });
+  return accept({
+    application,
+    drill: drillMode ?? 'rehearsal',
+    reason: drillMode === undefined ? reason : rest.join(' '),
+  });
 };
 
 export const matchDrillMode = (word: string): (typeof DRILL_MODES)[number] | undefined =>
@@ -181,8 +185,8 @@ export const parseRunningTarget: ArgumentParser<RunningTarget> = (input) => {
   const { applications, words } = input;
   const [first = '', ...rest] = words;
   const reason = rest.join(' ');
-  const running = matchName(first, applications);
-  if (running !== undefined) return accept({ running, reason });
+  const namedApplication = matchName(first, applications);
+  if (namedApplication !== undefined) return accept({ running: namedApplication, reason });
   const operation = normalizeName(first);
   if (isOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation, reason });
   const [soleApplication, ...others] = applications;
@@ -235,7 +239,7 @@ const refuseExtraArgument = (command: string, word: string): Refusal =>
   refuse('too-many-words', { command, word: sanitizeWord(word) });
 
 function refuseUnknownApplication(word: string, applications: readonly string[]): Refusal {
-  const suggestion = findNearest(word, applications);
+  const suggestion = findNearestWord(word, applications);
   return refuse('unknown-application', {
     word: sanitizeWord(word),
     nearest: suggestion === undefined ? '' : ` Did you mean \`${suggestion}\`?`,

@@ -1,5 +1,5 @@
 import { normalizeName } from '../base/name-matching.ts';
-import { findNearest } from '../base/nearest.ts';
+import { findNearestWord } from '../base/nearest.ts';
 
 /** What other tools call a command, without spaces and hyphens. Muster names the command, and never runs it. */
 const COMMAND_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
@@ -18,7 +18,7 @@ const COMMAND_SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   unfreeze: ['unlock'],
 };
 
-const toLetters = (text: string): string => normalizeName(text).replaceAll('-', '');
+const normalizeSpelling = (text: string): string => normalizeName(text).replaceAll('-', '');
 
 /** Returns the commands that a typed name may mean, and the one or two words that make the name. */
 export function suggestCommands(
@@ -26,13 +26,14 @@ export function suggestCommands(
   [name = '', next]: readonly string[],
 ): { readonly typed: string; readonly suggestions: readonly string[] } {
   const commandsBySpelling = new Map<string, readonly string[]>([
-    ...commands.map((command) => [toLetters(command), [command]] as const),
+    ...commands.map((command) => [normalizeSpelling(command), [command]] as const),
     ...Object.entries(COMMAND_SYNONYMS),
   ]);
-  const twoWordMatch = next === undefined ? undefined : commandsBySpelling.get(toLetters(`${name}${next}`));
+  const twoWordMatch = next === undefined ? undefined : commandsBySpelling.get(normalizeSpelling(`${name}${next}`));
   if (twoWordMatch !== undefined) return { typed: `${name} ${next}`, suggestions: twoWordMatch };
   return {
     typed: name,
-    suggestions: commandsBySpelling.get(findNearest(toLetters(name), [...commandsBySpelling.keys()]) ?? '') ?? [],
+    suggestions:
+      commandsBySpelling.get(findNearestWord(normalizeSpelling(name), [...commandsBySpelling.keys()]) ?? '') ?? [],
   };
 }

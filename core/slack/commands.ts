@@ -15,19 +15,19 @@ import {
   parseApplicationAndReason,
   parseApplicationOrPage,
   parseDrillArguments,
+  parseHelpTopic,
   parseOneApplication,
   parseOperationSelector,
   parseOptionalApplication,
-  parseOptionalCommand,
   parseRunningTarget,
   parseWatchArguments,
   sanitizeWord,
 } from './command-arguments.ts';
 import { suggestCommands } from './command-synonyms.ts';
-import { isConfirmedChoice } from './inbound.ts';
+import { needsConfirmationModal } from './inbound.ts';
 import { checkDryRun, checkReason, isHelpRequest, isHelpWord } from './stray-arguments.ts';
 
-const HELP_GROUPS = { outage: 'In an outage', quiet: 'On a quiet day' } as const;
+const HELP_SECTION_TITLES = { outage: 'In an outage', quiet: 'On a quiet day' } as const;
 
 /**
  * A command is a row of `COMMANDS`. The row defines its grammar, its help, its role, the dialog that the receiver
@@ -43,7 +43,7 @@ export interface CommandSpec<Name extends string = string, Args extends object =
    * The help explains this command in a sentence, because people need it most in an outage or on a quiet day. It only
    * names the others.
    */
-  readonly menu?: { readonly when: keyof typeof HELP_GROUPS; readonly description: string };
+  readonly menu?: { readonly when: keyof typeof HELP_SECTION_TITLES; readonly description: string };
   /**
    * The kind of operation whose plan the command shows in a dialog. Both have the same name. The command asks for a
    * change, so Slack must confirm the account as well.
@@ -53,7 +53,7 @@ export interface CommandSpec<Name extends string = string, Args extends object =
   readonly changesState?: true;
   /**
    * The vote that it gives. `approve` judges it and checks the role, since refused votes are written down too. What counts
-   * from a confirmation alone (`isConfirmedChoice`) opens that.
+   * from a confirmation alone (`needsConfirmationModal`) opens that.
    */
   readonly vote?: VoteChoice;
   /** It takes a group where it takes an application. Every vote does. */
@@ -256,7 +256,7 @@ export const COMMANDS = [
     usage: '/dr help [command]',
     description: 'lists the commands, or explains one',
     role: 'anyone',
-    parse: parseOptionalCommand,
+    parse: parseHelpTopic,
   }),
 ] as const;
 
@@ -266,7 +266,7 @@ export type CommandName = CommandDefinition['name'];
 type Command = Extract<ReturnType<CommandDefinition['read']>, { readonly ok: true }>['value'];
 export type CommandOf<Name extends CommandName> = Extract<Command, { readonly name: Name }>;
 
-export type ParseResult = Result<{ readonly command: Command; readonly spec: CommandSpec }, Refusal>;
+export type CommandParseResult = Result<{ readonly command: Command; readonly spec: CommandSpec }, Refusal>;
 
 const splitWords = (input: string): readonly string[] => input.trim().split(/\s+/).filter(Boolean);
 
@@ -277,15 +277,16 @@ export const findCommandByModal = (name: string): CommandDefinition | undefined 
   COMMANDS.find((command) => command.dialog === name);
 
 /** Returns the kind of operation if the text after `/dr` asks for its plan and has no word that could be a name. */
-export function findUnnamedKind(input: string): OperationKind | undefined {
+export function findKindWithoutApplication(input: string): OperationKind | undefined {
   const [name = '', first] = splitWords(input);
   const spec: CommandSpec | undefined = findCommand(name);
-  const isUnnamed = first === undefined || (spec?.parse === parseDrillArguments && matchDrillMode(first) !== undefined);
-  return isUnnamed ? spec?.dialog : undefined;
+  const omitsApplication =
+    first === undefined || (spec?.parse === parseDrillArguments && matchDrillMode(first) !== undefined);
+  return omitsApplication ? spec?.dialog : undefined;
 }
 
 const hasModal = ({ dialog, vote }: CommandSpec): boolean =>
-  dialog !== undefined || (vote !== undefined && isConfirmedChoice(vote));
+  dialog !== undefined || (vote !== undefined && needsConfirmationModal(vote));
 
 /** Returns whether the text after `/dr` opens a dialog. The dialog then also shows its help, or what is wrong with it. */
 export function commandOpensModal(input: string): boolean {
@@ -294,15 +295,15 @@ export function commandOpensModal(input: string): boolean {
 }
 
 /** Returns the command in the text after `/dr`, or why there is none. `applications` are the configured names. */
-export function parseCommand(text: string, applications: readonly string[], groups: object = {}): ParseResult {
+export function parseCommand(text: string, applications: readonly string[], groups: object = {}): CommandParseResult {
   const [name = 'help', ...words] = splitWords(text);
   const spec = findCommand(isHelpWord(name) ? 'help' : name);
   if (spec === undefined) return { ok: false, failure: refuseUnknownCommand(name, words) };
   const group = matchName(words[0] ?? '', Object.keys(groups));
   const takesGroup = spec.takesGroup === true || spec.vote !== undefined;
   // With one application, its name may be left out.
-  const isNamed = group !== undefined || (takesGroup && applications.length > 1);
-  const names = isNamed ? [...applications, ...Object.keys(groups)] : applications;
+  const acceptsGroupNames = group !== undefined || (takesGroup && applications.length > 1);
+  const names = acceptsGroupNames ? [...applications, ...Object.keys(groups)] : applications;
   if (spec.role !== 'anyone' && isHelpRequest(words, names)) return parseCommand(`help ${spec.name}`, []);
   if (group !== undefined && !takesGroup && spec.role !== 'anyone')
     return { ok: false, failure: refuse('group-not-taken', { command: spec.name, group }) };
@@ -311,12 +312,14 @@ export function parseCommand(text: string, applications: readonly string[], grou
   if (COMMANDS.some((command) => command.name === `${spec.name}-${normalizeName(freeWord)}`))
     return { ok: false, failure: refuseUnknownCommand(name, [freeWord]) };
   const input = { command: spec.name, words, applications };
-  const dryRun = checkDryRun({ ...input, applications: names });
-  if (dryRun !== undefined) return { ok: false, failure: dryRun };
-  const read = spec.read(words, names);
-  if (!read.ok) return read;
-  const refusal = checkFreeText(input, spec, read.value);
-  return refusal === undefined ? { ok: true, value: { command: read.value, spec } } : { ok: false, failure: refusal };
+  const dryRunRefusal = checkDryRun({ ...input, applications: names });
+  if (dryRunRefusal !== undefined) return { ok: false, failure: dryRunRefusal };
+  const parsedArguments = spec.read(words, names);
+  if (!parsedArguments.ok) return parsedArguments;
+  const refusal = checkFreeText(input, spec, parsedArguments.value);
+  return refusal === undefined
+    ? { ok: true, value: { command: parsedArguments.value, spec } }
+    : { ok: false, failure: refusal };
 }
 
 function checkFreeText(input: CommandInput, spec: CommandSpec, command: Command): Refusal | undefined {
@@ -346,17 +349,17 @@ function refuseUnknownCommand(name: string, words: readonly string[]): Refusal {
  * Returns the help on one command, or on the commands that people need most, with the names of the others.
  * `application` is used in the examples.
  */
-export function formatHelp(about: string | undefined, application = 'shop'): string {
+export function formatHelp(topic: string | undefined, application = 'shop'): string {
   const suggestedCommands =
-    about === undefined
+    topic === undefined
       ? []
-      : suggestCommands(COMMAND_NAMES, [about]).suggestions.flatMap((name) => findCommand(name) ?? []);
+      : suggestCommands(COMMAND_NAMES, [topic]).suggestions.flatMap((name) => findCommand(name) ?? []);
   if (suggestedCommands.length > 0)
     return suggestedCommands.map(({ usage, description }) => `\`${usage}\`: ${description}.`).join('\n');
-  const rows: readonly CommandSpec[] = COMMANDS;
-  const groups = Object.entries(HELP_GROUPS).flatMap(([group, title]) => [
+  const commandSpecs: readonly CommandSpec[] = COMMANDS;
+  const menuLines = Object.entries(HELP_SECTION_TITLES).flatMap(([group, title]) => [
     `*${title}*`,
-    ...rows.flatMap(({ name, usage, menu }) => {
+    ...commandSpecs.flatMap(({ name, usage, menu }) => {
       const requiredArgument = /<.*>/.exec(usage)?.[0];
       return menu?.when === group
         ? [
@@ -365,9 +368,11 @@ export function formatHelp(about: string | undefined, application = 'shop'): str
         : [];
     }),
   ]);
-  const otherCommands = rows.filter(({ menu, name }) => menu === undefined && name !== 'help').map(({ name }) => name);
+  const otherCommands = commandSpecs
+    .filter(({ menu, name }) => menu === undefined && name !== 'help')
+    .map(({ name }) => name);
   return [
-    ...groups,
+    ...menuLines,
     `Also: ${otherCommands.join(', ')}. \`/dr help promote\` explains one.`,
     'If Slack is down, use a terminal: `npx muster status`.',
   ].join('\n');

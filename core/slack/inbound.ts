@@ -19,13 +19,13 @@ export interface SignedRequest {
  * Returns whether a button needs words, so that `command` fills its dialog. Every other button goes straight to
  * `approve`.
  */
-export const opensModal = (actionId: string): boolean => actionId.startsWith('modal:');
+export const opensInputModal = (actionId: string): boolean => actionId.startsWith('modal:');
 
 /** Choices that count only from a confirmation. `approve` builds it from the ledger, and only it contains the nonce. */
-const CONFIRMED_CHOICES = ['approve', 'approve-alone', 'retry', 'skip'] as const;
-export type ConfirmedChoice = (typeof CONFIRMED_CHOICES)[number];
-export const isConfirmedChoice = (choice: string): choice is ConfirmedChoice =>
-  CONFIRMED_CHOICES.some((confirmedChoice) => confirmedChoice === choice);
+const CHOICES_NEEDING_CONFIRMATION = ['approve', 'approve-alone', 'retry', 'skip'] as const;
+export type ChoiceNeedingConfirmation = (typeof CHOICES_NEEDING_CONFIRMATION)[number];
+export const needsConfirmationModal = (choice: string): choice is ChoiceNeedingConfirmation =>
+  CHOICES_NEEDING_CONFIRMATION.some((candidate) => candidate === choice);
 
 /** Returns whether the choice is about a paused step. The others are about a round, or the whole operation. */
 export const isStepChoice = (choice: string): boolean => choice === 'retry' || choice === 'skip';
@@ -54,7 +54,7 @@ export type InboundRequest =
       readonly viewId?: string;
     }
   | {
-      /** A button, for `command` (`opensModal`) or `approve`; invoked asynchronously. */
+      /** A button, for `command` (`opensInputModal`) or `approve`; invoked asynchronously. */
       readonly kind: 'action';
       readonly signed: SignedRequest;
       /** A modal that the receiver opened as a loading view because the button needs words or a confirmation. */

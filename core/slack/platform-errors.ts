@@ -9,4 +9,4 @@ const TRANSIENT_ERROR_CODES = [
 ];
 
 /** Returns whether an error is Slack's own trouble, which passes: https://docs.slack.dev/reference/methods */
-export const isPlatformError = (code: string): boolean => TRANSIENT_ERROR_CODES.includes(code);
+export const isTransientSlackError = (code: string): boolean => TRANSIENT_ERROR_CODES.includes(code);

@@ -7,17 +7,17 @@ export type SelfTestRequest =
   | { readonly kind: 'start'; readonly triggerId: string }
   | { readonly kind: 'approve'; readonly operation: string };
 
-/** `typed` are the words after the command. `submitted` is a dialog, with the content of its ids. */
+/** `commandText` are the words after the command. `callbackId` is a dialog, with the content of its ids. */
 export function parseSelfTestRequest(
   user: string,
   request:
-    | { readonly typed: string; readonly triggerId: string }
-    | { readonly submitted: string; readonly choice: string; readonly operation: string },
+    | { readonly commandText: string; readonly triggerId: string }
+    | { readonly callbackId: string; readonly choice: string; readonly operation: string },
 ): SelfTestRequest | undefined {
   if (user !== SELF_TEST_USER) return undefined;
-  if ('typed' in request)
-    return request.typed === SELF_TEST ? { kind: 'start', triggerId: request.triggerId } : undefined;
-  const { submitted, choice, operation } = request;
-  const isApproval = submitted === CONFIRM_MODAL && choice === 'approve';
+  if ('commandText' in request)
+    return request.commandText === SELF_TEST ? { kind: 'start', triggerId: request.triggerId } : undefined;
+  const { callbackId, choice, operation } = request;
+  const isApproval = callbackId === CONFIRM_MODAL && choice === 'approve';
   return isApproval && parseOperationKind(operation) === SELF_TEST ? { kind: 'approve', operation } : undefined;
 }

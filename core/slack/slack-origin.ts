@@ -33,8 +33,8 @@ export function parseOrigin(data: JsonObject): RequestOrigin {
 /** Returns whether the request is for the app in muster.yaml, from the workspace that muster.yaml names. */
 export const matchesConfiguredApp = (
   { appId, team, isOrganisationWide }: RequestOrigin,
-  configured: { readonly app_id: string; readonly team_id: string },
-): boolean => appId === configured.app_id && (isOrganisationWide || team === configured.team_id);
+  slackConfig: { readonly app_id: string; readonly team_id: string },
+): boolean => appId === slackConfig.app_id && (isOrganisationWide || team === slackConfig.team_id);
 
 const asString = (value: unknown): string => (typeof value === 'string' ? value : '');
 const asObject = (value: unknown): JsonObject =>

@@ -1,6 +1,6 @@
 import { parseOperationKind } from '../base/kinds.ts';
 import { matchName, normalizeName } from '../base/name-matching.ts';
-import { findNearest } from '../base/nearest.ts';
+import { findNearestWord } from '../base/nearest.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 import { type CommandInput, DRILL_MODES, sanitizeWord } from './command-arguments.ts';
 
@@ -22,15 +22,16 @@ export function isHelpRequest(words: readonly string[], applications: readonly s
     matchName(word, applications) !== undefined ||
     parseOperationKind(normalizeName(word)) !== undefined ||
     DRILL_MODES.some((drill) => drill === normalizeName(word));
-  const others = words.filter((word) => !isSubject(word));
-  return others.length > 0 && others.every(isHelpWord);
+  const nonSubjectWords = words.filter((word) => !isSubject(word));
+  return nonSubjectWords.length > 0 && nonSubjectWords.every(isHelpWord);
 }
 
 /** Refuses `--dry-run` wherever it stands: the person expects that nothing happens. */
 export function checkDryRun({ command, words, applications }: CommandInput): Refusal | undefined {
-  const others = words.filter((word) => matchName(word, applications) === undefined);
-  const word = others.find(
-    (candidate) => /^dry-?run\b/.test(normalizeName(candidate)) && (isFlag(candidate) || others.length === 1),
+  const nonApplicationWords = words.filter((word) => matchName(word, applications) === undefined);
+  const word = nonApplicationWords.find(
+    (candidate) =>
+      /^dry-?run\b/.test(normalizeName(candidate)) && (isFlag(candidate) || nonApplicationWords.length === 1),
   );
   if (word === undefined) return undefined;
   const [namedApplication] = words.flatMap((candidate) => matchName(candidate, applications) ?? []);
@@ -59,13 +60,15 @@ export function checkReason(input: CommandInput, { text, subject, actsAtOnce }: 
     word: sanitizeWord(first),
   };
   if (isFlag(first)) return refuse('reason-is-flag', refusalValues);
-  const others = applications.filter((name) => name !== subject && !isOperationOf(subject ?? '', name));
-  const other = matchName(first, others);
-  if (other !== undefined) return refuse('reason-is-application', { ...refusalValues, other });
+  const otherApplications = applications.filter((name) => name !== subject && !isOperationOf(subject ?? '', name));
+  const otherApplication = matchName(first, otherApplications);
+  if (otherApplication !== undefined)
+    return refuse('reason-is-application', { ...refusalValues, other: otherApplication });
   if (!actsAtOnce || words.length > 1) return undefined;
   const word = normalizeName(first);
   // Also `shop-prod`, and an operation's id whose kind is mistyped.
-  const suggestion = findNearest(word, applications) ?? applications.find((name) => `-${word}-`.includes(`-${name}-`));
+  const suggestion =
+    findNearestWord(word, applications) ?? applications.find((name) => `-${word}-`.includes(`-${name}-`));
   return suggestion === undefined ? undefined : refuse('reason-is-typo', { ...refusalValues, near: suggestion });
 }
 

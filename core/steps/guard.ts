@@ -3,11 +3,11 @@ import type { ApplicationConfig } from '../base/config/schema.ts';
 import { hasTrafficPropagated } from '../engine/fence/lift.ts';
 import { isFenceConfirmed } from '../engine/fence/observation.ts';
 import { hasReachedGoal } from '../engine/goal-state.ts';
-import { getIntent, hasMoved, isMoving, isReplacingWriter } from '../engine/intent.ts';
+import { getIntent, isMoveUnderWay, isReplacingOldWriter, isSuccessfulMove } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
 import { secondsSince } from '../engine/waiting.ts';
 import {
-  canWrite,
+  canWriteIfRoutedTo,
   getRegionPlacement,
   getUserAccess,
   isRegionLost,
@@ -17,7 +17,7 @@ import {
 import { getTrafficRules } from '../traffic/kinds.ts';
 import { getLatestFenceVerdict } from './fence/verdict.ts';
 import { findInterruption } from './interruption.ts';
-import { hasRecordsLeft } from './switch-traffic/moved.ts';
+import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
 
 /** A change that no person has just approved, by what it can do to users. */
 export type GuardedChange = { readonly region: string } & (
@@ -36,9 +36,9 @@ export interface GuardFacts {
   /** Observed a moment ago. */
   readonly placement: Placement;
   /** The operation whose intent is in force. */
-  readonly holder: Operation | undefined;
+  readonly intentHolder: Operation | undefined;
   /** An operation that has the lock, and is not the one that asks. */
-  readonly running: Operation | undefined;
+  readonly otherRunningOperation: Operation | undefined;
 }
 
 const GUARD_CODES = [
@@ -58,11 +58,11 @@ const refuse = (code: (typeof GUARD_CODES)[number], says: string): GuardRefusal 
 export const isRefusedByGuard = ({ why }: FailedAdjustment): boolean => GUARD_CODES.some((code) => code === why.code);
 
 /** Returns why Muster must not make this change now, or undefined if it may. Pure. */
-export function checkChange(change: GuardedChange, facts: GuardFacts): GuardRefusal | undefined {
-  const { placement, running } = facts;
+export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): GuardRefusal | undefined {
+  const { placement, otherRunningOperation } = facts;
   const { kind, region } = change;
-  if (running !== undefined && conflictsWithOperation(change, running, placement))
-    return { code: 'in-use', operation: running.id };
+  if (otherRunningOperation !== undefined && conflictsWithOperation(change, otherRunningOperation, placement))
+    return { code: 'in-use', operation: otherRunningOperation.id };
   if (kind === 'stop-worker') return undefined;
   if (kind === 'fence') return checkFence(change.holder, region, facts);
   // Where people have taken the application, Muster may still give back what it took away.
@@ -74,7 +74,7 @@ export function checkChange(change: GuardedChange, facts: GuardFacts): GuardRefu
     case 'keep-capacity':
       return undefined;
     case 'lower-capacity':
-      return checkUnused(region, placement);
+      return checkRegionUnused(region, placement);
     case 'route-users':
       return checkRoute(region, placement);
     case 'start-worker':
@@ -83,47 +83,55 @@ export function checkChange(change: GuardedChange, facts: GuardFacts): GuardRefu
 }
 
 /** An operation that waits for people holds up only what would take its capacity away. */
-function conflictsWithOperation({ kind, region }: GuardedChange, running: Operation, { at }: Placement): boolean {
-  const isTarget = running.plan.to === region;
-  if (kind === 'stop-worker') return isTarget && isMoving(running) && findInterruption(running, at)?.sign === undefined;
-  if (kind === 'fence') return isTarget && running.steps.has('scale-out');
-  return isMoving(running) || (isTarget && kind === 'lower-capacity');
+function conflictsWithOperation(
+  { kind, region }: GuardedChange,
+  runningOperation: Operation,
+  { at }: Placement,
+): boolean {
+  const isTargetRegion = runningOperation.plan.to === region;
+  if (kind === 'stop-worker')
+    return (
+      isTargetRegion && isMoveUnderWay(runningOperation) && findInterruption(runningOperation, at)?.sign === undefined
+    );
+  if (kind === 'fence') return isTargetRegion && runningOperation.steps.has('scale-out');
+  return isMoveUnderWay(runningOperation) || (isTargetRegion && kind === 'lower-capacity');
 }
 
-const WRITER_UNKNOWN = refuse('unobserved', 'Muster cannot see where the writer is');
+const WRITER_UNKNOWN_REFUSAL = refuse('unobserved', 'Muster cannot see where the writer is');
 
 /** Returns the writer's region, undefined if there is no database, and null if AWS does not name one now. */
 export const getWriterRegion = ({ writer }: Placement): string | null | undefined =>
   writer && (writer.known ? writer.value.region : null);
 
-function checkUnused(region: string, placement: Placement): GuardRefusal | undefined {
+function checkRegionUnused(region: string, placement: Placement): GuardRefusal | undefined {
   const { dns } = placement;
-  const writer = getWriterRegion(placement);
-  if (writer === region) return refuse('writer-there', `the writer is in ${region}`);
+  const writerRegion = getWriterRegion(placement);
+  if (writerRegion === region) return refuse('writer-there', `the writer is in ${region}`);
   if (listUserRegions(placement).includes(region)) {
     return dns.known && dns.value.includes(region)
       ? refuse('users-there', `DNS sends users to ${region}`)
       : refuse('unobserved', 'Muster cannot see where DNS sends users');
   }
-  return writer === null ? WRITER_UNKNOWN : undefined;
+  return writerRegion === null ? WRITER_UNKNOWN_REFUSAL : undefined;
 }
 
 /** Users follow the writer. They may wait for a region to start only if they cannot write where they are either. */
 function checkRoute(region: string, placement: Placement): GuardRefusal | undefined {
-  const writer = getWriterRegion(placement);
-  if (writer === null) return WRITER_UNKNOWN;
-  if (writer !== undefined && writer !== region) return refuse('cannot-write', `the writer is in ${writer}`);
-  const [canWriteThere, access] = [canWrite(placement, region), getUserAccess(placement)];
-  const losesNothing = access.known && access.value.canWrite === 'none';
+  const writerRegion = getWriterRegion(placement);
+  if (writerRegion === null) return WRITER_UNKNOWN_REFUSAL;
+  if (writerRegion !== undefined && writerRegion !== region)
+    return refuse('cannot-write', `the writer is in ${writerRegion}`);
+  const [canWriteThere, access] = [canWriteIfRoutedTo(placement, region), getUserAccess(placement)];
+  const areAllUsersUnableToWrite = access.known && access.value.canWrite === 'none';
   const areUsersThere = listUserRegions(placement).join() === region;
-  return (canWriteThere.known && canWriteThere.value) || areUsersThere || losesNothing
+  return (canWriteThere.known && canWriteThere.value) || areUsersThere || areAllUsersUnableToWrite
     ? undefined
     : refuse('cannot-write', `${region} is not seen to serve users`);
 }
 
 function checkStoppedInOtherRegion(
   { region, target, name }: Extract<GuardedChange, { kind: 'start-worker' }>,
-  { app, holder, placement }: GuardFacts,
+  { app, intentHolder, placement }: GuardFacts,
 ): GuardRefusal | undefined {
   const otherRegion = region === app.home ? app.standby : app.home;
   const observed = getRegionPlacement(placement, otherRegion)[target][name];
@@ -134,7 +142,9 @@ function checkStoppedInOtherRegion(
   }
   // The reconciler stops the worker there as soon as that region answers.
   const isFenced =
-    holder !== undefined && getIntent(holder).fenced.region === otherRegion && isRegionLost(placement, otherRegion);
+    intentHolder !== undefined &&
+    getIntent(intentHolder).fenced.region === otherRegion &&
+    isRegionLost(placement, otherRegion);
   return isFenced ? undefined : refuse('unobserved', `Muster cannot see whether it runs in ${otherRegion}`);
 }
 
@@ -148,22 +158,22 @@ function checkFence(holder: Operation, region: string, facts: GuardFacts): Guard
   if (fenced.region !== region || fenced.parts !== 'everything') {
     return refuse('users-there', `no one has approved a fence of ${region}`);
   }
-  if (writer?.known === true && writer.value.region === region && !isReplacingWriter(holder, at))
+  if (writer?.known === true && writer.value.region === region && !isReplacingOldWriter(holder, at))
     return refuse('writer-there', `the writer may be in ${region}`);
   // No one brings an application back to a database that a detach has left behind.
-  const isStale = writer?.known === true && writer.value.oldRegion === region;
-  if (holder.ended === undefined && !isStale && findInterruption(holder, at) !== undefined)
+  const hasStaleDatabase = writer?.known === true && writer.value.oldRegion === region;
+  if (holder.ended === undefined && !hasStaleDatabase && findInterruption(holder, at) !== undefined)
     return refuse('unobserved', `Muster stood still, and people may have brought the application to ${region}`);
   if (writer === undefined) return checkFenceWithoutDatabase(holder, region, facts);
-  if (!writer.known && mayBeForcedHome(holder, region, facts.placement)) return WRITER_UNKNOWN;
+  if (!writer.known && mayHaveBeenForcedBack(holder, region, facts.placement)) return WRITER_UNKNOWN_REFUSAL;
   // A stale writer that wakes up takes writes that are lost. So a silent API does not hold up the fence of a finished move.
-  return writer.known || isReplacingWriter(holder, at) || hasReachedGoal(holder, 'promote-database')
+  return writer.known || isReplacingOldWriter(holder, at) || hasReachedGoal(holder, 'promote-database')
     ? undefined
-    : WRITER_UNKNOWN;
+    : WRITER_UNKNOWN_REFUSAL;
 }
 
 /** The standby's database and application may fail while Muster runs. Users who are back then may have the writer with them. */
-function mayBeForcedHome(holder: Operation, region: string, placement: Placement): boolean {
+function mayHaveBeenForcedBack(holder: Operation, region: string, placement: Placement): boolean {
   const { frontDoor } = getRegionPlacement(placement, holder.plan.to);
   const areUsersBack = hasReachedGoal(holder, 'switch-traffic') && listUserRegions(placement).join() === region;
   return areUsersBack && frontDoor.known && frontDoor.value.result !== 'ok';
@@ -179,13 +189,14 @@ function checkFenceWithoutDatabase(
   { app, placement }: GuardFacts,
 ): GuardRefusal | undefined {
   if (holder.ended === undefined && !hasReachedGoal(holder, 'switch-traffic')) return undefined;
-  const refusal = canRouteAutomatically(holder, app, placement) ? undefined : checkUnused(region, placement);
-  const last = getLatestFenceVerdict(holder);
-  if (refusal !== undefined || last?.isFromReconciler !== true) return refusal;
+  const refusal = mayUsersHaveDrifted(holder, app, placement) ? undefined : checkRegionUnused(region, placement);
+  const latestVerdict = getLatestFenceVerdict(holder);
+  if (refusal !== undefined || latestVerdict?.isFromReconciler !== true) return refusal;
   // The reconciler records this refusal as its verdict, which starts the time.
-  const isWaiting =
-    last.atWork?.includes('moved') === true && secondsSince(last.at, Date.parse(placement.at)) < PARTIAL_MOVE_GRACE_S;
-  return isFenceConfirmed(last.fence) || isWaiting
+  const isInPartialMoveGrace =
+    latestVerdict.atWork?.includes('moved') === true &&
+    secondsSince(latestVerdict.at, Date.parse(placement.at)) < PARTIAL_MOVE_GRACE_S;
+  return isFenceConfirmed(latestVerdict.fence) || isInPartialMoveGrace
     ? refuse('moved', `${region} was started again outside Muster, and users may be on their way`)
     : undefined;
 }
@@ -193,32 +204,36 @@ function checkFenceWithoutDatabase(
 /** What left the region where a finished move put it. */
 export interface ExternalMove {
   readonly to: string;
-  readonly moved: readonly ('writer' | 'users')[];
+  readonly movedParts: readonly ('writer' | 'users')[];
 }
 
 /** Returns what people or another tool have moved since the intent was reached, or undefined if nothing was. Pure. */
-export function findExternalMove({ app, holder, placement }: Omit<GuardFacts, 'running'>): ExternalMove | undefined {
-  if (holder === undefined || !hasMoved(holder)) return undefined;
-  const to = getIntent(holder).fenced.region;
-  const hasUsers =
-    hasReachedGoal(holder, 'switch-traffic') &&
+export function findExternalMove({
+  app,
+  intentHolder,
+  placement,
+}: Omit<GuardFacts, 'otherRunningOperation'>): ExternalMove | undefined {
+  if (intentHolder === undefined || !isSuccessfulMove(intentHolder)) return undefined;
+  const to = getIntent(intentHolder).fenced.region;
+  const haveUsersMoved =
+    hasReachedGoal(intentHolder, 'switch-traffic') &&
     listUserRegions(placement).join() === to &&
-    !canRouteAutomatically(holder, app, placement);
-  const moved = [
+    !mayUsersHaveDrifted(intentHolder, app, placement);
+  const movedParts = [
     ...(getWriterRegion(placement) === to ? (['writer'] as const) : []),
-    ...(hasUsers ? (['users'] as const) : []),
+    ...(haveUsersMoved ? (['users'] as const) : []),
   ];
-  return moved.length === 0 ? undefined : { to, moved };
+  return movedParts.length === 0 ? undefined : { to, movedParts };
 }
 
 /**
  * Returns whether users may be outside the intended region without anyone's doing: by a health check, or by a TTL. After an
  * interruption, people may have decided that they stay there.
  */
-export function canRouteAutomatically(holder: Operation, app: ApplicationConfig, { at }: Placement): boolean {
+export function mayUsersHaveDrifted(holder: Operation, app: ApplicationConfig, { at }: Placement): boolean {
   const { home, traffic } = app;
   if (holder.ended !== undefined && findInterruption(holder, at) !== undefined) return false;
   if (!hasTrafficPropagated(holder, app, Date.parse(at))) return true;
-  if (getIntent(holder).users !== home) return hasRecordsLeft(holder);
-  return getTrafficRules(traffic).canFailOverAlone;
+  if (getIntent(holder).users !== home) return hasRecordSetsLeadingHome(holder);
+  return getTrafficRules(traffic).canFailOverWithoutMuster;
 }

@@ -1,8 +1,8 @@
 import { getMoveRules } from '../data/kinds.ts';
-import { findGap, type Interruption, isInterruptible } from '../engine/folds/interruption.ts';
+import { findUnsettledInterruption, type Interruption, isInterruptible } from '../engine/folds/interruption.ts';
 import type { Operation } from '../engine/operation.ts';
-import { isWorkDue } from '../engine/work-due.ts';
-import { hasRecordsLeft } from './switch-traffic/moved.ts';
+import { isAdjustmentDue } from '../engine/work-due.ts';
+import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
 
 /**
  * Returns whether Muster would undo a move home that it has missed. So does a promote that runs. Without a database, so
@@ -13,9 +13,9 @@ export const canUndoMoveHome = (operation: Operation, now: string): boolean =>
   isInterruptible(operation) &&
   (operation.ended === undefined ||
     (getMoveRules(operation.plan).decidingStep === 'switch-traffic' &&
-      hasRecordsLeft(operation) &&
-      isWorkDue(Date.parse(operation.ended.at), undefined, Date.parse(now))));
+      hasRecordSetsLeadingHome(operation) &&
+      isAdjustmentDue(Date.parse(operation.ended.at), undefined, Date.parse(now))));
 
 /** Returns the interruption because of which this operation must not go on, or undefined if there is none. Pure. */
 export const findInterruption = (operation: Operation, now: string): Interruption | undefined =>
-  canUndoMoveHome(operation, now) ? findGap(operation, now) : undefined;
+  canUndoMoveHome(operation, now) ? findUnsettledInterruption(operation, now) : undefined;

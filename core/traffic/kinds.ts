@@ -1,5 +1,5 @@
 import { listRecordNames } from '../aws/alias.ts';
-import { type ByKind, bindKind } from '../base/by-kind.ts';
+import { type ByKind, dispatchByKind } from '../base/by-kind.ts';
 import type { ApplicationConfig, TrafficConfig } from '../base/config/schema.ts';
 import type { Side } from '../base/side.ts';
 import { ARC_STRATEGY } from './arc/rules.ts';
@@ -32,7 +32,7 @@ const RUNBOOKS: ByKind<TrafficConfig, 'strategy', TrafficRunbook, [app: Applicat
 };
 
 export const getTrafficRunbook = (app: ApplicationConfig, to: Side): TrafficRunbook =>
-  bindKind(RUNBOOKS, 'strategy', app.traffic, app, to);
+  dispatchByKind(RUNBOOKS, 'strategy', app.traffic, app, to);
 
 const findKind = ({ strategy }: Pick<TrafficPlan, 'strategy'>): TrafficKind<never> | undefined =>
   strategy === 'none' ? undefined : TRAFFIC_KINDS[strategy];

@@ -25,7 +25,7 @@ const RecordSet = v.object({
 /** A record set that decides where users go, with its TTL. An alias has none of its own. */
 export type TrafficRecordSet = RecordSetSummary & { readonly ttl_s: number | undefined };
 
-const Page = v.object({
+const RecordSetsPage = v.object({
   ResourceRecordSets: v.array(RecordSet),
   NextRecordName: v.optional(v.string()),
   NextRecordType: v.optional(v.string()),
@@ -38,18 +38,18 @@ export const formatMissingZone = (id: string) => ({
 });
 
 export async function readTrafficRecords(read: ReadAws, app: ApplicationConfig): Promise<readonly TrafficRecordSet[]> {
-  const found = await Promise.all(
+  const setsByName = await Promise.all(
     listRecordNames(app.traffic).map((name) =>
       readAllRecordSets(app.traffic.hostedZoneId, name, (input) =>
         read({
           action: 'route53:ListResourceRecordSets',
           region: 'us-east-1',
           input: { ...input },
-          answer: Page,
+          answer: RecordSetsPage,
           missing: formatMissingZone(app.traffic.hostedZoneId),
         }),
       ),
     ),
   );
-  return found.flat().map((set) => ({ ...summarizeRecordSet(set), ttl_s: set.TTL }));
+  return setsByName.flat().map((set) => ({ ...summarizeRecordSet(set), ttl_s: set.TTL }));
 }

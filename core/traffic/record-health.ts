@@ -69,17 +69,17 @@ async function checkSharedHealthChecks(
   ids: readonly string[],
 ): Promise<readonly CheckOutcome[]> {
   const otherApplications = Object.entries(fleet).filter(
-    ([other, { account }]) => other !== name && account?.id === app.account?.id,
+    ([otherName, { account }]) => otherName !== name && account?.id === app.account?.id,
   );
   const warnings = await Promise.all(
-    otherApplications.map(async ([other, config]) => {
+    otherApplications.map(async ([otherName, config]) => {
       const usedCheckIds = listHealthCheckIds(await readTrafficRecords(read, config));
       return ids
         .filter((id) => usedCheckIds.includes(id))
         .map((id) =>
           warn(
-            `shared-check ${id} ${other}`,
-            `the health check ${id} also decides about ${other}: a failure of one moves the users of both`,
+            `shared-check ${id} ${otherName}`,
+            `the health check ${id} also decides about ${otherName}: a failure of one moves the users of both`,
             'give each application a health check of its own',
           ),
         );

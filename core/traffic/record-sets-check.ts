@@ -1,5 +1,10 @@
 import { listAddressTypes, listRecordNames } from '../aws/alias.ts';
-import { formatRecordTarget, listSetsOf, type RecordSetSummary, shouldMoveSet } from '../aws/record-sets.ts';
+import {
+  filterRecordSetsByName,
+  formatRecordTarget,
+  type RecordSetSummary,
+  shouldMoveRecordSet,
+} from '../aws/record-sets.ts';
 import type { TrafficConfig } from '../base/config/schema.ts';
 import { type CheckContext, type CheckOutcome, fail, pass, warn } from '../checks/check.ts';
 import type { RecordSetProblem } from './faults.ts';
@@ -20,7 +25,7 @@ interface StrategyHooks {
   /** What makes the sets that the strategy needs. */
   readonly fix?: string;
   /** Runs only if the sets have no fault. */
-  readonly checkMore?: (sets: readonly RecordSetSummary[]) => Promise<readonly CheckOutcome[]>;
+  readonly runStrategyChecks?: (sets: readonly RecordSetSummary[]) => Promise<readonly CheckOutcome[]>;
 }
 
 export async function checkRecordSets(context: CheckContext, hooks: StrategyHooks): Promise<readonly CheckOutcome[]> {
@@ -30,12 +35,12 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
   const listCommand = `aws route53 list-resource-record-sets --hosted-zone-id ${traffic.hostedZoneId} --start-record-name ${traffic.record} --max-items 10`;
   const blocker = rules.findFault(sets);
   const problems = listRecordNames(traffic).flatMap((name) =>
-    listNameProblems(name, listSetsOf(name, sets), traffic, hooks),
+    listNameProblems(name, filterRecordSetsByName(name, sets), traffic, hooks),
   );
   if (problems.length === 0 && blocker !== undefined) return [fail('not-movable', blocker, listCommand)];
   const foreignSetOutcomes = rules.listForeignSets(sets).map((set) => {
     const id = `elsewhere ${set.name} ${set.type} ${set.target}`;
-    return shouldMoveSet(set, traffic)
+    return shouldMoveRecordSet(set, traffic)
       ? fail(
           id,
           `${set.name} leads to neither target of muster.yaml: a promote would move it away from ${set.target}`,
@@ -48,7 +53,10 @@ export async function checkRecordSets(context: CheckContext, hooks: StrategyHook
     const fix = hooks.fix === undefined ? listCommand : `${hooks.fix}; ${listCommand}`;
     return [fail(blocker === undefined ? `differs ${what}` : 'not-movable', what, fix), ...foreignSetOutcomes];
   }
-  const furtherOutcomes = await Promise.all([checkRecordHealthChecks(context, sets), hooks.checkMore?.(sets) ?? []]);
+  const furtherOutcomes = await Promise.all([
+    checkRecordHealthChecks(context, sets),
+    hooks.runStrategyChecks?.(sets) ?? [],
+  ]);
   const outcomes = [...foreignSetOutcomes, ...furtherOutcomes.flat()];
   const formatPass = (name: string): string => `${name} has record sets as the strategy ${traffic.strategy} needs them`;
   return outcomes.length === 0 ? listRecordNames(traffic).map((name) => pass(formatPass(name))) : outcomes;

@@ -1,6 +1,6 @@
 import type { RecordSetSummary } from '../aws/record-sets.ts';
 import type { TrafficObserved } from '../aws/topology.ts';
-import type { Contradiction, TrafficConfig } from '../base/config/schema.ts';
+import type { KeyProblem, TrafficConfig } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
 
 export type TrafficOf<Strategy> = Extract<TrafficConfig, { strategy: Strategy }>;
@@ -31,8 +31,7 @@ export interface TrafficMove {
   readonly subject: string;
   /** The move is complete only once a pin holds it. */
   readonly needsPin: boolean;
-  /** Sentences on what people do before they choose Retry. */
-  readonly beforeRetry: readonly string[];
+  readonly adviceBeforeRetry: readonly string[];
 }
 
 /** What a plan has observed of the traffic. `recordSets` is left out if they were not read. */
@@ -52,7 +51,7 @@ export interface TrafficNotices {
 export const NO_NOTICES: TrafficNotices = { warnings: [], notices: [], isDowntimeOpen: false };
 
 /** A value of muster.yaml, and its path below `traffic`. */
-interface TrafficKey {
+interface TrafficConfigEntry {
   readonly path: readonly string[];
   readonly value: string;
 }
@@ -60,15 +59,15 @@ interface TrafficKey {
 /** The rules of one application's strategy. All are pure. */
 export interface TrafficRules {
   /** What a move writes to beside the names, and no second application may name. One resource has one `label`. */
-  readonly resources: readonly (TrafficKey & { readonly label: string })[];
+  readonly exclusiveResources: readonly (TrafficConfigEntry & { readonly label: string })[];
   /** What belongs to one account beside the hosted zone. Applications of that account may share it. */
-  readonly accountResources: readonly TrafficKey[];
+  readonly accountResources: readonly TrafficConfigEntry[];
   /** Their paths begin below `traffic`. */
-  readonly contradictions: readonly Contradiction[];
+  readonly contradictions: readonly KeyProblem[];
   /** Seconds from the change until Route 53 answers with the other region. The TTL comes on top. */
   readonly propagation_s: number;
   /** Route 53 may move users by itself, and back when home answers again. */
-  readonly canFailOverAlone: boolean;
+  readonly canFailOverWithoutMuster: boolean;
   /** What the plan of a failback stores and says beyond that of any strategy. */
   readonly failback: { readonly fields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
   /** Returns whether the switch still leads home. Null if the record sets do not show that. */
@@ -103,7 +102,7 @@ export interface TrafficRunbook {
 export interface TrafficKind<Config> {
   /** The one region whose API can move users away. Null if they can leave any lost region. */
   readonly apiRegion: string | null;
-  /** `names` are the names that move, in words. */
-  describeMove(plan: PlannedMove, names: string): TrafficMove;
+  /** `namesText` are the names that move, in words. */
+  describeMove(plan: PlannedMove, namesText: string): TrafficMove;
   bind(traffic: Config): TrafficRules;
 }

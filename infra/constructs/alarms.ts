@@ -29,7 +29,7 @@ export interface AlarmSpec {
   readonly metric: IMetric;
   readonly threshold: number;
   /** How many periods in a row; 1 when left out. */
-  readonly periods?: number;
+  readonly evaluationPeriods?: number;
   readonly comparison?: ComparisonOperator;
   /** No data means that something is wrong. */
   readonly isMissingDataBreaching?: boolean;
@@ -58,7 +58,7 @@ export class Alarms extends Construct {
       alarmDescription: `${spec.description} ${this.#runbook}#${toHeadingAnchor(RUNBOOK_HEADINGS[spec.kind])}`,
       metric: spec.metric,
       threshold: spec.threshold,
-      evaluationPeriods: spec.periods ?? 1,
+      evaluationPeriods: spec.evaluationPeriods ?? 1,
       comparisonOperator: spec.comparison ?? ComparisonOperator.GREATER_THAN_OR_EQUAL_TO_THRESHOLD,
       treatMissingData:
         spec.isMissingDataBreaching === true ? TreatMissingData.BREACHING : TreatMissingData.NOT_BREACHING,

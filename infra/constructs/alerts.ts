@@ -5,9 +5,9 @@ import { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import type { Construct } from 'constructs';
 import { webhookSecretName } from '../../core/base/secrets.ts';
 import { listWatchedAlarms } from '../../core/features/watch/alerts.ts';
-import { WEBHOOK } from '../../core/operations/functions.ts';
+import { WEBHOOK_FUNCTION } from '../../core/operations/functions.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import type { OwnArns } from '../grants/muster.ts';
+import type { MusterResourceArns } from '../grants/muster.ts';
 import { getFunctionGrants } from '../grants.ts';
 import { acknowledgeNag } from './acknowledge.ts';
 import { type Alarms, lambdaMetric } from './alarms.ts';
@@ -15,7 +15,11 @@ import { MusterFunction } from './muster-function.ts';
 import { addPublicUrl } from './receiver-url.ts';
 
 /** The alarms that `muster.yaml` names call the watch when they ring; without any there is no rule. */
-export function addAlarmRule(scope: Construct, { config }: DeploymentTarget, watch: LambdaFunction): void {
+export function addWatchedAlarmsRule(
+  scope: Construct,
+  { config }: DeploymentTarget,
+  watchFunction: LambdaFunction,
+): void {
   const alarmName = listWatchedAlarms(config);
   if (alarmName.length === 0) return;
   const rule = new CfnRule(scope, 'AlarmsRule', {
@@ -25,11 +29,11 @@ export function addAlarmRule(scope: Construct, { config }: DeploymentTarget, wat
       'detail-type': ['CloudWatch Alarm State Change'],
       detail: { alarmName, state: { value: ['ALARM'] } },
     },
-    targets: [{ id: 'function', arn: watch.functionArn }],
+    targets: [{ id: 'function', arn: watchFunction.functionArn }],
   });
   new CfnPermission(scope, 'AlarmsPermission', {
     action: 'lambda:InvokeFunction',
-    functionName: watch.functionName,
+    functionName: watchFunction.functionName,
     principal: 'events.amazonaws.com',
     sourceArn: rule.attrArn,
   });
@@ -37,36 +41,36 @@ export function addAlarmRule(scope: Construct, { config }: DeploymentTarget, wat
 
 interface WebhookProps {
   readonly deployment: DeploymentTarget;
-  readonly ownArns: OwnArns;
+  readonly ownArns: MusterResourceArns;
   readonly environment: Readonly<Record<string, string>>;
   readonly alarms: Alarms;
 }
 
 /** Creates the webhook for incident tools: a function, its public URL, and the secrets that the tools sign with. */
 export function addWebhook(scope: Construct, { deployment, ownArns, environment, alarms }: WebhookProps): void {
-  const name = webhookSecretName(deployment.prefix);
+  const secretName = webhookSecretName(deployment.prefix);
   const secret = new CfnSecret(scope, 'SecretWebhooks', {
-    name,
+    name: secretName,
     description: 'The secrets of the tools that call the webhook, with white space between them',
     generateSecretString: { passwordLength: 40, excludePunctuation: true },
   });
   acknowledgeNag(secret, 'AwsSolutions-SMG4', 'The tools that sign with them have no API that rotates them.');
   const { lambda } = new MusterFunction(scope, 'Webhook', {
     deployment,
-    spec: WEBHOOK,
-    grants: getFunctionGrants(WEBHOOK, deployment, { ...ownArns, webhookSecretArn: secret.ref }),
+    spec: WEBHOOK_FUNCTION,
+    grants: getFunctionGrants(WEBHOOK_FUNCTION, deployment, { ...ownArns, webhookSecretArn: secret.ref }),
     environment,
   });
   alarms.add({
     kind: 'errors',
-    subject: WEBHOOK.name,
-    description: `${WEBHOOK.name} failed.`,
-    metric: lambdaMetric(deployment, WEBHOOK.name, 'Errors'),
+    subject: WEBHOOK_FUNCTION.name,
+    description: `${WEBHOOK_FUNCTION.name} failed.`,
+    metric: lambdaMetric(deployment, WEBHOOK_FUNCTION.name, 'Errors'),
     threshold: 1,
   });
   new CfnOutput(scope, 'WebhookUrl', {
     value: addPublicUrl(scope, 'IncidentTools', lambda),
     description: 'For incident tools, with the application behind it, such as https://.../shop',
   });
-  new CfnOutput(scope, 'WebhookSecretsName', { value: name, description: 'Takes the secrets of these tools' });
+  new CfnOutput(scope, 'WebhookSecretsName', { value: secretName, description: 'Takes the secrets of these tools' });
 }

@@ -5,17 +5,17 @@ import { Stage } from 'aws-cdk-lib';
 import { Code } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
 import type { Config } from '../../core/base/config/schema.ts';
-import { readBuiltBundle, withConfig } from '../bundles.ts';
+import { embedConfigInBundle, readBuiltBundle } from '../bundles.ts';
 
 /**
  * A bundle with its configuration, as Lambda wants it: `index.cjs` alone in its folder, so that the handler is
  * `index.handler`. One asset a bundle, however many functions run it. The folder is in the output of the synth, where it
  * stays for a deployment without staged assets.
  */
-export function bundleCode(scope: Construct, bundle: string, config: Config): Code {
-  const text = withConfig(readBuiltBundle(bundle), config);
-  const name = createHash('sha256').update(text).digest('hex').slice(0, 16);
-  const folder = join(Stage.of(scope)?.outdir ?? '', 'functions', name);
+export function writeFunctionAsset(scope: Construct, bundleName: string, config: Config): Code {
+  const text = embedConfigInBundle(readBuiltBundle(bundleName), config);
+  const contentHash = createHash('sha256').update(text).digest('hex').slice(0, 16);
+  const folder = join(Stage.of(scope)?.outdir ?? '', 'functions', contentHash);
   const file = join(folder, 'index.cjs');
   if (!existsSync(file)) {
     mkdirSync(folder, { recursive: true });

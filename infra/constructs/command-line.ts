@@ -1,7 +1,7 @@
 import { CfnOutput } from 'aws-cdk-lib';
 import { CfnUrl, type Function as LambdaFunction } from 'aws-cdk-lib/aws-lambda';
 import type { Construct } from 'constructs';
-import { type DeploymentTarget, policyName } from '../deployment-target.ts';
+import { commandLinePolicyName, type DeploymentTarget } from '../deployment-target.ts';
 import { allowUseCommandLine } from '../grants/people.ts';
 import { createManagedPolicy } from './policy.ts';
 
@@ -20,7 +20,7 @@ export function addCommandLineUrl(scope: Construct, deployment: DeploymentTarget
   const policy = createManagedPolicy(
     scope,
     'CommandLinePolicy',
-    policyName(deployment),
+    commandLinePolicyName(deployment),
     allowUseCommandLine(deployment),
   );
   new CfnOutput(scope, 'CommandLinePolicyArn', {

@@ -5,7 +5,7 @@ import type { IConstruct } from 'constructs';
 import { SKIP_DEPLOY_CHECK } from '../../core/features/deploy-check/deploys.ts';
 
 /** CloudFormation gives up on the check after so long: the function answers within seconds, or is dead. */
-const SERVICE_TIMEOUT_S = 120;
+const DEPLOY_CHECK_TIMEOUT_S = 120;
 
 /**
  * A deployment is refused while an operation runs. The check is a resource that everything else depends on, named by the
@@ -17,17 +17,17 @@ export function addDeployCheck(
   stack: Stack,
   guard: LambdaFunction,
   guardDependencies: readonly IConstruct[],
-  override: string | undefined,
+  deployDuringOperation: string | undefined,
 ): void {
-  if (override !== undefined)
-    Annotations.of(stack).addWarningV2('muster:deployDuringOperation', formatOverrideWarning(override));
-  if (override === SKIP_DEPLOY_CHECK) return;
+  if (deployDuringOperation !== undefined)
+    Annotations.of(stack).addWarningV2('muster:deployDuringOperation', formatOverrideWarning(deployDuringOperation));
+  if (deployDuringOperation === SKIP_DEPLOY_CHECK) return;
   const check = new CfnResource(stack, 'DeployCheck', {
     type: 'Custom::MusterDeployCheck',
     properties: {
       ServiceToken: guard.functionArn,
-      ServiceTimeout: String(SERVICE_TIMEOUT_S),
-      ...(override === undefined ? {} : { DeployDuringOperation: override }),
+      ServiceTimeout: String(DEPLOY_CHECK_TIMEOUT_S),
+      ...(deployDuringOperation === undefined ? {} : { DeployDuringOperation: deployDuringOperation }),
     },
   });
   const guardConstructs = new Set(
@@ -46,22 +46,22 @@ const listResources = (stack: Stack): readonly CfnResource[] => stack.node.findA
 
 /** The check's logical id: what the rest of the template comes to. */
 function createLogicalIdProducer(stack: Stack, check: CfnResource): () => string {
-  let name: string | undefined;
+  let logicalId: string | undefined;
   let isResolving = false;
   return () => {
-    if (name !== undefined) return name;
+    if (logicalId !== undefined) return logicalId;
     // The others depend on it, and so name it.
     if (isResolving) return 'DeployCheck';
     isResolving = true;
     const otherResources = listResources(stack)
       .filter((resource) => resource !== check)
       .map((resource): unknown => stack.resolve(resource._toCloudFormation()));
-    name = `DeployCheck${createHash('sha256').update(JSON.stringify(otherResources)).digest('hex').slice(0, 16)}`;
-    return name;
+    logicalId = `DeployCheck${createHash('sha256').update(JSON.stringify(otherResources)).digest('hex').slice(0, 16)}`;
+    return logicalId;
   };
 }
 
-const formatOverrideWarning = (override: string): string =>
-  override === SKIP_DEPLOY_CHECK
+const formatOverrideWarning = (deployDuringOperation: string): string =>
+  deployDuringOperation === SKIP_DEPLOY_CHECK
     ? 'THIS DEPLOYMENT IS NOT CHECKED: it changes functions and rights even under an operation that is running.'
-    : `THIS DEPLOYMENT GOES ON WHILE ${override} IS RUNNING: its functions and rights change in the middle. Its thread says so.`;
+    : `THIS DEPLOYMENT GOES ON WHILE ${deployDuringOperation} IS RUNNING: its functions and rights change in the middle. Its thread says so.`;

@@ -9,17 +9,17 @@ import { createRole } from './policy.ts';
 /** Adds an FIS template for each application with `drill.isolate`, and one role for all. Returns their ids by application. */
 export function addExperimentTemplates(stack: Construct, deployment: DeploymentTarget): readonly [string, string][] {
   const { config, prefix, region } = deployment;
-  const isolated = Object.entries(config.applications).flatMap(([name, { drill, home, verify }]) =>
+  const appsToIsolate = Object.entries(config.applications).flatMap(([name, { drill, home, verify }]) =>
     drill?.isolate === undefined ? [] : [{ name, home, alarms: unique(verify.alarms), ...drill.isolate }],
   );
-  if (isolated.length === 0) return [];
+  if (appsToIsolate.length === 0) return [];
   const scope = new Construct(stack, 'Isolation');
-  const fis = new ServicePrincipal('fis.amazonaws.com').withConditions({
+  const fisPrincipal = new ServicePrincipal('fis.amazonaws.com').withConditions({
     StringEquals: { 'aws:SourceAccount': ACCOUNT_ID },
     ArnLike: { 'aws:SourceArn': arn('fis', region, 'experiment/*') },
   });
-  const { roleArn } = createRole(scope, 'Role', fis, getExperimentGrants(deployment));
-  return isolated.map(({ name, home, alarms, subnets, for_minutes }) => {
+  const { roleArn } = createRole(scope, 'Role', fisPrincipal, getExperimentGrants(deployment));
+  return appsToIsolate.map(({ name, home, alarms, subnets, for_minutes }) => {
     const resourceArns = subnets.map((id) => arn('ec2', region, `subnet/${id}`));
     const template = new CfnExperimentTemplate(scope, name, {
       description: `Cuts ${name} in ${region} off from ${home} during a live drill`,

@@ -75,7 +75,7 @@ export class LedgerStore extends Construct {
 }
 
 /** DynamoDB's own role for global tables: it copies with UpdateItem and DeleteItem (developer guide, "Global tables security"). */
-const REPLICATION_ROLE = `arn:${PARTITION}:iam::${ACCOUNT_ID}:role/aws-service-role/replication.dynamodb.amazonaws.com/AWSServiceRoleForDynamoDBReplication`;
+const REPLICATION_ROLE_ARN = `arn:${PARTITION}:iam::${ACCOUNT_ID}:role/aws-service-role/replication.dynamodb.amazonaws.com/AWSServiceRoleForDynamoDBReplication`;
 
 /**
  * No principal can change or remove an event through the table's API, whatever its own policies allow.
@@ -99,7 +99,7 @@ function createAppendOnlyPolicy(deployment: DeploymentTarget): PolicyDocument {
           'dynamodb:PartiQLInsert',
         ],
         resources: [tableArn(deployment)],
-        conditions: { ArnNotLike: { 'aws:PrincipalArn': REPLICATION_ROLE } },
+        conditions: { ArnNotLike: { 'aws:PrincipalArn': REPLICATION_ROLE_ARN } },
       }),
     ],
   });

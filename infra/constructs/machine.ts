@@ -13,19 +13,19 @@ import { acknowledgeNag } from './acknowledge.ts';
 import { createRole } from './policy.ts';
 
 /** A committed state machine, as statemachines/*.ts compiled it. */
-export class MusterMachine extends Construct {
+export class MusterStateMachine extends Construct {
   readonly kind: OperationKind;
   readonly machine: CfnStateMachine;
 
-  constructor(scope: Construct, id: string, deployment: DeploymentTarget, name: OperationKind) {
+  constructor(scope: Construct, id: string, deployment: DeploymentTarget, kind: OperationKind) {
     super(scope, id);
-    this.kind = name;
-    const path = packagePath(`statemachines/${name}.asl.json`);
+    this.kind = kind;
+    const path = packagePath(`statemachines/${kind}.asl.json`);
     // In the template, the definitions would take a quarter of what CloudFormation accepts.
     const definition = new Asset(this, 'Definition', { path });
     const logs = new LogGroup(this, 'Logs', {
       // Names that begin so need no resource policy of their own, whose size is limited (Step Functions, "Logging").
-      logGroupName: `/aws/vendedlogs/states/${machineName(deployment, name)}`,
+      logGroupName: `/aws/vendedlogs/states/${machineName(deployment, kind)}`,
       retention: RetentionDays.THREE_MONTHS,
       removalPolicy: RemovalPolicy.DESTROY,
     });
@@ -36,7 +36,7 @@ export class MusterMachine extends Construct {
       getMachineGrants(deployment, listInvokedFunctions(JSON.stringify(JSON.parse(readFileSync(path, 'utf8'))))),
     );
     this.machine = new CfnStateMachine(this, 'Machine', {
-      stateMachineName: machineName(deployment, name),
+      stateMachineName: machineName(deployment, kind),
       stateMachineType: 'STANDARD',
       roleArn: role.roleArn,
       definitionS3Location: { bucket: definition.s3BucketName, key: definition.s3ObjectKey },

@@ -14,7 +14,7 @@ import { applyConcurrency } from '../../core/operations/concurrency.ts';
 import type { FunctionSpec } from '../../core/operations/functions.ts';
 import { type DeploymentTarget, functionName, logGroupName } from '../deployment-target.ts';
 import type { Grant } from '../grants/grant.ts';
-import { bundleCode } from './code.ts';
+import { writeFunctionAsset } from './code.ts';
 import { createRole } from './policy.ts';
 
 export interface MusterFunctionProps {
@@ -34,7 +34,7 @@ export interface MusterFunctionProps {
 export class MusterFunction extends Construct {
   readonly lambda: LambdaFunction;
   /** The retry settings for asynchronous events, or undefined if the function gets none. */
-  readonly events: CfnEventInvokeConfig | undefined;
+  readonly asyncInvokeConfig: CfnEventInvokeConfig | undefined;
 
   constructor(scope: Construct, id: string, props: MusterFunctionProps) {
     super(scope, id);
@@ -51,7 +51,7 @@ export class MusterFunction extends Construct {
       runtime: Runtime.NODEJS_24_X,
       architecture: Architecture.ARM_64,
       handler: 'index.handler',
-      code: bundleCode(this, spec.bundle, deployment.fullConfig),
+      code: writeFunctionAsset(this, spec.bundle, deployment.allAccountsConfig),
       role: createRole(this, 'Role', new ServicePrincipal('lambda.amazonaws.com'), props.grants, props.roleName),
       timeout: Duration.seconds(spec.timeout_s),
       memorySize: spec.memory_mb,
@@ -63,7 +63,7 @@ export class MusterFunction extends Construct {
     });
     if (props.failureDestination === undefined) return;
     // Without it Lambda tries twice more, for up to six hours (Lambda developer guide, "Asynchronous invocation").
-    this.events = new CfnEventInvokeConfig(this, 'Events', {
+    this.asyncInvokeConfig = new CfnEventInvokeConfig(this, 'Events', {
       functionName: this.lambda.functionName,
       qualifier: '$LATEST',
       maximumRetryAttempts: spec.retries,

@@ -1,14 +1,14 @@
 import { Stack, Validations } from 'aws-cdk-lib';
 import { Effect, type IPrincipal, ManagedPolicy, PolicyDocument, PolicyStatement, Role } from 'aws-cdk-lib/aws-iam';
 import type { Construct } from 'constructs';
-import { type Grant, hasPattern, unique } from '../grants/grant.ts';
+import { type Grant, hasWildcardResource, unique } from '../grants/grant.ts';
 
 /**
  * Characters, of which white space is none, with some to spare (IAM user guide, "IAM and AWS STS quotas"): all inline
  * policies of a role have 10,240, a managed policy 6,144, and a role takes 10 of those.
  */
-const MAX_INLINE_LENGTH = 10_000;
-const MAX_MANAGED_LENGTH = 6_000;
+const MAX_INLINE_POLICY_LENGTH = 10_000;
+const MAX_MANAGED_POLICY_LENGTH = 6_000;
 
 /**
  * A role that a service, or a role elsewhere, assumes, with these grants and no others, and nothing added afterwards. What
@@ -22,27 +22,27 @@ export function createRole(
   roleName?: string,
 ): Role {
   for (const grant of grants) {
-    if (hasPattern(grant) !== (grant.pattern !== undefined)) {
+    if (hasWildcardResource(grant) !== (grant.wildcardReason !== undefined)) {
       throw new Error(`${id}: the grant ${grant.sid} needs a reason for its pattern, and only then`);
     }
   }
   const stack = Stack.of(scope);
   const measureGrant = (grant: Grant): number => {
     const resources = grant.resources.map((resource) => flattenIntrinsic(stack.resolve(resource)));
-    return JSON.stringify({ ...grant, pattern: undefined, effect: 'Allow', resources }).length;
+    return JSON.stringify({ ...grant, wildcardReason: undefined, effect: 'Allow', resources }).length;
   };
-  const parts = mergeGrants(grants).flatMap((grant) => splitGrant(grant, measureGrant));
-  const [inline = [], ...managed] = packPolicies(parts, measureGrant);
+  const sizedGrants = mergeGrants(grants).flatMap((grant) => splitGrant(grant, measureGrant));
+  const [inlineGrants = [], ...grantsPerManagedPolicy] = packPolicies(sizedGrants, measureGrant);
   const role = new Role(scope, id, {
     assumedBy,
     ...(roleName === undefined ? {} : { roleName }),
-    inlinePolicies: { grants: new PolicyDocument({ statements: inline.map(toStatement) }) },
+    inlinePolicies: { grants: new PolicyDocument({ statements: inlineGrants.map(toStatement) }) },
   });
-  acknowledgePatterns(role, grants);
-  for (const [index, policyGrants] of managed.entries()) {
+  acknowledgeWildcards(role, grants);
+  for (const [index, policyGrants] of grantsPerManagedPolicy.entries()) {
     const statements = policyGrants.map(toStatement);
     const policy = new ManagedPolicy(scope, `${id}More${index + 1}`, { statements, roles: [role] });
-    acknowledgePatterns(policy, policyGrants);
+    acknowledgeWildcards(policy, policyGrants);
   }
   return role;
 }
@@ -59,25 +59,25 @@ function mergeGrants(grants: readonly Grant[]): readonly Grant[] {
 
 /** One that is too long for any policy, as several of which each names a part of its resources. */
 function splitGrant(grant: Grant, measureGrant: (grant: Grant) => number): readonly Grant[] {
-  const parts = Math.ceil(measureGrant(grant) / (MAX_MANAGED_LENGTH / 2));
-  if (measureGrant(grant) < MAX_MANAGED_LENGTH || grant.resources.length < parts) return [grant];
-  const length = Math.ceil(grant.resources.length / parts);
-  return Array.from({ length: Math.ceil(grant.resources.length / length) }, (_, partIndex) => ({
+  const partCount = Math.ceil(measureGrant(grant) / (MAX_MANAGED_POLICY_LENGTH / 2));
+  if (measureGrant(grant) < MAX_MANAGED_POLICY_LENGTH || grant.resources.length < partCount) return [grant];
+  const resourcesPerPart = Math.ceil(grant.resources.length / partCount);
+  return Array.from({ length: Math.ceil(grant.resources.length / resourcesPerPart) }, (_, partIndex) => ({
     ...grant,
     sid: `${grant.sid}${partIndex + 1}`,
-    resources: grant.resources.slice(partIndex * length, (partIndex + 1) * length),
+    resources: grant.resources.slice(partIndex * resourcesPerPart, (partIndex + 1) * resourcesPerPart),
   }));
 }
 
 /** In order: first what fits inline, then policy by policy. */
 function packPolicies(grants: readonly Grant[], measureGrant: (grant: Grant) => number): readonly (readonly Grant[])[] {
   const policies: Grant[][] = [[]];
-  let remainingLength = MAX_INLINE_LENGTH;
+  let remainingLength = MAX_INLINE_POLICY_LENGTH;
   for (const grant of grants) {
     const length = measureGrant(grant) + 1;
     if (length > remainingLength) {
       policies.push([]);
-      remainingLength = MAX_MANAGED_LENGTH;
+      remainingLength = MAX_MANAGED_POLICY_LENGTH;
     }
     policies.at(-1)?.push(grant);
     remainingLength -= length;
@@ -108,13 +108,13 @@ function toStatement(grant: Grant): PolicyStatement {
 }
 
 /** cdk-nag reports each pattern by the ARN as it stands in the template; the reason is the grant's own. */
-function acknowledgePatterns(role: Role | ManagedPolicy, grants: readonly Grant[]): void {
-  const stack = Stack.of(role);
+function acknowledgeWildcards(roleOrPolicy: Role | ManagedPolicy, grants: readonly Grant[]): void {
+  const stack = Stack.of(roleOrPolicy);
   for (const grant of grants) {
     for (const resource of grant.resources.filter((candidate) => candidate.includes('*'))) {
-      Validations.of(role).acknowledge({
+      Validations.of(roleOrPolicy).acknowledge({
         id: `AwsSolutions-IAM5[Resource::${flattenIntrinsic(stack.resolve(resource))}]`,
-        reason: grant.pattern ?? '',
+        reason: grant.wildcardReason ?? '',
       });
     }
   }

@@ -5,7 +5,7 @@ import type { Construct } from 'constructs';
  * Creates the URL that Slack posts to. Slack cannot sign AWS requests, so the URL is public, and the receiver verifies
  * Slack's own signature. A URL needs both permissions (Lambda developer guide, "Control access to function URLs").
  */
-export function addReceiverUrl(scope: Construct, receiver: LambdaFunction, isWarm: boolean): string {
+export function addSlackReceiverUrl(scope: Construct, receiver: LambdaFunction, isWarm: boolean): string {
   const alias = isWarm
     ? new Alias(scope, 'ReceiverWarm', {
         aliasName: 'warm',

@@ -5,8 +5,8 @@ import { BlockPublicAccess, Bucket, BucketEncryption, type IBucket } from 'aws-c
 import { Construct } from 'constructs';
 import { formatFlagPath } from '../../core/aws/flag-path.ts';
 import type { RecordSet } from '../../core/aws/record-sets.ts';
-import { AWAIT_CHECK, FLAG_ENDPOINT } from '../../core/operations/functions.ts';
-import { listPairSets, type StopTraffic } from '../../core/traffic/stop/pair.ts';
+import { AWAIT_CHECK_FUNCTION, FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
+import { buildFailoverPairSets, type StopTraffic } from '../../core/traffic/stop/pair.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { getFlagEndpointGrants } from '../grants.ts';
 import { acknowledgeNag } from './acknowledge.ts';
@@ -19,7 +19,7 @@ interface StopSwitchProps {
   readonly traffic: StopTraffic;
   readonly bucket: IBucket;
   /** The function that waits until a health check has data. */
-  readonly awaitCheck: IFunction;
+  readonly awaitCheckFunction: IFunction;
 }
 
 /** The flags of every application; versioned, so that it stays known who set and who removed one. */
@@ -54,7 +54,7 @@ export class StopSwitch extends Construct {
   constructor(scope: Construct, id: string, props: StopSwitchProps) {
     super(scope, id);
     const { deployment, name, traffic } = props;
-    const spec = { ...FLAG_ENDPOINT, name: `${FLAG_ENDPOINT.name}-${name}` };
+    const spec = { ...FLAG_ENDPOINT_FUNCTION, name: `${FLAG_ENDPOINT_FUNCTION.name}-${name}` };
     const { lambda } = new MusterFunction(this, 'Endpoint', {
       deployment,
       spec,
@@ -66,7 +66,7 @@ export class StopSwitch extends Construct {
     this.functionName = spec.name;
     // https://<id>.lambda-url.<region>.on.aws/
     const host = Fn.select(2, Fn.split('/', addPublicUrl(this, 'Flag', lambda)));
-    const check = new CfnHealthCheck(this, 'Check', {
+    const flagCheck = new CfnHealthCheck(this, 'Check', {
       healthCheckConfig: {
         type: 'HTTPS',
         fullyQualifiedDomainName: host,
@@ -80,39 +80,39 @@ export class StopSwitch extends Construct {
       },
       healthCheckTags: [{ key: 'Name', value: `${deployment.prefix} ${name}: unhealthy while the flag exists` }],
     });
-    this.healthCheckId = check.attrHealthCheckId;
+    this.healthCheckId = flagCheck.attrHealthCheckId;
     // A new inverted check is unhealthy until it has data. A change of its interval also makes a new one.
-    const awaitData = new CfnResource(this, 'CheckHasData', {
+    const checkHasDataResource = new CfnResource(this, 'CheckHasData', {
       type: 'Custom::MusterAwaitCheck',
       properties: {
-        ServiceToken: props.awaitCheck.functionArn,
-        ServiceTimeout: String(AWAIT_CHECK.timeout_s),
-        HealthCheckId: check.attrHealthCheckId,
+        ServiceToken: props.awaitCheckFunction.functionArn,
+        ServiceTimeout: String(AWAIT_CHECK_FUNCTION.timeout_s),
+        HealthCheckId: flagCheck.attrHealthCheckId,
       },
     });
     const primaryCheck =
       traffic.homeCheckId === undefined
-        ? check
+        ? flagCheck
         : new CfnHealthCheck(this, 'Both', {
             healthCheckConfig: {
               type: 'CALCULATED',
-              childHealthChecks: [check.attrHealthCheckId, traffic.homeCheckId],
+              childHealthChecks: [flagCheck.attrHealthCheckId, traffic.homeCheckId],
               // Both: home is healthy, and the flag is absent.
               healthThreshold: 2,
             },
             healthCheckTags: [{ key: 'Name', value: `${deployment.prefix} ${name}: home is healthy and to be served` }],
           });
-    if (primaryCheck !== check) primaryCheck.addResourceDependency(awaitData);
+    if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(checkHasDataResource);
     if (traffic.recordsInStack === false) {
       // Records outside the stack use the old check until `muster adopt-record` gives them its replacement.
-      check.cfnOptions.updateReplacePolicy = CfnDeletionPolicy.RETAIN;
+      flagCheck.cfnOptions.updateReplacePolicy = CfnDeletionPolicy.RETAIN;
       return;
     }
-    const sets = listPairSets(traffic, primaryCheck.attrHealthCheckId);
-    const addRecords = (role: string) =>
-      sets.filter(({ Failover }) => Failover === role).map((set) => this.#addRecord(set, traffic));
+    const recordSets = buildFailoverPairSets(traffic, primaryCheck.attrHealthCheckId);
+    const addRecords = (failoverRole: string) =>
+      recordSets.filter(({ Failover }) => Failover === failoverRole).map((set) => this.#addRecord(set, traffic));
     const primaries = addRecords('PRIMARY');
-    for (const primary of primaries) primary.addResourceDependency(awaitData);
+    for (const primary of primaries) primary.addResourceDependency(checkHasDataResource);
     // A SECONDARY without its PRIMARY gets all users.
     for (const secondary of addRecords('SECONDARY')) {
       for (const primary of primaries) if (primary.name === secondary.name) secondary.addResourceDependency(primary);

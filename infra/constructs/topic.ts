@@ -29,7 +29,7 @@ export class AlarmTopic extends Construct {
   }
 }
 
-export const listClusters = ({ config }: DeploymentTarget, region: string): readonly string[] =>
+export const listAuroraClustersIn = ({ config }: DeploymentTarget, region: string): readonly string[] =>
   Object.values(config.applications)
     .flatMap((app) => getDatabaseRules(app).parts)
     .flatMap((part) => (part.kind === 'database cluster' && part.region === region ? [part.name] : []));
@@ -38,8 +38,13 @@ export const listClusters = ({ config }: DeploymentTarget, region: string): read
  * Subscribes to Aurora's own events about switchovers, failovers, resynchronisation and its write fence
  * (Aurora user guide, "Amazon RDS event categories and event messages").
  */
-export function subscribeToAurora(scope: Construct, deployment: DeploymentTarget, region: string, topic: Topic): void {
-  const clusters = listClusters(deployment, region);
+export function subscribeToAuroraEvents(
+  scope: Construct,
+  deployment: DeploymentTarget,
+  region: string,
+  topic: Topic,
+): void {
+  const clusters = listAuroraClustersIn(deployment, region);
   if (clusters.length === 0) return;
   new CfnEventSubscription(scope, 'AuroraEvents', {
     subscriptionName: `${deployment.prefix}-${region}`,

@@ -1,17 +1,17 @@
 import type { ArcTraffic } from '../../core/traffic/arc/rules.ts';
-import { getControlPanel } from '../../core/traffic/arc/safety-rules.ts';
-import { type Grant, grantIfAny, unique } from './grant.ts';
+import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
+import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 import type { TrafficGrants } from './traffic.ts';
 
 const READ_CONTROL_ACTION = 'route53-recovery-cluster:GetRoutingControlState';
 
 const allowOnControls =
   (sid: string, actions: readonly string[]) =>
-  (configs: readonly ArcTraffic[]): readonly Grant[] =>
-    grantIfAny({
+  (trafficConfigs: readonly ArcTraffic[]): readonly Grant[] =>
+    grantIfAnyResource({
       sid,
       actions,
-      resources: unique(configs.flatMap(({ controls }) => [controls.home, controls.standby])),
+      resources: unique(trafficConfigs.flatMap(({ controls }) => [controls.home, controls.standby])),
     });
 
 /** No right overrides a safety rule, because none is asked for. */
@@ -20,19 +20,21 @@ const allowSetControls = allowOnControls('RoutingControls', [
   'route53-recovery-cluster:UpdateRoutingControlStates',
 ]);
 
-function allowReadSafetyRules(configs: readonly ArcTraffic[]): readonly Grant[] {
-  const panels = unique(configs.flatMap(({ controls }) => [controls.home, controls.standby].map(getControlPanel)));
+function allowReadSafetyRules(trafficConfigs: readonly ArcTraffic[]): readonly Grant[] {
+  const panels = unique(
+    trafficConfigs.flatMap(({ controls }) => [controls.home, controls.standby].map(getControlPanelArn)),
+  );
   return [
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'SeeSafetyRules',
       actions: ['route53-recovery-control-config:ListSafetyRules'],
       resources: panels,
     }),
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'SeePanelControls',
       actions: [READ_CONTROL_ACTION],
       resources: panels.map((panel) => `${panel}/routingcontrol/*`),
-      pattern: 'a safety rule may depend on any control of its panel',
+      wildcardReason: 'a safety rule may depend on any control of its panel',
     }),
   ];
 }

@@ -2,16 +2,16 @@ import type { AuroraApp } from '../../core/data/aurora-global/config.ts';
 import { getAddedInstance } from '../../core/data/aurora-global/instances.ts';
 import { arn } from '../deployment-target.ts';
 import { allowReadClusters } from './aurora-global.ts';
-import { type Grant, grantIfAny, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 
 type Apps = readonly AuroraApp[];
 
 /** Returns these resources of each application that has `database.addInstance`. */
-const listArns = (apps: Apps, ...types: readonly ('db' | 'cluster' | 'pg')[]): readonly string[] =>
+const listAddedInstanceArns = (apps: Apps, ...types: readonly ('db' | 'cluster' | 'pg')[]): readonly string[] =>
   unique(
     apps.flatMap(({ database, standby }) => {
-      const added = getAddedInstance(database);
-      const names = { db: added?.id, cluster: added?.cluster, pg: added?.parameterGroup };
+      const addedInstance = getAddedInstance(database);
+      const names = { db: addedInstance?.id, cluster: addedInstance?.cluster, pg: addedInstance?.parameterGroup };
       return types.flatMap((type) => (names[type] === undefined ? [] : arn('rds', standby, `${type}:${names[type]}`)));
     }),
   );
@@ -19,33 +19,49 @@ const listArns = (apps: Apps, ...types: readonly ('db' | 'cluster' | 'pg')[]): r
 /** IAM may be asked about these, although the call names none (Service Authorization Reference). */
 const IMPLIED_GROUPS = ['subgrp:*', 'pg:default*', 'og:default*'];
 
-const listAdding = (apps: Apps): Apps => apps.filter(({ database }) => database.addInstance !== undefined);
+const listAppsAddingInstance = (apps: Apps): Apps => apps.filter(({ database }) => database.addInstance !== undefined);
 
 export const allowReadInstanceCluster = (apps: Apps): readonly Grant[] =>
-  allowReadClusters(listAdding(apps), ['standby']);
+  allowReadClusters(listAppsAddingInstance(apps), ['standby']);
 
 export const allowCreateInstance = (apps: Apps): readonly Grant[] => [
-  ...grantIfAny({
+  ...grantIfAnyResource({
     sid: 'AddInstance',
     actions: ['rds:CreateDBInstance'],
     resources: [
-      ...listArns(apps, 'db', 'cluster', 'pg'),
-      ...unique(listAdding(apps).flatMap(({ standby }) => IMPLIED_GROUPS.map((group) => arn('rds', standby, group)))),
+      ...listAddedInstanceArns(apps, 'db', 'cluster', 'pg'),
+      ...unique(
+        listAppsAddingInstance(apps).flatMap(({ standby }) =>
+          IMPLIED_GROUPS.map((group) => arn('rds', standby, group)),
+        ),
+      ),
     ],
-    pattern: 'muster.yaml does not name the cluster’s subnet group and the engine’s default groups',
+    wildcardReason: 'muster.yaml does not name the cluster’s subnet group and the engine’s default groups',
   }),
-  ...grantIfAny({ sid: 'TagAddedInstance', actions: ['rds:AddTagsToResource'], resources: listArns(apps, 'db') }),
+  ...grantIfAnyResource({
+    sid: 'TagAddedInstance',
+    actions: ['rds:AddTagsToResource'],
+    resources: listAddedInstanceArns(apps, 'db'),
+  }),
 ];
 
-export const allowDeleteInstance = (apps: Apps): readonly Grant[] =>
-  grantIfAny({ sid: 'DeleteAddedInstance', actions: ['rds:DeleteDBInstance'], resources: listArns(apps, 'db') });
+export const allowDeleteAddedInstance = (apps: Apps): readonly Grant[] =>
+  grantIfAnyResource({
+    sid: 'DeleteAddedInstance',
+    actions: ['rds:DeleteDBInstance'],
+    resources: listAddedInstanceArns(apps, 'db'),
+  });
 
-export const allowCheckInstance = (apps: Apps): readonly Grant[] => [
-  ...grantIfAny({
+export const allowCheckAddedInstance = (apps: Apps): readonly Grant[] => [
+  ...grantIfAnyResource({
     sid: 'SeeOffer',
     actions: ['rds:DescribeOrderableDBInstanceOptions'],
-    resources: listAdding(apps).length === 0 ? [] : ['*'],
-    pattern: 'it has no resource-level permissions',
+    resources: listAppsAddingInstance(apps).length === 0 ? [] : ['*'],
+    wildcardReason: 'it has no resource-level permissions',
   }),
-  ...grantIfAny({ sid: 'SeeAddedGroup', actions: ['rds:DescribeDBParameterGroups'], resources: listArns(apps, 'pg') }),
+  ...grantIfAnyResource({
+    sid: 'SeeAddedGroup',
+    actions: ['rds:DescribeDBParameterGroups'],
+    resources: listAddedInstanceArns(apps, 'pg'),
+  }),
 ];

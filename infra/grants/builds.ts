@@ -1,26 +1,26 @@
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { type Grant, grantIfAny, listApplications, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
 
-interface Project {
+interface CodeBuildProject {
   readonly project: string;
   readonly region: string;
 }
 
 /** Starts builds of these projects, finds them again, and reads how they ended. What a build may do is its project's role. */
-export function allowRunBuilds(projects: readonly Project[]): readonly Grant[] {
+export function allowRunBuilds(projects: readonly CodeBuildProject[]): readonly Grant[] {
   const toArns = (service: string, toResource: (project: string) => string): readonly string[] =>
     unique(projects.map(({ project, region }) => arn(service, region, toResource(project))));
   return [
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'Builds',
       actions: ['codebuild:StartBuild', 'codebuild:ListBuildsForProject', 'codebuild:BatchGetBuilds'],
       resources: toArns('codebuild', (project) => `project/${project}`),
     }),
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'BuildLogs',
       actions: ['logs:GetLogEvents'],
       resources: toArns('logs', (project) => `log-group:/aws/codebuild/${project}:log-stream:*`),
-      pattern: 'CodeBuild names the log stream of each build',
+      wildcardReason: 'CodeBuild names the log stream of each build',
     }),
   ];
 }

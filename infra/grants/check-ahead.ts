@@ -1,16 +1,16 @@
 import type { Side } from '../../core/base/side.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
 import { type DeploymentTarget, globalArn } from '../deployment-target.ts';
-import { type Grant, grantIfAny, grantOnAllResources, listApplications } from './grant.ts';
+import { type Grant, grantIfAnyResource, grantOnAllResources, listApplications } from './grant.ts';
 import { allowTraffic } from './traffic-kinds.ts';
 
 /** What `preflight` reads to learn whether a later step would keep users waiting (lambdas/steps/blockers.ts). */
-export const allowCheckAhead = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
-  ...grantIfAny({
+export const allowReadStepBlockers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
+  ...grantIfAnyResource({
     sid: 'SeeRecordChecks',
     actions: ['route53:GetHealthCheck'],
     resources: listApplications(deployment).length > 0 ? [globalArn('route53', 'healthcheck/*')] : [],
-    pattern: 'muster.yaml does not name the health checks of record sets',
+    wildcardReason: 'muster.yaml does not name the health checks of record sets',
   }),
   ...allowTraffic(['checkAhead'])(deployment),
   ...grantOnAllResources(

@@ -1,5 +1,5 @@
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
-import type { Allow, ComputeGrants } from './compute.ts';
+import type { ComputeGrantBuilder, ComputeGrants } from './compute.ts';
 import { EC2_GRANTS } from './ec2.ts';
 import { ECS_GRANTS } from './ecs.ts';
 import { grantOnAllResources, listApplications } from './grant.ts';
@@ -7,30 +7,30 @@ import { grantOnAllResources, listApplications } from './grant.ts';
 const COMPUTE_GRANTS: Readonly<Record<ServiceConfig['kind'], ComputeGrants>> = { ecs: ECS_GRANTS, ec2: EC2_GRANTS };
 
 const allowForAllKinds =
-  (...accesses: readonly (keyof ComputeGrants)[]): Allow =>
+  (...accesses: readonly (keyof ComputeGrants)[]): ComputeGrantBuilder =>
   (deployment, sides) =>
     accesses.flatMap((access) =>
-      Object.values(COMPUTE_GRANTS).flatMap((kind) => kind[access]?.(deployment, sides) ?? []),
+      Object.values(COMPUTE_GRANTS).flatMap((kindGrants) => kindGrants[access]?.(deployment, sides) ?? []),
     );
 
 /** Adds the right to read which targets are healthy. */
 const withTargetHealth =
-  (allow: Allow): Allow =>
+  (allow: ComputeGrantBuilder): ComputeGrantBuilder =>
   (deployment, sides) => {
     const services = listApplications(deployment).flatMap((app) => app.services);
     const hasTargets = services.some((service) => sides.some((side) => service[side].targetGroupArn !== undefined));
-    const pattern = 'the Describe actions of Elastic Load Balancing have no resource-level permissions';
+    const wildcardReason = 'the Describe actions of Elastic Load Balancing have no resource-level permissions';
     return [
       ...allow(deployment, sides),
-      ...grantOnAllResources('SeeTargets', ['elasticloadbalancing:DescribeTargetHealth'], hasTargets, pattern),
+      ...grantOnAllResources('SeeTargets', ['elasticloadbalancing:DescribeTargetHealth'], hasTargets, wildcardReason),
     ];
   };
 
 /** How many tasks or instances should run, and how many do. */
-export const allowReadCounts = allowForAllKinds('readCounts');
+export const allowReadComputeCounts = allowForAllKinds('readCounts');
 /** For the region that an operation leaves. Muster does not ask that region's load balancers. */
-export const allowReadRunning = allowForAllKinds('readCounts', 'readBounds');
-export const allowReadCapacity = withTargetHealth(allowReadRunning);
+export const allowReadCountsAndBounds = allowForAllKinds('readCounts', 'readBounds');
+export const allowReadCapacity = withTargetHealth(allowReadCountsAndBounds);
 export const allowReadTargets = withTargetHealth(allowForAllKinds('readTargetGroups'));
 export const allowReadScalingActivities = allowForAllKinds('readActivities');
 export const allowReadSchedules = allowForAllKinds('readSchedules');

@@ -2,33 +2,37 @@ import { SIDES, type Side } from '../../core/base/side.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, grantOnAllResources } from './grant.ts';
 
-export type Allow = (deployment: DeploymentTarget, sides: readonly Side[]) => readonly Grant[];
+export type ComputeGrantBuilder = (deployment: DeploymentTarget, sides: readonly Side[]) => readonly Grant[];
 
 /** The grants for all services of one kind. Null: the kind needs none, or none beyond `readCounts` and `set`. */
 export interface ComputeGrants {
   /** The target groups between which deployments move a service. */
-  readonly readTargetGroups: Allow | null;
-  readonly readCounts: Allow;
-  readonly readBounds: Allow | null;
-  readonly readActivities: Allow | null;
-  readonly readSchedules: Allow | null;
+  readonly readTargetGroups: ComputeGrantBuilder | null;
+  readonly readCounts: ComputeGrantBuilder;
+  readonly readBounds: ComputeGrantBuilder | null;
+  readonly readActivities: ComputeGrantBuilder | null;
+  readonly readSchedules: ComputeGrantBuilder | null;
   /** Min, max and desired. */
-  readonly set: Allow;
+  readonly set: ComputeGrantBuilder;
   /** What AWS demands of a caller of `set` that has no `readCounts`. */
-  readonly setWithoutRead: Allow | null;
-  readonly suspend: Allow | null;
-  readonly restart: Allow | null;
+  readonly setWithoutRead: ComputeGrantBuilder | null;
+  readonly suspend: ComputeGrantBuilder | null;
+  readonly restart: ComputeGrantBuilder | null;
   /** What the kind's checks read beyond infra/grants/readiness.ts. */
-  readonly check: Allow | null;
+  readonly check: ComputeGrantBuilder | null;
 }
 
-/** Grants an action that has no resource type, if `list` finds a service. */
+/** Grants an action that has no resource type, if `listServices` finds a service. */
 export const allowUnscoped =
-  (sid: string, action: string, list: (...args: Parameters<Allow>) => readonly string[]): Allow =>
+  (
+    sid: string,
+    action: string,
+    listServices: (...args: Parameters<ComputeGrantBuilder>) => readonly string[],
+  ): ComputeGrantBuilder =>
   (deployment) =>
     grantOnAllResources(
       sid,
       [action],
-      list(deployment, SIDES).length > 0,
+      listServices(deployment, SIDES).length > 0,
       `${action.split(':')[1]} has no resource-level permission`,
     );

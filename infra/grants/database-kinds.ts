@@ -10,7 +10,7 @@ import { type Grant, grantOnAllResources, listApplications } from './grant.ts';
 import * as replica from './rds-replica.ts';
 
 /** `list` reads many applications' databases in one call, in which IAM sees no names. */
-type Access =
+type DatabaseAccess =
   | 'readMembers'
   | 'readParts'
   | 'readInstances'
@@ -25,29 +25,34 @@ type Access =
 /** Only a kind with the key `addInstance` has these. */
 type InstanceAccess = 'readInstanceCluster' | 'addInstance' | 'deleteInstance' | 'checkInstance';
 /** It gets the applications of its kind, at least one. */
-type Allow<Database> = (
+type DatabaseGrantBuilder<Database> = (
   apps: readonly (ApplicationConfig & { readonly database: Database })[],
   sides: readonly Side[],
 ) => readonly Grant[];
-type Row<Database> = Readonly<Record<Access, Allow<Database>> & Partial<Record<InstanceAccess, Allow<Database>>>>;
+type GrantsByAccess<Database> = Readonly<
+  Record<DatabaseAccess, DatabaseGrantBuilder<Database>> &
+    Partial<Record<InstanceAccess, DatabaseGrantBuilder<Database>>>
+>;
 
-const GRANTS: { readonly [Database in DatabaseConfig as Database['kind']]: Row<Database> | null } = {
+const GRANTS_BY_DATABASE_KIND: {
+  readonly [Database in DatabaseConfig as Database['kind']]: GrantsByAccess<Database> | null;
+} = {
   'aurora-global': {
-    readMembers: aurora.allowReadMembers,
+    readMembers: aurora.allowReadGlobalClusters,
     readParts: aurora.allowReadClusters,
     readInstances: aurora.allowReadInstances,
     list: aurora.allowListClusters,
     check: () => [],
     move: aurora.allowMoveWriter,
-    rescue: aurora.allowKeepSnapshots,
+    rescue: aurora.allowCopyRescueSnapshots,
     readSnapshot: auroraHome.allowReadHomeSnapshots,
     snapshot: auroraHome.allowSnapshotHome,
     delete: auroraHome.allowDeleteHome,
     recreate: auroraHome.allowRecreateHome,
     readInstanceCluster: auroraInstance.allowReadInstanceCluster,
     addInstance: auroraInstance.allowCreateInstance,
-    deleteInstance: auroraInstance.allowDeleteInstance,
-    checkInstance: auroraInstance.allowCheckInstance,
+    deleteInstance: auroraInstance.allowDeleteAddedInstance,
+    checkInstance: auroraInstance.allowCheckAddedInstance,
   },
   'rds-replica': {
     readMembers: replica.allowReadInstances,
@@ -55,7 +60,7 @@ const GRANTS: { readonly [Database in DatabaseConfig as Database['kind']]: Row<D
     readInstances: replica.allowReadInstances,
     list: replica.allowReadInstances,
     check: () => allowReadMetrics(true),
-    move: replica.allowPromote,
+    move: replica.allowPromoteReplica,
     rescue: () => [],
     readSnapshot: replica.allowReadSnapshots,
     snapshot: replica.allowSnapshotHome,
@@ -67,21 +72,23 @@ const GRANTS: { readonly [Database in DatabaseConfig as Database['kind']]: Row<D
 
 /** Returns the statements that every kind in muster.yaml needs for these accesses. */
 export const allowDatabases =
-  (...accesses: readonly (Access | InstanceAccess)[]) =>
+  (...accesses: readonly (DatabaseAccess | InstanceAccess)[]) =>
   (deployment: DeploymentTarget, sides: readonly Side[] = SIDES): readonly Grant[] =>
-    Object.entries(GRANTS).flatMap(([kind, row]) => {
+    Object.entries(GRANTS_BY_DATABASE_KIND).flatMap(([kind, grantsByAccess]) => {
       const apps = listApplications(deployment).filter(({ database }) => database.kind === kind);
       // The compiler does not see that a row and the applications of its kind belong together.
-      return accesses.flatMap((access) => (apps.length === 0 ? [] : (row?.[access]?.(apps as never, sides) ?? [])));
+      return accesses.flatMap((access) =>
+        apps.length === 0 ? [] : (grantsByAccess?.[access]?.(apps as never, sides) ?? []),
+      );
     });
 
 export const allowReadDatabase = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
   ...allowDatabases('readMembers', 'readParts')(deployment, sides),
-  ...allowReadLag(deployment),
+  ...allowReadReplicationLag(deployment),
 ];
 
 /** How far one region is behind the other, in databases, tables and buckets. */
-export const allowReadLag = (deployment: DeploymentTarget): readonly Grant[] =>
+export const allowReadReplicationLag = (deployment: DeploymentTarget): readonly Grant[] =>
   allowReadMetrics(
     listApplications(deployment).some((app) => getDatabaseRules(app).parts.length + listStores(app).length > 0),
   );

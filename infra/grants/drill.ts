@@ -1,11 +1,11 @@
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { collectFromSides, type Grant, grantIfAny } from './grant.ts';
+import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
 
 /** The rights that a rehearsal needs besides those of a promote. `drill` of muster.yaml names each resource. */
 
 /** The team's own functions in the standby that are smoke tests, and no other. */
 export const allowRunSmokeTests = (deployment: DeploymentTarget): readonly Grant[] =>
-  grantIfAny({
+  grantIfAnyResource({
     sid: 'RunSmokeTests',
     actions: ['lambda:InvokeFunction'],
     resources: collectFromSides(deployment, ['standby'], ({ drill, standby }) =>

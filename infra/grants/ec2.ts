@@ -1,11 +1,11 @@
 import type { Side } from '../../core/base/side.ts';
-import { EC2_ACTIONS } from '../../core/checks/actions.ts';
+import { EC2_READ_ACTIONS } from '../../core/checks/actions.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowUnscoped, type ComputeGrants } from './compute.ts';
-import { collectFromSides, grantIfAny } from './grant.ts';
+import { collectFromSides, grantIfAnyResource } from './grant.ts';
 
-const listGroupArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
+const listAutoScalingGroupArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
     listServicesOfKind(app, 'ec2').map((service) =>
       arn('autoscaling', app[side], `autoScalingGroup:*:autoScalingGroupName/${service[side].group}`),
@@ -14,38 +14,42 @@ const listGroupArns = (deployment: DeploymentTarget, sides: readonly Side[]): re
 
 const allowOnGroups =
   (sid: string, actions: readonly string[]) => (deployment: DeploymentTarget, sides: readonly Side[]) =>
-    grantIfAny({
+    grantIfAnyResource({
       sid,
       actions,
-      resources: listGroupArns(deployment, sides),
-      pattern: 'a group’s ARN holds an id that AWS makes up beside its name',
+      resources: listAutoScalingGroupArns(deployment, sides),
+      wildcardReason: 'a group’s ARN holds an id that AWS makes up beside its name',
     });
 
 export const EC2_GRANTS: ComputeGrants = {
   readTargetGroups: null,
-  readCounts: allowUnscoped('SeeGroups', 'autoscaling:DescribeAutoScalingGroups', listGroupArns),
+  readCounts: allowUnscoped('SeeGroups', 'autoscaling:DescribeAutoScalingGroups', listAutoScalingGroupArns),
   readBounds: null,
-  readActivities: allowUnscoped('SeeGroupActivities', 'autoscaling:DescribeScalingActivities', listGroupArns),
-  readSchedules: allowUnscoped('SeeGroupSchedules', 'autoscaling:DescribeScheduledActions', listGroupArns),
+  readActivities: allowUnscoped(
+    'SeeGroupActivities',
+    'autoscaling:DescribeScalingActivities',
+    listAutoScalingGroupArns,
+  ),
+  readSchedules: allowUnscoped('SeeGroupSchedules', 'autoscaling:DescribeScheduledActions', listAutoScalingGroupArns),
   set: allowOnGroups('SetGroups', ['autoscaling:UpdateAutoScalingGroup']),
   setWithoutRead: null,
   suspend: allowOnGroups('SuspendGroups', ['autoscaling:SuspendProcesses', 'autoscaling:ResumeProcesses']),
   restart: null,
   check: (deployment, sides) => {
-    if (listGroupArns(deployment, sides).length === 0) return [];
-    const quotas = arn('servicequotas', deployment.region, 'ec2/*');
+    if (listAutoScalingGroupArns(deployment, sides).length === 0) return [];
+    const quotasArn = arn('servicequotas', deployment.region, 'ec2/*');
     return [
       {
         sid: 'ReadLaunches',
-        actions: EC2_ACTIONS,
+        actions: EC2_READ_ACTIONS,
         resources: ['*'],
-        pattern: 'these have no resource-level permissions',
+        wildcardReason: 'these have no resource-level permissions',
       },
       {
         sid: 'ReadInstanceQuotas',
         actions: ['servicequotas:GetServiceQuota'],
-        resources: [quotas],
-        pattern: 'each family of instances has its quota',
+        resources: [quotasArn],
+        wildcardReason: 'each family of instances has its quota',
       },
     ];
   },

@@ -2,9 +2,9 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../core/compute/rules.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { type Allow, allowUnscoped, type ComputeGrants } from './compute.ts';
+import { allowUnscoped, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
 import { listDependentActions } from './dependent.ts';
-import { collectFromSides, type Grant, grantIfAny, grantOnAllResources } from './grant.ts';
+import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources } from './grant.ts';
 
 const listServiceArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
@@ -13,22 +13,26 @@ const listServiceArns = (deployment: DeploymentTarget, sides: readonly Side[]): 
     ),
   );
 
-const allowDescribe: Allow = (deployment, sides) =>
-  grantIfAny({ sid: 'SeeServices', actions: ['ecs:DescribeServices'], resources: listServiceArns(deployment, sides) });
+const allowDescribeServices: ComputeGrantBuilder = (deployment, sides) =>
+  grantIfAnyResource({
+    sid: 'SeeServices',
+    actions: ['ecs:DescribeServices'],
+    resources: listServiceArns(deployment, sides),
+  });
 
 export const ECS_GRANTS: ComputeGrants = {
-  readTargetGroups: allowDescribe,
-  readCounts: allowDescribe,
+  readTargetGroups: allowDescribeServices,
+  readCounts: allowDescribeServices,
   readBounds: allowUnscoped('SeeScaling', 'application-autoscaling:DescribeScalableTargets', listServiceArns),
   readActivities: allowUnscoped('SeeActivities', 'application-autoscaling:DescribeScalingActivities', listServiceArns),
   readSchedules: allowUnscoped('SeeSchedules', 'application-autoscaling:DescribeScheduledActions', listServiceArns),
   set: (deployment, sides) => [
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'SetServices',
       actions: ['ecs:UpdateService'],
       resources: listServiceArns(deployment, sides),
     }),
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'SetScaling',
       actions: ['application-autoscaling:RegisterScalableTarget'],
       resources: collectFromSides(deployment, sides, (app, side) =>
@@ -42,11 +46,11 @@ export const ECS_GRANTS: ComputeGrants = {
           'application-autoscaling:scalable-dimension': 'ecs:service:DesiredCount',
         },
       },
-      pattern: 'a scalable target’s ARN holds an id that AWS makes up',
+      wildcardReason: 'a scalable target’s ARN holds an id that AWS makes up',
     }),
   ],
   setWithoutRead: (deployment, sides) =>
-    grantIfAny({
+    grantIfAnyResource({
       sid: 'SetScalingNeeds',
       actions: listDependentActions('application-autoscaling:RegisterScalableTarget').filter(
         (entry) => entry !== 'ecs:UpdateService',
@@ -66,27 +70,29 @@ function allowRestart(deployment: DeploymentTarget, sides: readonly Side[]): rea
     collectFromSides(deployment, sides, (app, side) =>
       app.restartTasks ? listServicesOfKind(app, 'ecs').map((entry) => toArn(app, entry, side)) : [],
     );
-  const services = collectArns((app, ecsService, side) =>
+  const serviceArns = collectArns((app, ecsService, side) =>
     arn('ecs', app[side], `service/${ecsService[side].cluster}/${ecsService[side].service}`),
   );
-  const clusters = collectArns((app, ecsService, side) => arn('ecs', app[side], `cluster/${ecsService[side].cluster}`));
+  const clusterArns = collectArns((app, ecsService, side) =>
+    arn('ecs', app[side], `cluster/${ecsService[side].cluster}`),
+  );
   return [
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'Redeploy',
       actions: ['ecs:DescribeServices', 'ecs:UpdateService'],
-      resources: services,
+      resources: serviceArns,
     }),
     ...grantOnAllResources(
       'ListTasks',
       ['ecs:ListTasks'],
-      clusters.length > 0,
+      clusterArns.length > 0,
       'ListTasks knows container instances only; the cluster is its condition',
-    ).map((grant) => ({ ...grant, conditions: { ArnEquals: { 'ecs:cluster': clusters } } })),
-    ...grantIfAny({
+    ).map((grant) => ({ ...grant, conditions: { ArnEquals: { 'ecs:cluster': clusterArns } } })),
+    ...grantIfAnyResource({
       sid: 'ReplaceTasks',
       actions: ['ecs:DescribeTasks', 'ecs:StopTask'],
       resources: collectArns((app, ecsService, side) => arn('ecs', app[side], `task/${ecsService[side].cluster}/*`)),
-      pattern: 'tasks get their ids when they start',
+      wildcardReason: 'tasks get their ids when they start',
     }),
   ];
 }

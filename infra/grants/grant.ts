@@ -17,13 +17,14 @@ export interface Grant {
   readonly resources: readonly string[];
   readonly conditions?: Readonly<Record<string, Readonly<Record<string, string | readonly string[]>>>>;
   /** Why a resource is `*` or a pattern; a grant with a pattern and no reason is refused at synth. */
-  readonly pattern?: string;
+  readonly wildcardReason?: string;
 }
 
-export const hasPattern = (grant: Grant): boolean => grant.resources.some((resource) => resource.includes('*'));
+export const hasWildcardResource = (grant: Grant): boolean =>
+  grant.resources.some((resource) => resource.includes('*'));
 
 /** A grant that would apply to nothing is none. */
-export const grantIfAny = (grant: Grant): readonly Grant[] => (grant.resources.length === 0 ? [] : [grant]);
+export const grantIfAnyResource = (grant: Grant): readonly Grant[] => (grant.resources.length === 0 ? [] : [grant]);
 
 /** The applications that `muster.yaml` names. */
 export const listApplications = (deployment: DeploymentTarget): readonly ApplicationConfig[] =>
@@ -41,5 +42,5 @@ export const grantOnAllResources = (
   sid: string,
   actions: readonly string[],
   isNeeded: boolean,
-  pattern: string,
-): readonly Grant[] => (isNeeded ? [{ sid, actions, resources: ['*'], pattern }] : []);
+  wildcardReason: string,
+): readonly Grant[] => (isNeeded ? [{ sid, actions, resources: ['*'], wildcardReason }] : []);

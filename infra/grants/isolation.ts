@@ -1,29 +1,29 @@
 import { ROUTES_QUOTA } from '../../core/features/readiness/checks/isolation.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { type Grant, listApplications, unique } from './grant.ts';
-import type { OwnArns } from './muster.ts';
+import type { MusterResourceArns } from './muster.ts';
 import { allowReadAlarms } from './traffic.ts';
 
 const listIsolatedSubnets = (deployment: DeploymentTarget): readonly string[] =>
   unique(listApplications(deployment).flatMap(({ drill }) => drill?.isolate?.subnets ?? []));
 
 /** The step `isolate` may run the stack's experiments. No function may create or change a template. */
-export function allowRunExperiments(deployment: DeploymentTarget, own: OwnArns): readonly Grant[] {
-  if (own.experimentTemplateArns === undefined) return [];
-  const experiments = arn('fis', deployment.region, 'experiment/*');
-  const pattern = 'FIS names an experiment when it starts';
+export function allowRunExperiments(deployment: DeploymentTarget, ownArns: MusterResourceArns): readonly Grant[] {
+  if (ownArns.experimentTemplateArns === undefined) return [];
+  const experimentsArn = arn('fis', deployment.region, 'experiment/*');
+  const wildcardReason = 'FIS names an experiment when it starts';
   return [
     {
       sid: 'StartExperiments',
       actions: ['fis:StartExperiment'],
-      resources: [...own.experimentTemplateArns, experiments],
-      pattern,
+      resources: [...ownArns.experimentTemplateArns, experimentsArn],
+      wildcardReason,
     },
     {
       sid: 'FollowExperiments',
       actions: ['fis:GetExperiment', 'fis:StopExperiment'],
-      resources: [experiments],
-      pattern,
+      resources: [experimentsArn],
+      wildcardReason,
     },
     {
       sid: 'FisServiceRole',
@@ -39,7 +39,12 @@ export function allowIsolationCheck(deployment: DeploymentTarget): readonly Gran
   if (listIsolatedSubnets(deployment).length === 0) return [];
   const quota = arn('servicequotas', deployment.region, `vpc/${ROUTES_QUOTA.QuotaCode}`);
   return [
-    { sid: 'SeeRouteTables', actions: ['ec2:DescribeRouteTables'], resources: ['*'], pattern: 'it takes no resource' },
+    {
+      sid: 'SeeRouteTables',
+      actions: ['ec2:DescribeRouteTables'],
+      resources: ['*'],
+      wildcardReason: 'it takes no resource',
+    },
     { sid: 'SeeRoutesQuota', actions: ['servicequotas:GetServiceQuota'], resources: [quota] },
   ];
 }
@@ -52,26 +57,27 @@ export function getExperimentGrants(deployment: DeploymentTarget): readonly Gran
   const allow = (
     sid: string,
     actions: string,
-    types: string,
+    resourcePatterns: string,
     StringEquals?: Record<string, string | string[]>,
   ): Grant => ({
     sid,
     actions: actions.split(' ').map((action) => `ec2:${action}`),
-    resources: types.split(' ').map((type) => (type === '*' ? type : arn('ec2', deployment.region, type))),
+    resources: resourcePatterns.split(' ').map((type) => (type === '*' ? type : arn('ec2', deployment.region, type))),
     ...(StringEquals && { conditions: { StringEquals } }),
-    ...(types.includes('*') && { pattern: 'FIS finds or creates these when the experiment starts' }),
+    ...(resourcePatterns.includes('*') && { wildcardReason: 'FIS finds or creates these when the experiment starts' }),
   });
-  const created = 'route-table/* network-interface/* prefix-list/*';
-  const create = 'CreateRouteTable CreateNetworkInterface CreateManagedPrefixList';
-  const change = 'CreateRoute DisassociateRouteTable ModifyVpcEndpoint ModifyManagedPrefixList';
-  const associate = 'AssociateRouteTable ReplaceRouteTableAssociation';
-  const described = 'NetworkInterfaces Vpcs VpcPeeringConnections ManagedPrefixLists Subnets RouteTables VpcEndpoints';
-  const tagged = { 'aws:RequestTag/managedByFIS': 'true' };
+  const createdResources = 'route-table/* network-interface/* prefix-list/*';
+  const createActions = 'CreateRouteTable CreateNetworkInterface CreateManagedPrefixList';
+  const changeActions = 'CreateRoute DisassociateRouteTable ModifyVpcEndpoint ModifyManagedPrefixList';
+  const associateActions = 'AssociateRouteTable ReplaceRouteTableAssociation';
+  const describedTypes =
+    'NetworkInterfaces Vpcs VpcPeeringConnections ManagedPrefixLists Subnets RouteTables VpcEndpoints';
+  const fisTagCondition = { 'aws:RequestTag/managedByFIS': 'true' };
   const subnets = listIsolatedSubnets(deployment).map((id) => `subnet/${id}`);
   return [
-    allow('Create', create, created, tagged),
-    allow('Tag', 'CreateTags', created, { ...tagged, 'ec2:CreateAction': create.split(' ') }),
-    allow('ChangeOwn', `${change} ${create.replaceAll('Create', 'Delete')}`, created, {
+    allow('Create', createActions, createdResources, fisTagCondition),
+    allow('Tag', 'CreateTags', createdResources, { ...fisTagCondition, 'ec2:CreateAction': createActions.split(' ') }),
+    allow('ChangeOwn', `${changeActions} ${createActions.replaceAll('Create', 'Delete')}`, createdResources, {
       'aws:ResourceTag/managedByFIS': 'true',
     }),
     allow(
@@ -79,8 +85,8 @@ export function getExperimentGrants(deployment: DeploymentTarget): readonly Gran
       'CreateRouteTable CreateNetworkInterface ModifyVpcEndpoint',
       'vpc/* security-group/* vpc-endpoint/*',
     ),
-    allow('UseRoutes', `${associate} GetManagedPrefixListEntries`, 'route-table/* prefix-list/*'),
-    allow('UseSubnets', `${associate} DisassociateRouteTable CreateNetworkInterface`, subnets.join(' ')),
-    allow('See', described.replace(/\w+/g, 'Describe$&'), '*', { 'aws:RequestedRegion': deployment.region }),
+    allow('UseRoutes', `${associateActions} GetManagedPrefixListEntries`, 'route-table/* prefix-list/*'),
+    allow('UseSubnets', `${associateActions} DisassociateRouteTable CreateNetworkInterface`, subnets.join(' ')),
+    allow('See', describedTypes.replace(/\w+/g, 'Describe$&'), '*', { 'aws:RequestedRegion': deployment.region }),
   ];
 }

@@ -1,6 +1,6 @@
-import { KINDS, MOVING_KINDS } from '../../core/base/kinds.ts';
+import { APPLICATION_CHANGING_KINDS, OPERATION_KINDS } from '../../core/base/kinds.ts';
 import { functionName, leaseTableName, runbookBucketName } from '../../core/base/names.ts';
-import type { Secret } from '../../core/base/secrets.ts';
+import type { SecretKind } from '../../core/base/secrets.ts';
 import type { StreamKind } from '../../core/base/streams.ts';
 import { hasArmedApplication } from '../../core/engine/armed.ts';
 import {
@@ -15,11 +15,11 @@ import {
   tableArn,
   topicArn,
 } from '../deployment-target.ts';
-import { type Grant, grantIfAny } from './grant.ts';
+import { type Grant, grantIfAnyResource } from './grant.ts';
 
 /** Resources of Muster's own whose ARNs only CloudFormation knows. */
-export interface OwnArns {
-  readonly secretArns: Readonly<Record<Secret, string>>;
+export interface MusterResourceArns {
+  readonly secretArns: Readonly<Record<SecretKind, string>>;
   /** Signs the ledger's chain. */
   readonly macKeyArn: string;
   /** Encrypts the ledger's table. */
@@ -46,8 +46,8 @@ const partitionConditions = (
 });
 
 /** DynamoDB uses the table's key with the caller's rights (DynamoDB developer guide, "Encryption at rest usage notes"). */
-const KEY_READS = ['kms:Decrypt', 'kms:DescribeKey'];
-const KEY_WRITES = ['kms:Encrypt', 'kms:GenerateDataKey', 'kms:ReEncryptFrom', 'kms:ReEncryptTo'];
+const KMS_READ_ACTIONS = ['kms:Decrypt', 'kms:DescribeKey'];
+const KMS_WRITE_ACTIONS = ['kms:Encrypt', 'kms:GenerateDataKey', 'kms:ReEncryptFrom', 'kms:ReEncryptTo'];
 
 /**
  * Grants reads and appends. PutItem is the only write, so Muster may not update or delete an item. The code of the
@@ -55,31 +55,35 @@ const KEY_WRITES = ['kms:Encrypt', 'kms:GenerateDataKey', 'kms:ReEncryptFrom', '
  */
 export function allowLedger(
   deployment: DeploymentTarget,
-  ownArns: OwnArns,
-  reads: readonly StreamKind[],
-  appends: readonly StreamKind[],
-  /** With `follows` the function may read the later events of a stream by their keys. */
-  { follows = true }: { readonly follows?: boolean } = {},
+  ownArns: MusterResourceArns,
+  readableStreams: readonly StreamKind[],
+  appendableStreams: readonly StreamKind[],
+  /** With `canReadByKey` the function may read the later events of a stream by their keys. */
+  { canReadByKey = true }: { readonly canReadByKey?: boolean } = {},
 ): readonly Grant[] {
   const table = [tableArn(deployment)];
   const viaService = { 'kms:ViaService': `dynamodb.${deployment.region}.amazonaws.com` };
-  const key = { resources: [ownArns.dataKeyArn], conditions: { StringEquals: viaService } };
+  const dataKeyScope = { resources: [ownArns.dataKeyArn], conditions: { StringEquals: viaService } };
   return [
     {
       sid: 'LedgerRead',
-      actions: [...(follows ? ['dynamodb:BatchGetItem'] : []), 'dynamodb:Query'],
+      actions: [...(canReadByKey ? ['dynamodb:BatchGetItem'] : []), 'dynamodb:Query'],
       resources: table,
-      conditions: partitionConditions(deployment, reads),
+      conditions: partitionConditions(deployment, readableStreams),
     },
-    { sid: 'LedgerKey', actions: appends.length === 0 ? KEY_READS : [...KEY_READS, ...KEY_WRITES], ...key },
-    ...(appends.length === 0
+    {
+      sid: 'LedgerKey',
+      actions: appendableStreams.length === 0 ? KMS_READ_ACTIONS : [...KMS_READ_ACTIONS, ...KMS_WRITE_ACTIONS],
+      ...dataKeyScope,
+    },
+    ...(appendableStreams.length === 0
       ? []
       : [
           {
             sid: 'LedgerAppend',
             actions: ['dynamodb:PutItem'],
             resources: table,
-            conditions: partitionConditions(deployment, appends),
+            conditions: partitionConditions(deployment, appendableStreams),
           },
           {
             sid: 'LedgerSign',
@@ -105,7 +109,7 @@ export const allowLease = ({ prefix, region }: DeploymentTarget, name: string): 
 ];
 
 /** Before a call that nothing brings back: were the votes signed with the ledger's key? */
-export const allowVerifyVotes = (ownArns: OwnArns): readonly Grant[] => [
+export const allowVerifyVotes = (ownArns: MusterResourceArns): readonly Grant[] => [
   {
     sid: 'LedgerVerify',
     actions: ['kms:VerifyMac'],
@@ -114,7 +118,7 @@ export const allowVerifyVotes = (ownArns: OwnArns): readonly Grant[] => [
   },
 ];
 
-export const allowReadSecrets = (ownArns: OwnArns, ...secrets: readonly Secret[]): readonly Grant[] => [
+export const allowReadSecrets = (ownArns: MusterResourceArns, ...secrets: readonly SecretKind[]): readonly Grant[] => [
   {
     sid: 'Secrets',
     actions: ['secretsmanager:GetSecretValue'],
@@ -131,7 +135,7 @@ export const allowInvokeIfArmed = (deployment: DeploymentTarget, name: string): 
   hasArmedApplication(deployment.config) ? allowInvoke(deployment, name) : [];
 
 const machineArns = (deployment: DeploymentTarget): readonly string[] =>
-  KINDS.map((kind) => machineArn(deployment, kind));
+  OPERATION_KINDS.map((kind) => machineArn(deployment, kind));
 
 export const allowStartExecutions = (deployment: DeploymentTarget): readonly Grant[] => [
   { sid: 'Start', actions: ['states:StartExecution'], resources: machineArns(deployment) },
@@ -142,7 +146,7 @@ export const allowListExecutions = (deployment: DeploymentTarget): readonly Gran
   {
     sid: 'Running',
     actions: ['states:ListExecutions'],
-    resources: MOVING_KINDS.map((kind) => machineArn(deployment, kind)),
+    resources: APPLICATION_CHANGING_KINDS.map((kind) => machineArn(deployment, kind)),
   },
 ];
 
@@ -150,8 +154,10 @@ export const allowDescribeExecutions = (deployment: DeploymentTarget): readonly 
   {
     sid: 'Executions',
     actions: ['states:DescribeExecution'],
-    resources: KINDS.map((kind) => arn('states', deployment.region, `execution:${deployment.prefix}-${kind}:*`)),
-    pattern: 'an execution is named after its operation, which does not exist yet',
+    resources: OPERATION_KINDS.map((kind) =>
+      arn('states', deployment.region, `execution:${deployment.prefix}-${kind}:*`),
+    ),
+    wildcardReason: 'an execution is named after its operation, which does not exist yet',
   },
 ];
 
@@ -161,18 +167,18 @@ export const allowSendTaskSuccess = (): readonly Grant[] => [
     sid: 'Wake',
     actions: ['states:SendTaskSuccess'],
     resources: ['*'],
-    pattern: 'AWS takes no resources here: the caller must know the task’s token, which only the ledger holds',
+    wildcardReason: 'AWS takes no resources here: the caller must know the task’s token, which only the ledger holds',
   },
 ];
 
 /** The topic that `muster.yaml` pages people through. */
-export const allowPage = (deployment: DeploymentTarget): readonly Grant[] => {
+export const allowPagePeople = (deployment: DeploymentTarget): readonly Grant[] => {
   const topic = deployment.config.paging?.topicArn;
-  return grantIfAny({ sid: 'Page', actions: ['sns:Publish'], resources: topic === undefined ? [] : [topic] });
+  return grantIfAnyResource({ sid: 'Page', actions: ['sns:Publish'], resources: topic === undefined ? [] : [topic] });
 };
 
 /** A stream mapping reads on the function's behalf (Lambda developer guide, "Using Lambda with DynamoDB"). */
-export const allowReadStream = (ownArns: OwnArns): readonly Grant[] => [
+export const allowReadStream = (ownArns: MusterResourceArns): readonly Grant[] => [
   {
     sid: 'Stream',
     actions: ['dynamodb:DescribeStream', 'dynamodb:GetRecords', 'dynamodb:GetShardIterator'],
@@ -184,23 +190,23 @@ export const allowReadStream = (ownArns: OwnArns): readonly Grant[] => [
     sid: 'Streams',
     actions: ['dynamodb:ListStreams'],
     resources: ['*'],
-    pattern: 'ListStreams has no resource-level permission, and Lambda asks for it when the mapping is made',
+    wildcardReason: 'ListStreams has no resource-level permission, and Lambda asks for it when the mapping is made',
   },
 ];
 
 /** Events that Lambda gave up on are kept by Lambda with the function's role. */
-export const allowSendDropped = (ownArns: OwnArns): readonly Grant[] => [
+export const allowSendToDroppedQueue = (ownArns: MusterResourceArns): readonly Grant[] => [
   { sid: 'Dropped', actions: ['sqs:SendMessage'], resources: [ownArns.droppedQueueArn] },
 ];
 
 /** It may not read what it wrote: names and ETags say enough. */
-export const allowWriteArchive = (ownArns: OwnArns): readonly Grant[] => [
+export const allowWriteArchive = (ownArns: MusterResourceArns): readonly Grant[] => [
   { sid: 'ArchiveNames', actions: ['s3:ListBucket'], resources: [ownArns.archiveArn] },
   {
     sid: 'Archive',
     actions: ['s3:PutObject'],
     resources: [`${ownArns.archiveArn}/*`],
-    pattern: 'one object an event of the ledger',
+    wildcardReason: 'one object an event of the ledger',
   },
 ];
 
@@ -212,7 +218,7 @@ export const allowExportRunbooks = (deployment: DeploymentTarget): readonly Gran
     resources: [...new Set([deployment.region, ...listHomeRegions(deployment)])].map((region) =>
       globalArn('s3', `${runbookBucketName(deployment.prefix, ACCOUNT_ID, region)}/*`),
     ),
-    pattern: 'a page and three scripts for each application',
+    wildcardReason: 'a page and three scripts for each application',
   },
 ];
 
@@ -222,11 +228,11 @@ export const allowWriteLogs = (deployment: DeploymentTarget, name: string): read
     sid: 'Logs',
     actions: ['logs:CreateLogStream', 'logs:PutLogEvents'],
     resources: [arn('logs', deployment.region, `log-group:${logGroupName(deployment, name)}:*`)],
-    pattern: 'Lambda names the log streams of a log group itself',
+    wildcardReason: 'Lambda names the log streams of a log group itself',
   },
 ];
 
 /** The events of home's Aurora go to the stack's own topic. */
-export const allowRelayPages = (deployment: DeploymentTarget): readonly Grant[] => [
+export const allowRelayAuroraEvents = (deployment: DeploymentTarget): readonly Grant[] => [
   { sid: 'Relay', actions: ['sns:Publish'], resources: [topicArn(deployment)] },
 ];

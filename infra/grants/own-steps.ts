@@ -1,40 +1,46 @@
-import { OWN_POINTS, type OwnPoint } from '../../core/base/config/own-steps.ts';
+import { OWN_STEP_POINTS, type OwnStepPoint } from '../../core/base/config/own-steps.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { listOwnRegions } from '../../core/plan/own-steps.ts';
+import { listOwnStepRegions } from '../../core/plan/own-steps.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { type Grant, grantIfAny, listApplications, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, listApplications, unique } from './grant.ts';
 
 /** Returns the team's function at a point, in each region in which it runs. */
-function listOwnFunctionArns(app: ApplicationConfig, point: OwnPoint): readonly string[] {
+function listOwnFunctionArns(app: ApplicationConfig, point: OwnStepPoint): readonly string[] {
   const step = app.steps?.[point];
   if (step?.function === undefined) return [];
-  return listOwnRegions(step, app).map((region) => arn('lambda', region, `function:${step.function}`));
+  return listOwnStepRegions(step, app).map((region) => arn('lambda', region, `function:${step.function}`));
 }
 
-const allowInvoke = (sid: string, apps: readonly ApplicationConfig[], point: OwnPoint): readonly Grant[] =>
-  grantIfAny({
+const allowInvokeOwnFunctions = (
+  sid: string,
+  apps: readonly ApplicationConfig[],
+  point: OwnStepPoint,
+): readonly Grant[] =>
+  grantIfAnyResource({
     sid,
     actions: ['lambda:InvokeFunction'],
     resources: unique(apps.flatMap((app) => listOwnFunctionArns(app, point))),
   });
 
 export const allowFindOwnFunctions = (deployment: DeploymentTarget): readonly Grant[] =>
-  grantIfAny({
+  grantIfAnyResource({
     sid: 'FindOwnFunctions',
     actions: ['lambda:GetFunctionConcurrency'],
     resources: unique(
-      listApplications(deployment).flatMap((app) => OWN_POINTS.flatMap((point) => listOwnFunctionArns(app, point))),
+      listApplications(deployment).flatMap((app) =>
+        OWN_STEP_POINTS.flatMap((point) => listOwnFunctionArns(app, point)),
+      ),
     ),
   });
 
 /** Each step may call only the functions of its own point. */
 export const allowRunOwnStep =
-  (point: OwnPoint) =>
+  (point: OwnStepPoint) =>
   (deployment: DeploymentTarget): readonly Grant[] =>
-    allowInvoke('RunOwnStep', listApplications(deployment), point);
+    allowInvokeOwnFunctions('RunOwnStep', listApplications(deployment), point);
 
 export const allowUndoOwnCapacity = (deployment: DeploymentTarget): readonly Grant[] =>
-  allowInvoke(
+  allowInvokeOwnFunctions(
     'UndoOwnCapacity',
     listApplications(deployment).filter(({ steps }) => steps?.capacity?.undo),
     'capacity',

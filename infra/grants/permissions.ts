@@ -1,4 +1,4 @@
-import { KIND_TRAITS, KINDS } from '../../core/base/kinds.ts';
+import { KIND_TRAITS, OPERATION_KINDS } from '../../core/base/kinds.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { StreamKind } from '../../core/base/streams.ts';
 import type { Permission } from '../../core/engine/step-definition.ts';
@@ -6,10 +6,10 @@ import type { StepId } from '../../core/engine/steps.ts';
 import { getStepDefinition, listSteps } from '../../core/operations/registry.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { allowPlanInfrastructureCode } from './builds.ts';
-import { allowCheckAhead } from './check-ahead.ts';
+import { allowReadStepBlockers } from './check-ahead.ts';
 import {
   allowReadCapacity,
-  allowReadRunning,
+  allowReadCountsAndBounds,
   allowReadScalingActivities,
   allowReadSchedules,
   allowReplaceTasks,
@@ -17,17 +17,17 @@ import {
   allowSetCapacity,
   allowSuspendScaling,
 } from './compute-kinds.ts';
-import { allowDatabases, allowReadDatabase, allowReadLag } from './database-kinds.ts';
+import { allowDatabases, allowReadDatabase, allowReadReplicationLag } from './database-kinds.ts';
 import { allowRunSmokeTests } from './drill.ts';
 import type { Grant } from './grant.ts';
 import { allowRunExperiments } from './isolation.ts';
-import { allowInvokeIfArmed, allowPage, allowSendTaskSuccess, type OwnArns } from './muster.ts';
+import { allowInvokeIfArmed, allowPagePeople, allowSendTaskSuccess, type MusterResourceArns } from './muster.ts';
 import { allowRunOwnStep, allowUndoOwnCapacity } from './own-steps.ts';
 import { allowReadPlacement } from './placement.ts';
 import {
   allowPromoteCaches,
-  allowReadBucketKeys,
-  allowReadReplication,
+  allowReadBucketEncryption,
+  allowReadBucketReplication,
   allowReadStoreLags,
   allowReadTables,
 } from './stores.ts';
@@ -59,9 +59,9 @@ type WithoutSide<FullName extends Permission> = FullName extends `${infer Name}:
 type PermissionName = WithoutSide<Permission>;
 
 /** Rights to Muster's own parts: they are granted by the function's own role only. */
-const OWN_PERMISSIONS = {
+const MUSTER_RESOURCE_GRANTS = {
   'wake-execution': allowSendTaskSuccess,
-  'page-people': allowPage,
+  'page-people': allowPagePeople,
   'run-experiment': allowRunExperiments,
   'ask-approve': (deployment: DeploymentTarget) => allowInvokeIfArmed(deployment, 'approve'),
 } as const;
@@ -76,12 +76,15 @@ const LEDGER_PERMISSIONS = [
 ] as const;
 
 /** The statements of each right. A right that is not here does not compile. */
-const STATEMENTS: Readonly<
-  Record<Exclude<PermissionName, keyof typeof OWN_PERMISSIONS | (typeof LEDGER_PERMISSIONS)[number]>, SideGrantBuilder>
+const GRANTS_BY_PERMISSION: Readonly<
+  Record<
+    Exclude<PermissionName, keyof typeof MUSTER_RESOURCE_GRANTS | (typeof LEDGER_PERMISSIONS)[number]>,
+    SideGrantBuilder
+  >
 > = {
   'observe-placement': allowReadPlacement,
   'read-capacity': allowReadCapacity,
-  'read-running': allowReadRunning,
+  'read-running': allowReadCountsAndBounds,
   'set-capacity': allowSetCapacity,
   'suspend-scaling': allowSuspendScaling,
   'undo-capacity': allowRestoreCapacity,
@@ -95,11 +98,11 @@ const STATEMENTS: Readonly<
   'read-switch': allowTraffic(['readSwitch']),
   'read-pin': allowTraffic(['readPin']),
   'read-records': allowReadRecords,
-  'read-ahead': allowCheckAhead,
+  'read-ahead': allowReadStepBlockers,
   'read-database': allowReadDatabase,
   'read-clusters': allowDatabases('readParts'),
   'read-global-cluster': allowDatabases('readMembers'),
-  'read-lag': allowReadLag,
+  'read-lag': allowReadReplicationLag,
   'read-store-lag': allowReadStoreLags,
   'move-database': allowDatabases('move'),
   'read-instance-cluster': allowDatabases('readInstanceCluster'),
@@ -128,31 +131,31 @@ const STATEMENTS: Readonly<
   'run-own-served': allowRunOwnStep('served'),
   'undo-own-capacity': allowUndoOwnCapacity,
   'read-tables': allowReadTables,
-  'read-replication': allowReadReplication,
-  'read-bucket-keys': allowReadBucketKeys,
+  'read-replication': allowReadBucketReplication,
+  'read-bucket-keys': allowReadBucketEncryption,
   'plan-infrastructure-code': allowPlanInfrastructureCode,
 };
 
 /** Returns the sides of the plans that a step may work for: those of every operation that contains it. */
 function listStepSides(id: StepId, side: 'from' | 'to'): readonly Side[] {
-  const kinds = KINDS.filter((kind) => listSteps(kind).some((step) => step.id === id));
+  const kinds = OPERATION_KINDS.filter((kind) => listSteps(kind).some((step) => step.id === id));
   return [...new Set(kinds.map((kind): Side => KIND_TRAITS[kind].moves[side]))];
 }
 
 /** The rights of a step to the applications, each with the sides that it names. */
-export function getStepApplicationGrants(id: StepId): (deployment: DeploymentTarget) => readonly Grant[] {
-  const sides = new Map<keyof typeof STATEMENTS, Set<Side>>();
+export function createStepAppGrantBuilder(id: StepId): (deployment: DeploymentTarget) => readonly Grant[] {
+  const sidesByPermission = new Map<keyof typeof GRANTS_BY_PERMISSION, Set<Side>>();
   for (const permission of getStepDefinition(id).permissions) {
     const [name = '', side] = permission.split(':');
-    if (!(name in STATEMENTS)) continue;
-    const grantedSides = sides.get(name as keyof typeof STATEMENTS) ?? new Set<Side>();
+    if (!(name in GRANTS_BY_PERMISSION)) continue;
+    const grantedSides = sidesByPermission.get(name as keyof typeof GRANTS_BY_PERMISSION) ?? new Set<Side>();
     if (side === 'from' || side === 'to') for (const stepSide of listStepSides(id, side)) grantedSides.add(stepSide);
-    sides.set(name as keyof typeof STATEMENTS, grantedSides);
+    sidesByPermission.set(name as keyof typeof GRANTS_BY_PERMISSION, grantedSides);
   }
   return (deployment) =>
-    [...sides].flatMap(([name, grantedSides]) =>
+    [...sidesByPermission].flatMap(([name, grantedSides]) =>
       // In the order in which statements have always named them: home first.
-      STATEMENTS[name](
+      GRANTS_BY_PERMISSION[name](
         deployment,
         SIDES.filter((side) => grantedSides.has(side)),
       ),
@@ -160,9 +163,15 @@ export function getStepApplicationGrants(id: StepId): (deployment: DeploymentTar
 }
 
 /** The rights of a step to Muster's own parts. */
-export const getStepOwnGrants = (id: StepId, deployment: DeploymentTarget, own: OwnArns): readonly Grant[] =>
+export const getStepMusterGrants = (
+  id: StepId,
+  deployment: DeploymentTarget,
+  ownArns: MusterResourceArns,
+): readonly Grant[] =>
   getStepDefinition(id).permissions.flatMap((permission) =>
-    permission in OWN_PERMISSIONS ? OWN_PERMISSIONS[permission as keyof typeof OWN_PERMISSIONS](deployment, own) : [],
+    permission in MUSTER_RESOURCE_GRANTS
+      ? MUSTER_RESOURCE_GRANTS[permission as keyof typeof MUSTER_RESOURCE_GRANTS](deployment, ownArns)
+      : [],
   );
 
 /** The streams of the ledger that a step reads beside its operation's. */
@@ -173,8 +182,9 @@ const STREAM_BY_PERMISSION = {
   'read-watch': 'watch',
   'read-placement': 'placement',
 } as const;
-export const listExtraStreams = (id: StepId): readonly StreamKind[] =>
+export const listStepExtraStreams = (id: StepId): readonly StreamKind[] =>
   getStepDefinition(id).permissions.flatMap((permission) =>
     permission in STREAM_BY_PERMISSION ? [STREAM_BY_PERMISSION[permission as keyof typeof STREAM_BY_PERMISSION]] : [],
   );
-export const verifiesVotes = (id: StepId): boolean => getStepDefinition(id).permissions.includes('verify-votes');
+export const needsVoteVerification = (id: StepId): boolean =>
+  getStepDefinition(id).permissions.includes('verify-votes');

@@ -1,20 +1,20 @@
 import { SIDES } from '../../core/base/side.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import { allowReadCounts } from './compute-kinds.ts';
+import { allowReadComputeCounts } from './compute-kinds.ts';
 import { allowDatabases } from './database-kinds.ts';
 import type { Grant } from './grant.ts';
 import { allowReadListeners } from './traffic.ts';
 import { allowReadWorkers } from './workers.ts';
 
 /** What `observePlacement` reads in both regions, apart from the database. */
-export const allowReadRegions = (deployment: DeploymentTarget): readonly Grant[] => [
-  ...allowReadCounts(deployment, SIDES),
+export const allowReadNonDatabasePlacement = (deployment: DeploymentTarget): readonly Grant[] => [
+  ...allowReadComputeCounts(deployment, SIDES),
   ...allowReadWorkers(deployment, SIDES),
   ...allowReadListeners(deployment),
 ];
 
 /** What `observePlacement` reads of one application. */
 export const allowReadPlacement = (deployment: DeploymentTarget): readonly Grant[] => [
-  ...allowReadRegions(deployment),
+  ...allowReadNonDatabasePlacement(deployment),
   ...allowDatabases('readParts', 'readMembers')(deployment),
 ];

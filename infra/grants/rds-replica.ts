@@ -1,10 +1,10 @@
-import { STALE_SNAPSHOT_PREFIX, snapshotPattern } from '../../core/aws/snapshots.ts';
+import { getSnapshotNamePattern, STALE_SNAPSHOT_PREFIX } from '../../core/aws/snapshots.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { ReplicaApp } from '../../core/data/rds-replica/config.ts';
 import { SUCCESSOR_TAG } from '../../core/data/rds-replica/instance.ts';
 import { arn } from '../deployment-target.ts';
 import { allowRunBuilds } from './builds.ts';
-import { allowDatabaseKeys } from './database-keys.ts';
+import { allowUseDatabaseKmsKeys } from './database-keys.ts';
 import { type Grant, unique } from './grant.ts';
 
 type Apps = readonly ReplicaApp[];
@@ -15,7 +15,7 @@ const homeArns = (apps: Apps, resources: readonly string[], service = 'rds'): re
   unique(apps.flatMap(({ home }) => resources.map((resource) => arn(service, home, resource))));
 const snapshotArns = (apps: Apps): readonly string[] =>
   apps.map(({ home, database }) =>
-    arn('rds', home, `snapshot:${snapshotPattern(`${STALE_SNAPSHOT_PREFIX}${database.home.toLowerCase()}-`)}`),
+    arn('rds', home, `snapshot:${getSnapshotNamePattern(`${STALE_SNAPSHOT_PREFIX}${database.home.toLowerCase()}-`)}`),
   );
 
 const GROUPS_REASON = 'muster.yaml does not name the database’s subnet, parameter and option groups';
@@ -26,7 +26,7 @@ export const allowReadInstances = (apps: Apps): readonly Grant[] => [
   { sid: 'SeeReplicas', actions: ['rds:DescribeDBInstances'], resources: instanceArns(apps, SIDES) },
 ];
 
-export const allowPromote = (apps: Apps): readonly Grant[] => [
+export const allowPromoteReplica = (apps: Apps): readonly Grant[] => [
   { sid: 'PromoteReplica', actions: ['rds:PromoteReadReplica'], resources: instanceArns(apps, SIDES) },
   {
     sid: 'MarkStale',
@@ -42,25 +42,25 @@ export const allowReadSnapshots = (apps: Apps): readonly Grant[] => [
     sid: 'SeeInstanceSnapshots',
     actions: ['rds:DescribeDBSnapshots'],
     resources: snapshotArns(apps),
-    pattern: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_REASON,
   },
   {
     sid: 'SeeKeys',
     actions: ['kms:DescribeKey'],
     resources: homeArns(apps, ['key/*'], 'kms'),
-    pattern: 'muster.yaml does not name the database’s key, and its state is all that can be seen',
+    wildcardReason: 'muster.yaml does not name the database’s key, and its state is all that can be seen',
   },
   {
     sid: 'SeeOffer',
     actions: ['rds:DescribeDBEngineVersions', 'rds:DescribeOrderableDBInstanceOptions'],
     resources: ['*'],
-    pattern: 'these have no resource-level permissions',
+    wildcardReason: 'these have no resource-level permissions',
   },
   {
     sid: 'SeeInstanceGroups',
     actions: ['rds:DescribeDBSubnetGroups', 'rds:DescribeDBParameterGroups'],
     resources: homeArns(apps, ['subgrp:*', 'pg:*']),
-    pattern: GROUPS_REASON,
+    wildcardReason: GROUPS_REASON,
   },
 ];
 
@@ -70,13 +70,13 @@ export const allowSnapshotHome = (apps: Apps): readonly Grant[] => [
     sid: 'TakeInstanceSnapshots',
     actions: ['rds:CreateDBSnapshot'],
     resources: [...instanceArns(apps, ['home']), ...snapshotArns(apps)],
-    pattern: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_REASON,
   },
   {
     sid: 'TagInstanceSnapshots',
     actions: ['rds:AddTagsToResource'],
     resources: snapshotArns(apps),
-    pattern: SNAPSHOTS_REASON,
+    wildcardReason: SNAPSHOTS_REASON,
   },
 ];
 
@@ -98,9 +98,9 @@ export const allowRecreateHome = (apps: Apps): readonly Grant[] => [
     sid: 'CreateReplica',
     actions: ['rds:CreateDBInstanceReadReplica'],
     resources: [...instanceArns(apps, SIDES), ...homeArns(apps, ['subgrp:*', 'pg:*', 'og:*'])],
-    pattern: GROUPS_REASON,
+    wildcardReason: GROUPS_REASON,
   },
   { sid: 'TagReplica', actions: ['rds:AddTagsToResource'], resources: instanceArns(apps, ['home']) },
   // Aurora's statement may name other regions in its condition, and IAM takes a Sid once.
-  ...allowDatabaseKeys(apps, ['home']).map((grant) => ({ ...grant, sid: 'UseReplicaKeys' })),
+  ...allowUseDatabaseKmsKeys(apps, ['home']).map((grant) => ({ ...grant, sid: 'UseReplicaKeys' })),
 ];

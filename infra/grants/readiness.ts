@@ -58,19 +58,19 @@ const RESOURCE_ARNS: Readonly<Record<DiscoveryAction, ((region: string) => strin
 export function allowReadinessChecks(deployment: DeploymentTarget): readonly Grant[] {
   if (listApplications(deployment).length === 0) return [];
   const regions = [deployment.region, ...listHomeRegions(deployment)];
-  const groups = new Map<string, ReadAction[]>();
+  const actionsByResources = new Map<string, ReadAction[]>();
   for (const action of READ_ACTIONS) {
     if (action === ROUTING_CONTROL_ACTION) continue;
     const toArn = RESOURCE_ARNS[action];
     const resources = toArn === undefined ? ['*'] : [...new Set(regions.map(toArn))];
     const key = resources.join(' ');
-    groups.set(key, [...(groups.get(key) ?? []), action]);
+    actionsByResources.set(key, [...(actionsByResources.get(key) ?? []), action]);
   }
-  return [...groups].map(([resources, actions]) => ({
+  return [...actionsByResources].map(([resources, actions]) => ({
     sid: toSid(actions[0] ?? ''),
     actions,
     resources: resources.split(' '),
-    pattern:
+    wildcardReason:
       resources === '*'
         ? 'these have no resource-level permissions'
         : 'what an application needs is found in its task definitions and clusters, not in muster.yaml',

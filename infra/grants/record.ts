@@ -1,20 +1,20 @@
 import { escapeRecordName, listRecordNames } from '../../core/aws/alias.ts';
 import type { RecordTraffic } from '../../core/traffic/record/rules.ts';
-import { type Grant, grantIfAny, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 import { allowReadZones, type TrafficGrants, zoneArn } from './traffic.ts';
 
 /** The application's own records that lead users, UPSERT only. */
-function allowChangeRecords(records: readonly RecordTraffic[]): readonly Grant[] {
-  const zones = unique(records.map(zoneArn));
+function allowChangeRecords(recordConfigs: readonly RecordTraffic[]): readonly Grant[] {
+  const zoneArns = unique(recordConfigs.map(zoneArn));
   return [
-    ...allowReadZones(zones),
-    ...grantIfAny({
+    ...allowReadZones(zoneArns),
+    ...grantIfAnyResource({
       sid: 'ChangeRecords',
       actions: ['route53:ChangeResourceRecordSets'],
-      resources: zones,
+      resources: zoneArns,
       conditions: {
         'ForAllValues:StringEquals': {
-          'route53:ChangeResourceRecordSetsNormalizedRecordNames': records.flatMap((traffic) =>
+          'route53:ChangeResourceRecordSetsNormalizedRecordNames': recordConfigs.flatMap((traffic) =>
             listRecordNames(traffic).map(escapeRecordName),
           ),
           'route53:ChangeResourceRecordSetsRecordTypes': ['A', 'AAAA', 'CNAME'],

@@ -1,43 +1,47 @@
 import type { StopTraffic } from '../../core/traffic/stop/pair.ts';
 import { globalArn } from '../deployment-target.ts';
-import { type Grant, grantIfAny, unique } from './grant.ts';
+import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 import type { TrafficGrants } from './traffic.ts';
 
 type StopConfigs = readonly StopTraffic[];
 
-const allowOnFlags = (stops: StopConfigs, sid: string, actions: readonly string[]): readonly Grant[] =>
-  grantIfAny({ sid, actions, resources: stops.map(({ flag }) => globalArn('s3', `${flag.bucket}/${flag.key}`)) });
-
-/** Without it a flag that is not there answers 403 instead of 404 (S3 API reference, HeadObject). */
-const allowListBuckets = (stops: StopConfigs, sid: string): readonly Grant[] =>
-  grantIfAny({
+const allowOnFlags = (stopConfigs: StopConfigs, sid: string, actions: readonly string[]): readonly Grant[] =>
+  grantIfAnyResource({
     sid,
-    actions: ['s3:ListBucket'],
-    resources: unique(stops.map(({ flag }) => globalArn('s3', flag.bucket))),
+    actions,
+    resources: stopConfigs.map(({ flag }) => globalArn('s3', `${flag.bucket}/${flag.key}`)),
   });
 
-const allowOnChecks = (stops: StopConfigs, sid: string, action: string): readonly Grant[] =>
-  grantIfAny({
+/** Without it a flag that is not there answers 403 instead of 404 (S3 API reference, HeadObject). */
+const allowListBuckets = (stopConfigs: StopConfigs, sid: string): readonly Grant[] =>
+  grantIfAnyResource({
+    sid,
+    actions: ['s3:ListBucket'],
+    resources: unique(stopConfigs.map(({ flag }) => globalArn('s3', flag.bucket))),
+  });
+
+const allowOnHealthChecks = (stopConfigs: StopConfigs, sid: string, action: string): readonly Grant[] =>
+  grantIfAnyResource({
     sid,
     actions: [action],
-    resources: stops.map((traffic) => globalArn('route53', `healthcheck/${traffic.healthCheckId}`)),
+    resources: stopConfigs.map((traffic) => globalArn('route53', `healthcheck/${traffic.healthCheckId}`)),
   });
 
 export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
-  readSwitch: (stops) => [
-    ...allowOnFlags(stops, 'SeeFlags', ['s3:GetObject']),
-    ...allowListBuckets(stops, 'SeeFlagsAbsent'),
+  readSwitch: (stopConfigs) => [
+    ...allowOnFlags(stopConfigs, 'SeeFlags', ['s3:GetObject']),
+    ...allowListBuckets(stopConfigs, 'SeeFlagsAbsent'),
   ],
-  readPin: (stops) => allowOnChecks(stops, 'SeeHealthChecks', 'route53:GetHealthCheck'),
-  readStatus: (stops) => allowOnChecks(stops, 'SeeCheckers', 'route53:GetHealthCheckStatus'),
+  readPin: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'SeeHealthChecks', 'route53:GetHealthCheck'),
+  readStatus: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'SeeCheckers', 'route53:GetHealthCheckStatus'),
   check: null,
-  checkAhead: (stops) => allowListBuckets(stops, 'SeeFlagBuckets'),
-  routeAway: (stops) => [
-    ...allowOnFlags(stops, 'Flags', ['s3:GetObject', 's3:PutObject']),
-    ...allowListBuckets(stops, 'FlagsAbsent'),
+  checkAhead: (stopConfigs) => allowListBuckets(stopConfigs, 'SeeFlagBuckets'),
+  routeAway: (stopConfigs) => [
+    ...allowOnFlags(stopConfigs, 'Flags', ['s3:GetObject', 's3:PutObject']),
+    ...allowListBuckets(stopConfigs, 'FlagsAbsent'),
   ],
-  routeHome: (stops) => allowOnFlags(stops, 'LiftFlags', ['s3:DeleteObject']),
-  pin: (stops) => allowOnChecks(stops, 'PinHealthChecks', 'route53:UpdateHealthCheck'),
+  routeHome: (stopConfigs) => allowOnFlags(stopConfigs, 'LiftFlags', ['s3:DeleteObject']),
+  pin: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'PinHealthChecks', 'route53:UpdateHealthCheck'),
 };
 
 /**
@@ -55,6 +59,6 @@ export const allowAwaitHealthChecks = (): readonly Grant[] => [
     sid: 'AwaitHealthChecks',
     actions: ['route53:GetHealthCheck', 'route53:GetHealthCheckStatus'],
     resources: [globalArn('route53', 'healthcheck/*')],
-    pattern: 'the same deployment creates the health check, and a change of the role would take effect too late',
+    wildcardReason: 'the same deployment creates the health check, and a change of the role would take effect too late',
   },
 ];

@@ -1,7 +1,7 @@
 import type { Side } from '../../core/base/side.ts';
 import { listStores, listStoresOfKind } from '../../core/data/stores.ts';
 import { arn, type DeploymentTarget, globalArn } from '../deployment-target.ts';
-import { collectFromSides, type Grant, grantIfAny, grantOnAllResources, listApplications } from './grant.ts';
+import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources, listApplications } from './grant.ts';
 
 /**
  * The rights to see whether a side follows the other one in each store. No item or object is read or written. `sides`
@@ -15,7 +15,11 @@ const tableArns = (deployment: DeploymentTarget, sides: readonly Side[]): readon
 
 /** The table in the region that follows. */
 export const allowReadTables = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
-  grantIfAny({ sid: 'SeeTables', actions: ['dynamodb:DescribeTable'], resources: tableArns(deployment, sides) });
+  grantIfAnyResource({
+    sid: 'SeeTables',
+    actions: ['dynamodb:DescribeTable'],
+    resources: tableArns(deployment, sides),
+  });
 
 /** The buckets that are copied are on the other side. */
 const sourceBucketArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
@@ -24,8 +28,8 @@ const sourceBucketArns = (deployment: DeploymentTarget, sides: readonly Side[]):
   );
 
 /** The replication rules and the encryption of the buckets, and the jobs that copy what the rules did not. */
-export const allowReadReplication = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
-  ...grantIfAny({
+export const allowReadBucketReplication = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] => [
+  ...grantIfAnyResource({
     sid: 'SeeReplication',
     actions: ['s3:GetReplicationConfiguration', 's3:GetEncryptionConfiguration'],
     resources: sourceBucketArns(deployment, sides),
@@ -39,8 +43,8 @@ export const allowReadReplication = (deployment: DeploymentTarget, sides: readon
 ];
 
 /** The key that the copies get in the buckets that follow. */
-export const allowReadBucketKeys = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
-  grantIfAny({
+export const allowReadBucketEncryption = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
+  grantIfAnyResource({
     sid: 'SeeBucketKeys',
     actions: ['s3:GetEncryptionConfiguration'],
     resources: collectFromSides(deployment, sides, (app, side) =>
@@ -59,7 +63,7 @@ export const allowReadStoreLags = (deployment: DeploymentTarget): readonly Grant
 
 /** The Global Datastores that `muster.yaml` names; their ARNs have no region. */
 export const allowPromoteCaches = (deployment: DeploymentTarget): readonly Grant[] =>
-  grantIfAny({
+  grantIfAnyResource({
     sid: 'PromoteCaches',
     actions: ['elasticache:DescribeGlobalReplicationGroups', 'elasticache:FailoverGlobalReplicationGroup'],
     resources: collectFromSides(deployment, ['standby'], ({ caches = [] }) =>

@@ -14,15 +14,15 @@ const TRAFFIC_GRANTS: { readonly [Strategy in TrafficConfig['strategy']]: Traffi
   arc: ARC_GRANTS,
 };
 
-/** Returns the statements of every strategy for these accesses, on the applications that `isWanted`. */
+/** Returns the statements of every strategy for these accesses, on the applications that `shouldIncludeApp`. */
 export const allowTraffic =
-  (accesses: readonly (keyof TrafficGrants<never>)[], isWanted = (_: ApplicationConfig): boolean => true) =>
+  (accesses: readonly (keyof TrafficGrants<never>)[], shouldIncludeApp = (_: ApplicationConfig): boolean => true) =>
   (deployment: DeploymentTarget): readonly Grant[] => {
-    const configs = listApplications(deployment).flatMap((app) => (isWanted(app) ? [app.traffic] : []));
+    const configs = listApplications(deployment).flatMap((app) => (shouldIncludeApp(app) ? [app.traffic] : []));
     const byStrategy: ReadonlyMap<string, readonly TrafficConfig[]> = groupBy(configs, ({ strategy }) => strategy);
-    return Object.entries(TRAFFIC_GRANTS).flatMap(([strategy, row]) => {
+    return Object.entries(TRAFFIC_GRANTS).flatMap(([strategy, strategyGrants]) => {
       // One function may serve both directions.
-      const allows = new Set(accesses.map((access) => (row as TrafficGrants<TrafficConfig>)[access]));
-      return [...allows].flatMap((allow) => allow?.(byStrategy.get(strategy) ?? []) ?? []);
+      const grantBuilders = new Set(accesses.map((access) => (strategyGrants as TrafficGrants<TrafficConfig>)[access]));
+      return [...grantBuilders].flatMap((allow) => allow?.(byStrategy.get(strategy) ?? []) ?? []);
     });
   };

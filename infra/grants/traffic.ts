@@ -2,24 +2,31 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { arn, type DeploymentTarget, globalArn } from '../deployment-target.ts';
 import { allowReadTargets } from './compute-kinds.ts';
-import { collectFromSides, type Grant, grantIfAny, grantOnAllResources, listApplications, unique } from './grant.ts';
+import {
+  collectFromSides,
+  type Grant,
+  grantIfAnyResource,
+  grantOnAllResources,
+  listApplications,
+  unique,
+} from './grant.ts';
 
-type Allow<Config> = ((configs: readonly Config[]) => readonly Grant[]) | null;
+type TrafficGrantBuilder<Config> = ((configs: readonly Config[]) => readonly Grant[]) | null;
 
 /** The statements of one strategy, each for all applications that have it. Null if it makes no such call. */
 export interface TrafficGrants<Config> {
   /** `readBack`, `reversal` and `isHeld` of its client and reader. */
-  readonly readSwitch: Allow<Config>;
-  readonly readPin: Allow<Config>;
+  readonly readSwitch: TrafficGrantBuilder<Config>;
+  readonly readPin: TrafficGrantBuilder<Config>;
   /** What only `/dr status` shows. */
-  readonly readStatus: Allow<Config>;
+  readonly readStatus: TrafficGrantBuilder<Config>;
   /** The calls of its readiness checks on resources that muster.yaml names. */
-  readonly check: Allow<Config>;
+  readonly check: TrafficGrantBuilder<Config>;
   /** The calls of its `SwitchCheck`. */
-  readonly checkAhead: Allow<Config>;
-  readonly routeAway: Allow<Config>;
-  readonly routeHome: Allow<Config>;
-  readonly pin: Allow<Config>;
+  readonly checkAhead: TrafficGrantBuilder<Config>;
+  readonly routeAway: TrafficGrantBuilder<Config>;
+  readonly routeHome: TrafficGrantBuilder<Config>;
+  readonly pin: TrafficGrantBuilder<Config>;
 }
 
 /**
@@ -27,12 +34,13 @@ export interface TrafficGrants<Config> {
  * (CloudWatch API reference, DescribeAlarms).
  */
 export const allowReadAlarms = (deployment: DeploymentTarget): readonly Grant[] =>
-  grantIfAny({
+  grantIfAnyResource({
     sid: 'SeeAlarms',
     actions: ['cloudwatch:DescribeAlarms'],
     resources: Object.values(deployment.config.applications).some((app) => app.verify.alarms.length > 0) ? ['*'] : [],
     conditions: { StringEquals: { 'aws:RequestedRegion': deployment.region } },
-    pattern: 'Composite alarms are told only to who may ask about all; it reads the state of alarms and nothing else.',
+    wildcardReason:
+      'Composite alarms are told only to who may ask about all; it reads the state of alarms and nothing else.',
   });
 
 /**
@@ -45,14 +53,14 @@ export const allowReadRecords = (deployment: DeploymentTarget): readonly Grant[]
 export const zoneArn = ({ hostedZoneId }: ApplicationConfig['traffic']): string =>
   globalArn('route53', `hostedzone/${hostedZoneId}`);
 export const allowReadZones = (resources: readonly string[]): readonly Grant[] =>
-  grantIfAny({ sid: 'SeeRecords', actions: ['route53:ListResourceRecordSets'], resources });
+  grantIfAnyResource({ sid: 'SeeRecords', actions: ['route53:ListResourceRecordSets'], resources });
 
 /** The names of rehearsals, and no name that users resolve. CREATE replaces nothing, and DELETE takes only what is given exactly. */
-const createTestRecordGrant =
+const createTestRecordGrantBuilder =
   (sid: string, action: 'CREATE' | 'DELETE') =>
   (deployment: DeploymentTarget): readonly Grant[] => {
     const appsWithTestRecord = listApplications(deployment).filter(({ drill }) => drill?.record !== undefined);
-    return grantIfAny({
+    return grantIfAnyResource({
       sid,
       actions: ['route53:ChangeResourceRecordSets'],
       resources: unique(appsWithTestRecord.map(({ traffic }) => zoneArn(traffic))),
@@ -67,26 +75,26 @@ const createTestRecordGrant =
       },
     });
   };
-export const allowCreateTestRecords = createTestRecordGrant('MakeTestRecords', 'CREATE');
-export const allowRemoveTestRecords = createTestRecordGrant('RemoveTestRecords', 'DELETE');
+export const allowCreateTestRecords = createTestRecordGrantBuilder('MakeTestRecords', 'CREATE');
+export const allowRemoveTestRecords = createTestRecordGrantBuilder('RemoveTestRecords', 'DELETE');
 
 /** Default actions of the configured listeners. */
 export const allowSwitchListeners = (deployment: DeploymentTarget): readonly Grant[] => [
   ...allowReadListeners(deployment),
   ...allowReadTargets({ ...deployment, config: keepListenerServices(deployment.config) }, ['standby']),
-  ...grantIfAny({
+  ...grantIfAnyResource({
     sid: 'SetListeners',
     actions: ['elasticloadbalancing:ModifyListener'],
     resources: listenerArns(deployment),
   }),
   // A listener keeps its sign-in, and the load balancer reads its client with the caller's rights (dependent.ts).
-  ...grantIfAny({
+  ...grantIfAnyResource({
     sid: 'SignInClients',
     actions: ['cognito-idp:DescribeUserPoolClient'],
     resources: collectFromSides(deployment, SIDES, (app, side) =>
       app.listener === undefined ? [] : [arn('cognito-idp', app[side], 'userpool/*')],
     ),
-    pattern: 'muster.yaml does not name the user pool of a listener’s sign-in',
+    wildcardReason: 'muster.yaml does not name the user pool of a listener’s sign-in',
   }),
 ];
 
@@ -129,18 +137,18 @@ export const allowReadBlockRules = (deployment: DeploymentTarget, sides: readonl
   );
 
 export const allowCreateBlockRules = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
-  grantIfAny({
+  grantIfAnyResource({
     sid: 'CloseListeners',
     actions: ['elasticloadbalancing:CreateRule'],
     resources: fenceListenerArns(deployment, sides),
   });
 
 export const allowDeleteBlockRules = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
-  grantIfAny({
+  grantIfAnyResource({
     sid: 'OpenListeners',
     actions: ['elasticloadbalancing:DeleteRule'],
     resources: fenceListenerArns(deployment, sides).map(
       (listener) => `${listener.replace(':listener/', ':listener-rule/')}/*`,
     ),
-    pattern: 'a rule’s ARN holds an id that AWS makes up behind its listener’s',
+    wildcardReason: 'a rule’s ARN holds an id that AWS makes up behind its listener’s',
   });

@@ -2,10 +2,10 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
 import { listOneRegionTables } from '../../core/data/stores.ts';
-import { isWorker } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
 import { allowReadCapacity, allowSetCapacity } from './compute-kinds.ts';
-import { collectFromSides, type Grant, grantIfAny } from './grant.ts';
+import { collectFromSides, type Grant, grantIfAnyResource } from './grant.ts';
 
 const scheduleRoleArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
   collectFromSides(deployment, sides, (app, side) =>
@@ -24,9 +24,13 @@ const workerArns = (deployment: DeploymentTarget, sides: readonly Side[], kind: 
 export function allowReadWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
   const arnsOfKind = (kind: WorkerKind): readonly string[] => workerArns(deployment, sides, kind);
   return [
-    ...grantIfAny({ sid: 'Rules', actions: ['events:DescribeRule'], resources: arnsOfKind('eventbridge-rule') }),
-    ...grantIfAny({ sid: 'Schedules', actions: ['scheduler:GetSchedule'], resources: arnsOfKind('schedule') }),
-    ...grantIfAny({
+    ...grantIfAnyResource({
+      sid: 'Rules',
+      actions: ['events:DescribeRule'],
+      resources: arnsOfKind('eventbridge-rule'),
+    }),
+    ...grantIfAnyResource({ sid: 'Schedules', actions: ['scheduler:GetSchedule'], resources: arnsOfKind('schedule') }),
+    ...grantIfAnyResource({
       sid: 'Mappings',
       actions: ['lambda:GetEventSourceMapping'],
       resources: arnsOfKind('event-source-mapping'),
@@ -47,16 +51,20 @@ const allowSwitchWorkers = (
   const action = state === 'On' ? 'events:EnableRule' : 'events:DisableRule';
   return [
     ...allowReadWorkers(deployment, sides),
-    ...grantIfAny({ sid: `Rules${state}`, actions: [action], resources: arnsOfKind('eventbridge-rule') }),
-    ...grantIfAny({ sid: 'SwitchSchedules', actions: ['scheduler:UpdateSchedule'], resources: arnsOfKind('schedule') }),
+    ...grantIfAnyResource({ sid: `Rules${state}`, actions: [action], resources: arnsOfKind('eventbridge-rule') }),
+    ...grantIfAnyResource({
+      sid: 'SwitchSchedules',
+      actions: ['scheduler:UpdateSchedule'],
+      resources: arnsOfKind('schedule'),
+    }),
     // UpdateSchedule hands the schedule its own role again (EventBridge Scheduler, "Using identity-based policies").
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'ScheduleRoles',
       actions: ['iam:PassRole'],
       resources: scheduleRoleArns(deployment, sides),
       conditions: { StringEquals: { 'iam:PassedToService': 'scheduler.amazonaws.com' } },
     }),
-    ...grantIfAny({
+    ...grantIfAnyResource({
       sid: 'SwitchMappings',
       actions: ['lambda:UpdateEventSourceMapping'],
       resources: arnsOfKind('event-source-mapping'),
@@ -71,41 +79,44 @@ function selectApplications(
   deployment: DeploymentTarget,
   select: (app: ApplicationConfig) => ApplicationConfig | undefined,
 ): DeploymentTarget {
-  const selected = Object.entries(deployment.config.applications).flatMap(([name, app]) => {
-    const kept = select(app);
-    return kept === undefined ? [] : [[name, kept] as const];
+  const selectedEntries = Object.entries(deployment.config.applications).flatMap(([name, app]) => {
+    const selectedApp = select(app);
+    return selectedApp === undefined ? [] : [[name, selectedApp] as const];
   });
-  return { ...deployment, config: { ...deployment.config, applications: Object.fromEntries(selected) } };
+  return { ...deployment, config: { ...deployment.config, applications: Object.fromEntries(selectedEntries) } };
 }
 
-const ifFencedFirst = (app: ApplicationConfig) =>
+const keepIfFenceStopsEverything = (app: ApplicationConfig) =>
   getDatabaseRules(app).plannedFence === 'everything' ? app : undefined;
 
 /** The fence stops crons and consumers itself only where the database does not stop its old writer. */
 export const allowStopWriters = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
-  allowStopWorkers(selectApplications(deployment, ifFencedFirst), sides);
+  allowStopWorkers(selectApplications(deployment, keepIfFenceStopsEverything), sides);
 
 /**
- * Crons and consumers, and the services marked `worker` that start after the fence (`getStartingStep`). Otherwise a
+ * Crons and consumers, and the services marked `worker` that start after the fence (`findServiceStartStep`). Otherwise a
  * promote's `scale-out` starts them, with rights of its own.
  */
 export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
-  const workers = selectApplications(deployment, (app) => ({ ...app, services: app.services.filter(isWorker) }));
-  const inStandby = selectApplications(workers, (app) =>
-    listOneRegionTables(app).length > 0 ? app : ifFencedFirst(app),
+  const workerServicesScope = selectApplications(deployment, (app) => ({
+    ...app,
+    services: app.services.filter(isWorkerService),
+  }));
+  const standbyWorkersScope = selectApplications(workerServicesScope, (app) =>
+    listOneRegionTables(app).length > 0 ? app : keepIfFenceStopsEverything(app),
   );
   return [
     ...allowSwitchWorkers(deployment, sides, 'On'),
-    ...allowReadCapacity(workers, ['home']),
-    ...allowSetCapacity(workers, ['home']),
-    ...allowReadCapacity(inStandby, ['standby']),
-    ...allowSetCapacity(inStandby, ['standby']),
+    ...allowReadCapacity(workerServicesScope, ['home']),
+    ...allowSetCapacity(workerServicesScope, ['home']),
+    ...allowReadCapacity(standbyWorkersScope, ['standby']),
+    ...allowSetCapacity(standbyWorkersScope, ['standby']),
   ];
 }
 
 /** Rules get back what the fence took from them, once it is lifted, or what an operation did that came to nothing. */
 export const allowRestoreWorkers = (deployment: DeploymentTarget): readonly Grant[] =>
-  grantIfAny({
+  grantIfAnyResource({
     sid: 'RulesBack',
     actions: ['events:EnableRule'],
     resources: workerArns(deployment, SIDES, 'eventbridge-rule'),

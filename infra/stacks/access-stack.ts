@@ -1,12 +1,12 @@
 import type { StackProps } from 'aws-cdk-lib';
 import { AccountPrincipal, PrincipalWithConditions } from 'aws-cdk-lib/aws-iam';
 import type { Construct } from 'constructs';
-import { type AccountConfig, roleArn } from '../../core/base/access.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { type AccountConfig, formatRoleArn } from '../../core/base/access.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { createRole } from '../constructs/policy.ts';
 import { type DeploymentTarget, functionRoleName, PARTITION } from '../deployment-target.ts';
 import { getCrossAccountGrants } from '../grants.ts';
-import { OwnStack } from './own-stack.ts';
+import { MusterBaseStack } from './own-stack.ts';
 
 export interface AccessStackProps extends StackProps {
   readonly deployment: DeploymentTarget;
@@ -18,13 +18,13 @@ export interface AccessStackProps extends StackProps {
  * Muster's roles in the account of an application: one for each function that works on it, with the rights that the
  * function's own role would have in Muster's account. Nothing else.
  */
-export class AccessStack extends OwnStack {
+export class AccessStack extends MusterBaseStack {
   constructor(scope: Construct, id: string, props: AccessStackProps) {
     super(scope, id, props);
     const { deployment, account } = props;
     const musterAccountId = deployment.config.account;
     if (musterAccountId === undefined) throw new Error("muster.yaml does not say which account is Muster's own");
-    for (const { name } of FUNCTIONS) {
+    for (const { name } of MAIN_FUNCTIONS) {
       const grants = getCrossAccountGrants(name, deployment, account.id);
       if (grants.length > 0)
         createRole(
@@ -46,12 +46,14 @@ export class AccessStack extends OwnStack {
  */
 function createTrustPrincipal(
   deployment: DeploymentTarget,
-  name: string,
+  functionName: string,
   musterAccountId: string,
   account: AccountConfig,
 ): PrincipalWithConditions {
   return new PrincipalWithConditions(new AccountPrincipal(musterAccountId), {
-    ArnEquals: { 'aws:PrincipalArn': roleArn(PARTITION, musterAccountId, functionRoleName(deployment, name)) },
+    ArnEquals: {
+      'aws:PrincipalArn': formatRoleArn(PARTITION, musterAccountId, functionRoleName(deployment, functionName)),
+    },
     StringEquals: { 'sts:ExternalId': account.externalId },
   });
 }

@@ -2,21 +2,21 @@ import { Duration } from 'aws-cdk-lib';
 import { ComparisonOperator, Metric } from 'aws-cdk-lib/aws-cloudwatch';
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import { SELF_TEST_OVERDUE_HOURS } from '../../core/features/self-test/self-test.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { type Alarms, lambdaMetric } from '../constructs/alarms.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { STREAM_READERS } from '../grants.ts';
 
 /** Functions that people or Lambda itself call, many at once; a throttled step is tried again by its state machine. */
-const MUST_NOT_THROTTLE = ['slack', 'command', 'approve'];
+const THROTTLE_ALARM_FUNCTIONS = ['slack', 'command', 'approve'];
 /** The reconciler runs every minute; metrics arrive a minute or two late. */
-const SILENT_MINUTES = 10;
+const RECONCILER_SILENCE_MINUTES = 10;
 const MAX_ITERATOR_AGE_MS = 5 * 60_000;
 
 /** Creates the alarms that report a broken Muster before a team needs it. */
 export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQueue }: OperationalAlarmProps): void {
   // A step that fails is tried again by its state machine, which then asks people: it needs no alarm.
-  for (const { name } of FUNCTIONS.filter((spec) => !spec.name.startsWith('step-'))) {
+  for (const { name } of MAIN_FUNCTIONS.filter((spec) => !spec.name.startsWith('step-'))) {
     alarms.add({
       kind: 'errors',
       subject: name,
@@ -25,7 +25,9 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
       threshold: 1,
     });
   }
-  for (const { name, reservedConcurrency } of FUNCTIONS.filter((spec) => MUST_NOT_THROTTLE.includes(spec.name))) {
+  for (const { name, reservedConcurrency } of MAIN_FUNCTIONS.filter((spec) =>
+    THROTTLE_ALARM_FUNCTIONS.includes(spec.name),
+  )) {
     const why =
       reservedConcurrency === undefined || !deployment.config.deployment.reserveConcurrency
         ? "the account's concurrency is used up"
@@ -59,37 +61,37 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
   alarms.add({
     kind: 'tampered',
     description: 'An event of the ledger was changed, removed or cut off. Muster itself never does that.',
-    metric: ownMetric(deployment, 'LedgerChanged', Duration.minutes(1)),
+    metric: musterMetric(deployment, 'LedgerChanged', Duration.minutes(1)),
     threshold: 1,
   });
   alarms.add({
     kind: 'machine',
     description: 'An execution of a state machine failed, timed out or was aborted outside Muster.',
-    metric: ownMetric(deployment, 'ExecutionDied', Duration.minutes(5)),
+    metric: musterMetric(deployment, 'ExecutionDied', Duration.minutes(5)),
     threshold: 1,
   });
   alarms.add({
     kind: 'stuck',
     description: 'An operation is stuck: it waits for a decision, or a step takes far too long.',
-    metric: ownMetric(deployment, 'OperationStuck', Duration.minutes(5)),
+    metric: musterMetric(deployment, 'OperationStuck', Duration.minutes(5)),
     threshold: 1,
     shouldPage: true,
   });
   alarms.add({
     kind: 'self-test',
     description: `No self-test has passed for ${SELF_TEST_OVERDUE_HOURS} hours: Muster may be dead.`,
-    metric: ownMetric(deployment, 'SelfTestPassed', Duration.hours(1)),
+    metric: musterMetric(deployment, 'SelfTestPassed', Duration.hours(1)),
     threshold: 1,
-    periods: SELF_TEST_OVERDUE_HOURS,
+    evaluationPeriods: SELF_TEST_OVERDUE_HOURS,
     comparison: ComparisonOperator.LESS_THAN_THRESHOLD,
     isMissingDataBreaching: true,
   });
   alarms.add({
     kind: 'reconciler',
-    description: `The reconciler has not run for ${SILENT_MINUTES} minutes.`,
+    description: `The reconciler has not run for ${RECONCILER_SILENCE_MINUTES} minutes.`,
     metric: lambdaMetric(deployment, 'reconciler', 'Invocations'),
     threshold: 1,
-    periods: SILENT_MINUTES / 5,
+    evaluationPeriods: RECONCILER_SILENCE_MINUTES / 5,
     comparison: ComparisonOperator.LESS_THAN_THRESHOLD,
     isMissingDataBreaching: true,
   });
@@ -101,7 +103,7 @@ interface OperationalAlarmProps {
 }
 
 /** Returns a metric that the functions write to their logs (lambdas/base/metric.ts). */
-export const ownMetric = (deployment: DeploymentTarget, metricName: string, period: Duration): Metric =>
+export const musterMetric = (deployment: DeploymentTarget, metricName: string, period: Duration): Metric =>
   new Metric({
     namespace: 'Muster',
     metricName,

@@ -12,23 +12,23 @@ import {
 import type { Queue } from 'aws-cdk-lib/aws-sqs';
 import type { Construct } from 'constructs';
 import { lambdaMetric } from '../constructs/alarms.ts';
-import type { MusterMachine } from '../constructs/machine.ts';
+import type { MusterStateMachine } from '../constructs/machine.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
 import { STREAM_READERS } from '../grants.ts';
-import { ownMetric } from './alarms.ts';
+import { musterMetric } from './alarms.ts';
 
 interface DashboardProps {
   readonly deployment: DeploymentTarget;
   readonly alarms: readonly Alarm[];
-  readonly machines: readonly MusterMachine[];
+  readonly machines: readonly MusterStateMachine[];
   readonly deadLetterQueue: Queue;
-  readonly runbook: string;
+  readonly runbookUrl: string;
 }
 
 /** One page that says whether Muster is well and what it does now; what it did is in the ledger and in Slack. */
 export function addDashboard(
   scope: Construct,
-  { deployment, alarms, machines, deadLetterQueue, runbook }: DashboardProps,
+  { deployment, alarms, machines, deadLetterQueue, runbookUrl }: DashboardProps,
 ): void {
   const { prefix, region } = deployment;
   const executionMetrics = (metricName: string): IMetric[] =>
@@ -46,7 +46,7 @@ export function addDashboard(
   const day = Duration.days(1);
   const dashboard = new Dashboard(scope, 'Dashboard', { dashboardName: prefix });
   dashboard.addWidgets(
-    new TextWidget({ width: 24, height: 2, markdown: `# ${prefix} in ${region}\nWhat an alarm means: ${runbook}` }),
+    new TextWidget({ width: 24, height: 2, markdown: `# ${prefix} in ${region}\nWhat an alarm means: ${runbookUrl}` }),
   );
   dashboard.addWidgets(new AlarmStatusWidget({ title: 'Alarms', width: 24, height: 4, alarms: [...alarms] }));
   dashboard.addWidgets(
@@ -54,11 +54,11 @@ export function addDashboard(
       title: 'Last day',
       width: 12,
       metrics: [
-        ownMetric(deployment, 'SelfTestPassed', day).with({ label: 'self-tests passed' }),
-        ownMetric(deployment, 'OperationStuck', day).with({
+        musterMetric(deployment, 'SelfTestPassed', day).with({ label: 'self-tests passed' }),
+        musterMetric(deployment, 'OperationStuck', day).with({
           label: 'minutes in which people were waited for too long',
         }),
-        ownMetric(deployment, 'ExecutionDied', day).with({ label: 'executions that died' }),
+        musterMetric(deployment, 'ExecutionDied', day).with({ label: 'executions that died' }),
         deadLetterQueue
           .metricApproximateNumberOfMessagesVisible({ statistic: 'Maximum', period: day })
           .with({ label: 'dropped events' }),

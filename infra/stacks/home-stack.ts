@@ -2,16 +2,16 @@ import type { StackProps } from 'aws-cdk-lib';
 import { CfnSubscription } from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
 import { RunbookBucket } from '../constructs/runbook-bucket.ts';
-import { AlarmTopic, subscribeToAurora } from '../constructs/topic.ts';
+import { AlarmTopic, subscribeToAuroraEvents } from '../constructs/topic.ts';
 import { type DeploymentTarget, functionArn, homeTopicName } from '../deployment-target.ts';
-import { OwnStack } from './own-stack.ts';
+import { MusterBaseStack } from './own-stack.ts';
 
 /**
  * Everything that Muster deploys into a home region. It is optional, and no operation needs it.
  *
  * It forwards Aurora's events of home's clusters to the standby, and keeps the runbooks for a loss of the standby.
  */
-export class HomeStack extends OwnStack {
+export class HomeStack extends MusterBaseStack {
   constructor(
     scope: Construct,
     id: string,
@@ -20,7 +20,7 @@ export class HomeStack extends OwnStack {
     super(scope, id, props);
     new RunbookBucket(this, props.deployment, props.home);
     const { topic } = new AlarmTopic(this, 'Aurora', homeTopicName(props.deployment));
-    subscribeToAurora(this, props.deployment, props.home, topic);
+    subscribeToAuroraEvents(this, props.deployment, props.home, topic);
     new CfnSubscription(this, 'Relay', {
       topicArn: topic.topicArn,
       protocol: 'lambda',

@@ -10,26 +10,26 @@ import { Queue, QueueEncryption } from 'aws-cdk-lib/aws-sqs';
 import type { Construct } from 'constructs';
 import { isOptInRegion } from '../../core/base/config/regions.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
-import { KINDS, type OperationKind, SELF_TEST } from '../../core/base/kinds.ts';
+import { OPERATION_KINDS, type OperationKind, SELF_TEST } from '../../core/base/kinds.ts';
 import { leaseTableName } from '../../core/base/names.ts';
 import { joinSlackAccounts } from '../../core/base/people.ts';
-import { type Secret, secretName } from '../../core/base/secrets.ts';
+import { type SecretKind, secretName } from '../../core/base/secrets.ts';
 import { needsLease } from '../../core/operations/concurrency.ts';
-import { FUNCTIONS, type FunctionSpec } from '../../core/operations/functions.ts';
+import { type FunctionSpec, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { acknowledgeNag } from '../constructs/acknowledge.ts';
 import { Alarms } from '../constructs/alarms.ts';
-import { addAlarmRule, addWebhook } from '../constructs/alerts.ts';
+import { addWatchedAlarmsRule, addWebhook } from '../constructs/alerts.ts';
 import { addCommandLineUrl } from '../constructs/command-line.ts';
 import { addDeployCheck } from '../constructs/deploy-check.ts';
 import { addExperimentTemplates } from '../constructs/isolation.ts';
 import { LedgerStore } from '../constructs/ledger.ts';
-import { MusterMachine } from '../constructs/machine.ts';
+import { MusterStateMachine } from '../constructs/machine.ts';
 import { MusterFunction } from '../constructs/muster-function.ts';
 import { createRole } from '../constructs/policy.ts';
-import { addReceiverUrl } from '../constructs/receiver-url.ts';
+import { addSlackReceiverUrl } from '../constructs/receiver-url.ts';
 import { RunbookBucket } from '../constructs/runbook-bucket.ts';
 import { addStreamMapping } from '../constructs/stream.ts';
-import { AlarmTopic, subscribeToAurora } from '../constructs/topic.ts';
+import { AlarmTopic, subscribeToAuroraEvents } from '../constructs/topic.ts';
 import {
   ACCOUNT_ID,
   arn,
@@ -44,59 +44,61 @@ import {
   tableName,
   topicName,
 } from '../deployment-target.ts';
-import type { OwnArns } from '../grants/muster.ts';
+import type { MusterResourceArns } from '../grants/muster.ts';
 import { getFunctionGrants, getSchedulerGrants, isAsynchronous, STREAM_READERS } from '../grants.ts';
 import { addOperationalAlarms } from './alarms.ts';
 import { addDashboard } from './dashboard.ts';
-import { OwnStack } from './own-stack.ts';
+import { MusterBaseStack } from './own-stack.ts';
 
 export interface MusterStackProps extends StackProps {
   readonly deployment: DeploymentTarget;
   /** The e-mail address for alarms. If left out, alarms go only to the other subscribers of the topic. */
-  readonly email?: string;
+  readonly alarmEmail?: string;
   /** The URL of docs/operate.md. */
-  readonly runbook: string;
+  readonly runbookUrl: string;
   /** Keeps one receiver warm, at about the price of a small machine (docs/costs.md). */
-  readonly warm: boolean;
+  readonly isReceiverWarm: boolean;
   /** Operations that are deployed over all the same, or `unchecked`; usually left out (core/features/deploy-check/deploys.ts). */
   readonly deployDuringOperation?: string;
 }
 
 /** Muster, in the standby region: everything but what has a stack of its own (stop-stack.ts, home-stack.ts). */
-export class MusterStack extends OwnStack {
+export class MusterStack extends MusterBaseStack {
   constructor(scope: Construct, id: string, props: MusterStackProps) {
     super(scope, id, props);
     const { deployment } = props;
-    const inOwnAccount = scopeToAccount(deployment, undefined);
-    const store = new LedgerStore(this, 'Ledger', deployment);
+    const musterAccountDeployment = scopeToAccount(deployment, undefined);
+    const ledgerStore = new LedgerStore(this, 'Ledger', deployment);
     new RunbookBucket(this, deployment, deployment.region);
-    const leases = deployment.config.deployment.reserveConcurrency ? undefined : addLeaseTable(this, deployment);
+    const leaseTable = deployment.config.deployment.reserveConcurrency ? undefined : addLeaseTable(this, deployment);
     const secretArns = createSecrets(this, deployment);
     const droppedQueue = createDeadLetterQueue(this, deployment);
-    const machines = KINDS.map((kind) => new MusterMachine(this, MACHINE_IDS[kind], deployment, kind));
-    const streamArn = store.table.tableStreamArn;
+    const machines = OPERATION_KINDS.map(
+      (kind) => new MusterStateMachine(this, MACHINE_CONSTRUCT_IDS[kind], deployment, kind),
+    );
+    const streamArn = ledgerStore.table.tableStreamArn;
     if (streamArn === undefined) throw new Error('the ledger’s table has no stream');
-    const templates = addExperimentTemplates(this, deployment);
-    const experimentTemplateArns = templates.map(([, id]) =>
+    const experimentTemplates = addExperimentTemplates(this, deployment);
+    const experimentTemplateArns = experimentTemplates.map(([, id]) =>
       arn('fis', deployment.region, `experiment-template/${id}`),
     );
-    const ownArns: OwnArns = {
+    const ownArns: MusterResourceArns = {
       secretArns,
-      macKeyArn: store.macKey.keyArn,
-      dataKeyArn: store.dataKey.keyArn,
+      macKeyArn: ledgerStore.macKey.keyArn,
+      dataKeyArn: ledgerStore.dataKey.keyArn,
       streamArn,
-      archiveArn: store.archive.bucketArn,
+      archiveArn: ledgerStore.archive.bucketArn,
       droppedQueueArn: droppedQueue.queueArn,
-      ...(templates.length > 0 && { experimentTemplateArns }),
+      ...(experimentTemplates.length > 0 && { experimentTemplateArns }),
     };
     const { topic } = new AlarmTopic(this, 'Pages', topicName(deployment));
-    const environment = getCommonVariables(deployment, store);
+    const environment = getCommonVariables(deployment, ledgerStore);
     const extraVariables: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'deploy-guard': { MUSTER_CONFIGURATION: computeConfigStamp(deployment.config) },
-      archive: { MUSTER_ARCHIVE_BUCKET: store.archive.bucketName, MUSTER_ACCOUNT: ACCOUNT_ID },
+      archive: { MUSTER_ARCHIVE_BUCKET: ledgerStore.archive.bucketName, MUSTER_ACCOUNT: ACCOUNT_ID },
       slack: { MUSTER_SLACK_LISTED: joinSlackAccounts(deployment.config) },
       relay: { MUSTER_PAGES_TOPIC_ARN: topic.topicArn },
-      'step-isolate': { MUSTER_EXPERIMENT_TEMPLATES: this.toJsonString(Object.fromEntries(templates)) },
+      'step-isolate': { MUSTER_EXPERIMENT_TEMPLATES: this.toJsonString(Object.fromEntries(experimentTemplates)) },
     };
     const functions = new Map<string, LambdaFunction>();
     const getFunction = (name: string): LambdaFunction => {
@@ -105,21 +107,22 @@ export class MusterStack extends OwnStack {
       return lambdaFunction;
     };
     const failureTargets: [CfnEventInvokeConfig, string][] = [];
-    for (const spec of FUNCTIONS) {
-      const ownVariables = extraVariables[spec.name] ?? {};
-      const { lambda, events } = new MusterFunction(this, toPascalCase(spec.name), {
+    for (const spec of MAIN_FUNCTIONS) {
+      const functionVariables = extraVariables[spec.name] ?? {};
+      const { lambda, asyncInvokeConfig } = new MusterFunction(this, toPascalCase(spec.name), {
         deployment,
         spec,
         grants: getFunctionGrants(spec, deployment, ownArns),
         roleName: functionRoleName(deployment, spec.name),
-        environment: { ...environment, ...ownVariables },
+        environment: { ...environment, ...functionVariables },
         ...(isAsynchronous(spec) ? { failureDestination: getFailureDestination(deployment, spec, droppedQueue) } : {}),
       });
       functions.set(spec.name, lambda);
-      if (leases !== undefined && needsLease(spec, deployment.config)) lambda.node.addDependency(leases);
-      if (events !== undefined && spec.onFailure !== undefined) failureTargets.push([events, spec.onFailure]);
+      if (leaseTable !== undefined && needsLease(spec, deployment.config)) lambda.node.addDependency(leaseTable);
+      if (asyncInvokeConfig !== undefined && spec.onFailure !== undefined)
+        failureTargets.push([asyncInvokeConfig, spec.onFailure]);
       if (spec.schedule !== undefined) addSchedule(this, deployment, spec, lambda, spec.schedule);
-      if (spec.onExecution !== undefined) addExecutionRule(this, spec, lambda, machines);
+      if (spec.onExecutionStatuses !== undefined) addExecutionRule(this, spec, lambda, machines);
     }
     // Lambda refuses a destination that does not exist, and a name makes no order.
     for (const [events, name] of failureTargets) events.node.addDependency(getFunction(name));
@@ -130,21 +133,21 @@ export class MusterStack extends OwnStack {
         failureDestination: droppedQueue.queueArn,
       });
     }
-    allowRelayFromHome(this, inOwnAccount, getFunction('relay'));
-    if (props.email !== undefined) topic.addSubscription(new EmailSubscription(props.email));
-    subscribeToAurora(this, inOwnAccount, deployment.region, topic);
-    const { runbook } = props;
-    const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook });
+    addRelayPermissions(this, musterAccountDeployment, getFunction('relay'));
+    if (props.alarmEmail !== undefined) topic.addSubscription(new EmailSubscription(props.alarmEmail));
+    subscribeToAuroraEvents(this, musterAccountDeployment, deployment.region, topic);
+    const { runbookUrl } = props;
+    const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook: runbookUrl });
     addOperationalAlarms(alarms, { deployment, deadLetterQueue: droppedQueue });
-    addAlarmRule(this, deployment, getFunction('watch'));
+    addWatchedAlarmsRule(this, deployment, getFunction('watch'));
     if (deployment.config.deployment.webhooks) addWebhook(this, { deployment, ownArns, environment, alarms });
     if (deployment.config.deployment.dashboard)
-      addDashboard(this, { deployment, alarms: alarms.alarms, machines, deadLetterQueue: droppedQueue, runbook });
-    const url = addReceiverUrl(this, getFunction('slack'), props.warm);
-    getFunction(SELF_TEST).addEnvironment('MUSTER_RECEIVER_URL', url);
+      addDashboard(this, { deployment, alarms: alarms.alarms, machines, deadLetterQueue: droppedQueue, runbookUrl });
+    const receiverUrl = addSlackReceiverUrl(this, getFunction('slack'), props.isReceiverWarm);
+    getFunction(SELF_TEST).addEnvironment('MUSTER_RECEIVER_URL', receiverUrl);
     const addOutput = (id: string, value: string, description: string) =>
       new CfnOutput(this, id, { value, description });
-    addOutput('RequestUrl', url, 'Goes into the Slack manifest: npx muster manifest --url');
+    addOutput('RequestUrl', receiverUrl, 'Goes into the Slack manifest: npx muster manifest --url');
     addCommandLineUrl(this, deployment, getFunction('api'));
     addOutput(
       'SigningSecretName',
@@ -153,7 +156,12 @@ export class MusterStack extends OwnStack {
     );
     addOutput('BotTokenName', secretName(deployment.prefix, 'botToken'), 'Takes its bot token');
     addOutput('PagesTopicArn', topic.topicArn, 'paging.topicArn of muster.yaml');
-    addDeployCheck(this, getFunction('deploy-guard'), [store.dataKey, store.macKey], props.deployDuringOperation);
+    addDeployCheck(
+      this,
+      getFunction('deploy-guard'),
+      [ledgerStore.dataKey, ledgerStore.macKey],
+      props.deployDuringOperation,
+    );
   }
 }
 
@@ -184,7 +192,7 @@ const getCommonVariables = (deployment: DeploymentTarget, { macKey }: LedgerStor
 /**
  * Never change one that is deployed: CloudFormation makes the new machine first, and fails because the name is in use.
  */
-const MACHINE_IDS: Readonly<Record<OperationKind, string>> = {
+const MACHINE_CONSTRUCT_IDS: Readonly<Record<OperationKind, string>> = {
   promote: 'Promote',
   failback: 'Failback',
   'self-test': 'SelfTestMachine',
@@ -196,14 +204,14 @@ const MACHINE_IDS: Readonly<Record<OperationKind, string>> = {
  * The secrets without Slack's values: people put those in, once, and never a deployment (docs/security.md). Until then
  * they are random, so that nothing is accepted; the self-test's key stays random, and no person ever needs it.
  */
-function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly<Record<Secret, string>> {
-  const createSecret = (secret: Secret, description: string, why: string): string => {
+function createSecrets(scope: Construct, deployment: DeploymentTarget): Readonly<Record<SecretKind, string>> {
+  const createSecret = (secret: SecretKind, description: string, noRotationReason: string): string => {
     const resource = new CfnSecret(scope, `Secret${secret}`, {
       name: secretName(deployment.prefix, secret),
       description,
       generateSecretString: { passwordLength: 40, excludePunctuation: true },
     });
-    acknowledgeNag(resource, 'AwsSolutions-SMG4', why);
+    acknowledgeNag(resource, 'AwsSolutions-SMG4', noRotationReason);
     return resource.ref;
   };
   const slackReason = 'Slack has no API that rotates it without people.';
@@ -254,7 +262,7 @@ function addExecutionRule(
   scope: Construct,
   spec: FunctionSpec,
   target: LambdaFunction,
-  machines: readonly MusterMachine[],
+  machines: readonly MusterStateMachine[],
 ): void {
   const id = toPascalCase(spec.name);
   const rule = new CfnRule(scope, `${id}Rule`, {
@@ -262,7 +270,7 @@ function addExecutionRule(
     eventPattern: {
       source: ['aws.states'],
       'detail-type': ['Step Functions Execution Status Change'],
-      detail: { status: spec.onExecution, stateMachineArn: machines.map(({ machine }) => machine.ref) },
+      detail: { status: spec.onExecutionStatuses, stateMachineArn: machines.map(({ machine }) => machine.ref) },
     },
     targets: [{ id: 'function', arn: target.functionArn }],
   });
@@ -275,7 +283,7 @@ function addExecutionRule(
 }
 
 /** Topics at home may call the relay; their subscriptions are in home's own stack (home-stack.ts). */
-function allowRelayFromHome(scope: Construct, deployment: DeploymentTarget, relay: LambdaFunction): void {
+function addRelayPermissions(scope: Construct, deployment: DeploymentTarget, relay: LambdaFunction): void {
   for (const region of listHomeRegions(deployment)) {
     const permission = {
       action: 'lambda:InvokeFunction',

@@ -7,7 +7,7 @@ import { shortenTemplate } from '../limits.ts';
  * A stack with the same template in every CDK app. A team's own app may have switched on feature flags of CDK, which change
  * policies and logical ids: here each is as it was for every earlier deployment.
  */
-export class OwnStack extends Stack {
+export class MusterBaseStack extends Stack {
   constructor(scope: Construct, id: string, props: StackProps) {
     // CloudFormation takes 1 MB, and a template is a third smaller without its white space.
     super(scope, id, { suppressTemplateIndentation: true, analyticsReporting: false, ...props });

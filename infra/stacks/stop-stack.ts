@@ -3,7 +3,7 @@ import { MathExpression, type Metric } from 'aws-cdk-lib/aws-cloudwatch';
 import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import { Topic } from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
-import { AWAIT_CHECK } from '../../core/operations/functions.ts';
+import { AWAIT_CHECK_FUNCTION } from '../../core/operations/functions.ts';
 import { listStopApplications } from '../../core/traffic/stop/rules.ts';
 import { Alarms, lambdaMetric } from '../constructs/alarms.ts';
 import { MusterFunction } from '../constructs/muster-function.ts';
@@ -11,13 +11,13 @@ import { createFlagBucket, StopSwitch } from '../constructs/stop-switch.ts';
 import { AlarmTopic } from '../constructs/topic.ts';
 import { type DeploymentTarget, topicArn, topicName } from '../deployment-target.ts';
 import { getAwaitCheckGrants } from '../grants.ts';
-import { OwnStack } from './own-stack.ts';
+import { MusterBaseStack } from './own-stack.ts';
 
 export interface StopStackProps extends StackProps {
   readonly deployment: DeploymentTarget;
-  readonly runbook: string;
+  readonly runbookUrl: string;
   /** In another account than Muster's the alarms have a topic there, of the same name. */
-  readonly ownTopic: boolean;
+  readonly shouldCreateAlarmTopic: boolean;
 }
 
 /**
@@ -25,43 +25,45 @@ export interface StopStackProps extends StackProps {
  * change the routing of users. A team may create the same resources in its own code instead
  * (docs/deploy.md#the-traffic-strategy-stop).
  */
-export class StopStack extends OwnStack {
+export class StopStack extends MusterBaseStack {
   constructor(scope: Construct, id: string, props: StopStackProps) {
     super(scope, id, props);
     const { deployment } = props;
-    const topic = props.ownTopic
+    const topic = props.shouldCreateAlarmTopic
       ? new AlarmTopic(this, 'Pages', topicName(deployment)).topic
       : Topic.fromTopicArn(this, 'Pages', topicArn(deployment));
-    const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook: props.runbook });
+    const alarms = new Alarms(this, 'Alarms', { deployment, topic, runbook: props.runbookUrl });
     const applications = listStopApplications(deployment.config);
-    const names = [...new Set(applications.map(([, traffic]) => traffic.flag.bucket))];
-    const buckets = new Map(names.map((bucket, index) => [bucket, createFlagBucket(this, `Flags${index}`, bucket)]));
-    const { lambda: awaitCheck } = new MusterFunction(this, 'AwaitCheck', {
+    const bucketNames = [...new Set(applications.map(([, traffic]) => traffic.flag.bucket))];
+    const buckets = new Map(
+      bucketNames.map((bucket, index) => [bucket, createFlagBucket(this, `Flags${index}`, bucket)]),
+    );
+    const { lambda: awaitCheckFunction } = new MusterFunction(this, 'AwaitCheck', {
       deployment,
-      spec: AWAIT_CHECK,
+      spec: AWAIT_CHECK_FUNCTION,
       grants: getAwaitCheckGrants(deployment),
       environment: {},
     });
     for (const [name, traffic] of applications) {
       const bucket = buckets.get(traffic.flag.bucket);
       if (bucket === undefined) throw new Error(`the flag bucket of ${name} is not in the stack`);
-      const stop = new StopSwitch(this, `Stop-${name}`, {
+      const stopSwitch = new StopSwitch(this, `Stop-${name}`, {
         deployment,
         name,
         traffic,
         bucket: bucket as IBucket,
-        awaitCheck,
+        awaitCheckFunction,
       });
       alarms.add({
         kind: 'flag',
         subject: name,
         description: `The endpoint that the health check of ${name} asks fails, is throttled, or is not asked.`,
-        metric: createEndpointErrorMetric(deployment, stop.functionName),
+        metric: createEndpointErrorMetric(deployment, stopSwitch.functionName),
         threshold: 1,
         isMissingDataBreaching: true,
       });
       new CfnOutput(this, `HealthCheckOf${name}`, {
-        value: stop.healthCheckId,
+        value: stopSwitch.healthCheckId,
         description: `applications.${name}.traffic.healthCheckId of muster.yaml`,
       });
     }

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { CfnParameter, DefaultStackSynthesizer, type IReusableStackSynthesizer, type Stack } from 'aws-cdk-lib';
 import { AssetManifestArtifact, type CloudAssembly } from 'aws-cdk-lib/cx-api';
 import type { Config } from '../../core/base/config/schema.ts';
-import { NO_CDK_RESOURCE_LIMIT, requireWithinLimits } from '../limits.ts';
-import { createMusterApp, listStacks } from '../muster-app.ts';
+import { NO_CDK_RESOURCE_LIMIT, requireWithinTemplateLimits } from '../limits.ts';
+import { createMusterApp, listMusterStacks } from '../muster-app.ts';
 import { packagePath } from '../package-path.ts';
 import { createZip } from './zip.ts';
 
@@ -28,42 +28,44 @@ export interface PackagedStack {
 /** A deployment as files that need neither Muster nor CDK. Throws TemplateLimitError where CloudFormation would refuse it. */
 export function writePackage(
   config: Config,
-  out: string,
+  packageFolder: string,
   context: Readonly<Record<string, string>> = {},
 ): readonly PackagedStack[] {
-  const outdir = mkdtempSync(join(tmpdir(), 'muster-package-'));
+  const synthFolder = mkdtempSync(join(tmpdir(), 'muster-package-'));
   try {
     const musterApp = createMusterApp(config, {
-      outdir,
+      outdir: synthFolder,
       context: { ...NO_CDK_RESOURCE_LIMIT, ...context },
       defaultStackSynthesizer: new DefaultStackSynthesizer({
         fileAssetsBucketName: `\${${BUCKET_PARAMETER}}`,
         generateBootstrapVersionRule: false,
       }) as IReusableStackSynthesizer,
     });
-    const { muster, stop, others } = musterApp;
+    const { muster, stop, otherAccounts } = musterApp;
     const stacksWithCode = new Set<Stack | undefined>([
       muster,
       stop,
-      ...others.map((otherAccount) => otherAccount.stop),
+      ...otherAccounts.map((otherAccount) => otherAccount.stop),
     ]);
-    const stacks = listStacks(musterApp);
+    const stacks = listMusterStacks(musterApp);
     for (const stack of stacks.filter((candidate) => stacksWithCode.has(candidate)))
       new CfnParameter(stack, BUCKET_PARAMETER, { type: 'String', description: 'Has the archives of the folder code' });
     const assembly = musterApp.app.synth();
     // Before anything is removed, so that a refusal leaves the last package whole.
-    requireWithinLimits(assembly.stacks);
+    requireWithinTemplateLimits(assembly.stacks);
     for (const folder of ['templates', 'code']) {
-      rmSync(join(out, folder), { recursive: true, force: true });
-      mkdirSync(join(out, folder), { recursive: true });
+      rmSync(join(packageFolder, folder), { recursive: true, force: true });
+      mkdirSync(join(packageFolder, folder), { recursive: true });
     }
-    const packaged = stacks.map((stack) => writeStack(assembly, stack, stacksWithCode.has(stack), config, out));
-    writeFileSync(join(out, 'stacks.json'), `${JSON.stringify({ stacks: packaged }, null, 2)}\n`);
+    const packagedStacks = stacks.map((stack) =>
+      writeStack(assembly, stack, stacksWithCode.has(stack), config, packageFolder),
+    );
+    writeFileSync(join(packageFolder, 'stacks.json'), `${JSON.stringify({ stacks: packagedStacks }, null, 2)}\n`);
     // Not copied: an installed file may be read-only, and its copy could then not be replaced next time.
-    writeFileSync(join(out, 'main.tf'), readFileSync(packagePath('infra/terraform/main.tf')));
-    return packaged;
+    writeFileSync(join(packageFolder, 'main.tf'), readFileSync(packagePath('infra/terraform/main.tf')));
+    return packagedStacks;
   } finally {
-    rmSync(outdir, { recursive: true });
+    rmSync(synthFolder, { recursive: true });
   }
 }
 
@@ -72,18 +74,18 @@ function writeStack(
   stack: Stack,
   hasCode: boolean,
   config: Config,
-  out: string,
+  packageFolder: string,
 ): PackagedStack {
   const template = readFileSync(assembly.getStackArtifact(stack.artifactId).templateFullPath, 'utf8');
   const file = `templates/${stack.artifactId}.json`;
-  writeFileSync(join(out, file), template);
+  writeFileSync(join(packageFolder, file), template);
   const foreignAccount = config.account !== stack.account && /^\d{12}$/.test(stack.account) && stack.account;
   return {
     name: stack.stackName,
     region: stack.region,
     account: foreignAccount === false ? null : foreignAccount,
     template: file,
-    code: hasCode ? writeCode(assembly, stack, template, out) : [],
+    code: hasCode ? writeCode(assembly, stack, template, packageFolder) : [],
     bucketParameters: hasCode ? [BUCKET_PARAMETER] : [],
   };
 }
@@ -92,7 +94,7 @@ function writeStack(
  * Writes the assets that the template names: each function's bundle as an archive, and each state machine's definition. A
  * manifest has assets of other stacks too.
  */
-function writeCode(assembly: CloudAssembly, stack: Stack, template: string, out: string): readonly string[] {
+function writeCode(assembly: CloudAssembly, stack: Stack, template: string, packageFolder: string): readonly string[] {
   const manifest = assembly.artifacts
     .filter((artifact) => AssetManifestArtifact.isAssetManifestArtifact(artifact))
     .find(({ id }) => id === `${stack.artifactId}.assets`);
@@ -103,7 +105,7 @@ function writeCode(assembly: CloudAssembly, stack: Stack, template: string, out:
     const path = join(assembly.directory, source.path);
     const isFunction = source.packaging === 'zip';
     writeFileSync(
-      join(out, name),
+      join(packageFolder, name),
       isFunction ? createZip('index.cjs', readFileSync(join(path, 'index.cjs'))) : readFileSync(path),
     );
     return [name];

@@ -7,7 +7,7 @@ const DOS_EPOCH_DATE = 0x0021;
 
 /** A ZIP archive of one file (PKWARE, "APPNOTE.TXT", 4.3): what a function's code is uploaded as. */
 export function createZip(name: string, contents: Buffer): Buffer {
-  const file = Buffer.from(name);
+  const fileNameBytes = Buffer.from(name);
   const compressed = deflateRawSync(contents, { level: 9 });
   // From "version needed" to "extra field length": the same in both headers.
   const commonHeader = Buffer.alloc(26);
@@ -17,12 +17,17 @@ export function createZip(name: string, contents: Buffer): Buffer {
   commonHeader.writeUInt32LE(crc32(contents), 10);
   commonHeader.writeUInt32LE(compressed.length, 14);
   commonHeader.writeUInt32LE(contents.length, 18);
-  commonHeader.writeUInt16LE(file.length, 22);
-  const localEntry = Buffer.concat([Buffer.from('PK\x03\x04'), commonHeader, file, compressed]);
+  commonHeader.writeUInt16LE(fileNameBytes.length, 22);
+  const localEntry = Buffer.concat([Buffer.from('PK\x03\x04'), commonHeader, fileNameBytes, compressed]);
   const centralFields = Buffer.alloc(14);
   centralFields.writeUInt32LE(FILE_MODE * 0x10000, 6);
   // Made by Unix, whose modes count.
-  const centralHeader = Buffer.concat([Buffer.from('PK\x01\x02\x14\x03', 'latin1'), commonHeader, centralFields, file]);
+  const centralHeader = Buffer.concat([
+    Buffer.from('PK\x01\x02\x14\x03', 'latin1'),
+    commonHeader,
+    centralFields,
+    fileNameBytes,
+  ]);
   const endRecord = Buffer.alloc(18);
   endRecord.writeUInt16LE(1, 4);
   endRecord.writeUInt16LE(1, 6);

@@ -28,7 +28,7 @@ export interface BuildClient {
    */
   start(key: BuildKey, attempt: number, variables?: Readonly<Record<string, string>>): Promise<void>;
   /** Returns the last lines of the build's log, oldest first. Empty if it has none so far. */
-  readLogTail(build: BuildObserved, lines: number): Promise<Observed<readonly string[]>>;
+  readLogTail(build: BuildObserved, lineCount: number): Promise<Observed<readonly string[]>>;
 }
 
 const getCodeBuildClient = cachePerRegion(
@@ -74,18 +74,18 @@ export function createBuildClient(region: string, clientOptions: ClientOptions):
         }),
       );
     },
-    readLogTail: async ({ log }, lines) => {
+    readLogTail: async ({ log }, lineCount) => {
       if (log === undefined) return known([]);
       const { group: logGroupName, stream: logStreamName } = log;
       const result = await tryCall(
         getLogsClient(region, clientOptions).send(
-          new GetLogEventsCommand({ logGroupName, logStreamName, limit: lines }),
+          new GetLogEventsCommand({ logGroupName, logStreamName, limit: lineCount }),
         ),
       );
       if (result.ok) return known((result.value.events ?? []).map(({ message = '' }) => message.trimEnd()));
       // The group and the stream come into being with the first line.
-      const isEmpty = result.failure.kind === 'refused' && result.failure.code === 'ResourceNotFoundException';
-      return isEmpty ? known([]) : unknown(result.failure.text);
+      const isLogMissing = result.failure.kind === 'refused' && result.failure.code === 'ResourceNotFoundException';
+      return isLogMissing ? known([]) : unknown(result.failure.text);
     },
   };
 }

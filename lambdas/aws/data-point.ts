@@ -7,7 +7,7 @@ export interface MetricSelector {
   readonly name: string;
   readonly dimensions: Readonly<Record<string, string>>;
   /** An expression that finds it where it has other dimensions than these. */
-  readonly search?: string;
+  readonly searchExpression?: string;
 }
 
 export interface DataPoint {
@@ -23,11 +23,11 @@ export const MAX_METRICS_PER_CALL = 250;
  * Returns for each metric the maximum of the newest minute in the last 30, or undefined if there is no data point.
  */
 export async function readNewestPoints(
-  metrics: CloudWatchClient,
+  cloudWatch: CloudWatchClient,
   selectors: readonly MetricSelector[],
   now_ms: number,
 ): Promise<readonly (DataPoint | undefined)[]> {
-  const results = await readMetricData(metrics, {
+  const results = await readMetricData(cloudWatch, {
     StartTime: new Date(now_ms - 30 * 60_000),
     EndTime: new Date(now_ms),
     ScanBy: 'TimestampDescending',
@@ -42,14 +42,14 @@ export async function readNewestPoints(
 }
 
 function buildQueries(
-  { namespace, name, dimensions, search }: MetricSelector,
+  { namespace, name, dimensions, searchExpression }: MetricSelector,
   index: number,
 ): readonly MetricDataQuery[] {
   const Dimensions = Object.entries(dimensions).map(([Name, Value]) => ({ Name, Value }));
   const Metric = { Namespace: namespace, MetricName: name, Dimensions };
   return [
     { Id: `metric${index}`, MetricStat: { Metric, Period: 60, Stat: 'Maximum' } },
-    ...(search === undefined ? [] : [{ Id: `found${index}`, Expression: search }]),
+    ...(searchExpression === undefined ? [] : [{ Id: `found${index}`, Expression: searchExpression }]),
   ];
 }
 

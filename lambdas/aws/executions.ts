@@ -5,7 +5,7 @@ import {
   SFNClient,
   StartExecutionCommand,
 } from '@aws-sdk/client-sfn';
-import { MOVING_KINDS, type OperationKind, parseOperationKind } from '../../core/base/kinds.ts';
+import { APPLICATION_CHANGING_KINDS, type OperationKind, parseOperationKind } from '../../core/base/kinds.ts';
 import { createClientConfig, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
 import { toCallFailure } from '../base/errors.ts';
@@ -15,9 +15,9 @@ const createSfnClient = (environment: Environment): SFNClient =>
   new SFNClient(createClientConfig(environment.region, STANDARD_RETRY));
 
 /** Wakes the waiting state. Best effort, because the state reads the ledger itself every 30 s. */
-export async function wakeExecution(environment: Environment, token: string): Promise<void> {
+export async function wakeExecution(environment: Environment, taskToken: string): Promise<void> {
   try {
-    await createSfnClient(environment).send(new SendTaskSuccessCommand({ taskToken: token, output: '{}' }));
+    await createSfnClient(environment).send(new SendTaskSuccessCommand({ taskToken, output: '{}' }));
   } catch (error) {
     // The state has moved on (TaskTimedOut, TaskDoesNotExist), or Step Functions does not answer. In both cases, the
     // next check is near.
@@ -39,11 +39,14 @@ const ENDED_STATUSES = ['SUCCEEDED', 'FAILED', 'TIMED_OUT', 'ABORTED'] as const;
 /** Returns the execution of an operation. DescribeExecution is eventually consistent, so it may still say RUNNING. */
 export async function describeExecution(environment: Environment, operation: string): Promise<ExecutionObservation> {
   try {
-    const found = await createSfnClient(environment).send(
-      new DescribeExecutionCommand({ executionArn: executionArn(environment, operation) }),
+    const execution = await createSfnClient(environment).send(
+      new DescribeExecutionCommand({ executionArn: getExecutionArn(environment, operation) }),
     );
-    const cause = [found.error, found.cause].filter((word) => word !== undefined && word !== '').join(': ');
-    return { status: ENDED_STATUSES.find((status) => status === found.status) ?? 'RUNNING', cause: cause || undefined };
+    const cause = [execution.error, execution.cause].filter((word) => word !== undefined && word !== '').join(': ');
+    return {
+      status: ENDED_STATUSES.find((status) => status === execution.status) ?? 'RUNNING',
+      cause: cause || undefined,
+    };
   } catch (error) {
     const failure = toCallFailure(error);
     if (failure.kind === 'refused' && failure.code === 'ExecutionDoesNotExist') {
@@ -55,19 +58,19 @@ export async function describeExecution(environment: Environment, operation: str
 
 /** The ids of the operations that change an application and whose executions run. */
 export async function listRunningOperations(environment: Environment): Promise<readonly string[]> {
-  return (await Promise.all(MOVING_KINDS.map((kind) => listRunningExecutions(environment, kind)))).flat();
+  return (await Promise.all(APPLICATION_CHANGING_KINDS.map((kind) => listRunningExecutions(environment, kind)))).flat();
 }
 
 /** None where its state machine is not deployed yet. */
 async function listRunningExecutions(environment: Environment, kind: OperationKind): Promise<readonly string[]> {
-  const found: string[] = [];
+  const executionNames: string[] = [];
   try {
     const pages = paginateListExecutions(
       { client: createSfnClient(environment) },
-      { stateMachineArn: `${environment.machines}-${kind}`, statusFilter: 'RUNNING' },
+      { stateMachineArn: `${environment.stateMachineArnPrefix}-${kind}`, statusFilter: 'RUNNING' },
     );
-    for await (const { executions = [] } of pages) found.push(...executions.flatMap(({ name }) => name ?? []));
-    return found;
+    for await (const { executions = [] } of pages) executionNames.push(...executions.flatMap(({ name }) => name ?? []));
+    return executionNames;
   } catch (error) {
     const failure = toCallFailure(error);
     if (failure.kind === 'refused' && failure.code === 'StateMachineDoesNotExist') return [];
@@ -76,14 +79,14 @@ async function listRunningExecutions(environment: Environment, kind: OperationKi
 }
 
 /** The state machine of the operation's kind. Throws for what is no operation's id. */
-function machineArn(environment: Environment, operation: string): string {
+function getStateMachineArn(environment: Environment, operation: string): string {
   const kind = parseOperationKind(operation);
   if (kind === undefined) throw new Error(`${operation} is the name of no kind of operation`);
-  return `${environment.machines}-${kind}`;
+  return `${environment.stateMachineArnPrefix}-${kind}`;
 }
 
-const executionArn = (environment: Environment, operation: string): string =>
-  `${machineArn(environment, operation).replace(':stateMachine:', ':execution:')}:${operation}`;
+const getExecutionArn = (environment: Environment, operation: string): string =>
+  `${getStateMachineArn(environment, operation).replace(':stateMachine:', ':execution:')}:${operation}`;
 
 /**
  * Starts the state machine with the operation's name, so that a second start creates no second execution. AWS returns
@@ -97,7 +100,7 @@ export async function startExecution(
   try {
     await sfn.send(
       new StartExecutionCommand({
-        stateMachineArn: machineArn(environment, operation),
+        stateMachineArn: getStateMachineArn(environment, operation),
         name: operation,
         input: JSON.stringify({ operation }),
       }),
@@ -106,7 +109,9 @@ export async function startExecution(
   } catch (error) {
     const failure = toCallFailure(error);
     if (failure.kind !== 'refused' || failure.code !== 'ExecutionAlreadyExists') throw error;
-    const found = await sfn.send(new DescribeExecutionCommand({ executionArn: executionArn(environment, operation) }));
-    return found.status === 'RUNNING' ? 'running' : 'closed';
+    const existingExecution = await sfn.send(
+      new DescribeExecutionCommand({ executionArn: getExecutionArn(environment, operation) }),
+    );
+    return existingExecution.status === 'RUNNING' ? 'running' : 'closed';
   }
 }

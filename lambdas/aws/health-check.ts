@@ -16,7 +16,10 @@ export async function readHealthCheck(route53: Route53Api, HealthCheckId: string
 }
 
 /** Returns the reports of the checkers that have a result. */
-export async function readCheckers(route53: Route53Api, HealthCheckId: string): Promise<readonly CheckerReport[]> {
+export async function readCheckerReports(
+  route53: Route53Api,
+  HealthCheckId: string,
+): Promise<readonly CheckerReport[]> {
   const { HealthCheckObservations = [] } = await route53.send(new GetHealthCheckStatusCommand({ HealthCheckId }));
   return HealthCheckObservations.flatMap(({ StatusReport: { Status: status = '', CheckedTime } = {} }) =>
     CheckedTime !== undefined && /^(Success|Failure)/.test(status)
@@ -25,7 +28,7 @@ export async function readCheckers(route53: Route53Api, HealthCheckId: string): 
   );
 }
 
-const POLL_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 /** The slowest check settles in 5 minutes: 10 results, 30 s apart. */
 export const SETTLE_TIMEOUT_MINUTES = 12;
 
@@ -38,7 +41,7 @@ export interface Timer {
  * Waits until the status of a health check follows from what its checkers get. Returns their reports, or undefined at
  * the time limit. Throws if Route 53 refuses a call.
  */
-export async function waitForStableStatus(
+export async function waitForSettledHealthCheck(
   route53: Route53Api,
   id: string,
   { RequestInterval = 30, FailureThreshold = 3 }: HealthCheckConfig,
@@ -48,14 +51,14 @@ export async function waitForStableStatus(
   let streak: CheckerStreak | undefined;
   while (timer.now_ms() < until_ms) {
     try {
-      const reports = await readCheckers(route53, id);
+      const reports = await readCheckerReports(route53, id);
       streak = extendStreak(streak, reports);
       if (streak !== undefined && isStreakSettled(streak, reports, RequestInterval * FailureThreshold * 1000))
         return reports;
     } catch (error) {
       if (toCallFailure(error).kind === 'refused') throw error;
     }
-    await timer.sleep(POLL_MS);
+    await timer.sleep(POLL_INTERVAL_MS);
   }
   return undefined;
 }

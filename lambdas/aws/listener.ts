@@ -28,7 +28,7 @@ export interface ListenerClient {
 
 export function createListenerClient(region: string, clientOptions: ClientOptions): ListenerClient {
   const elb = new ElasticLoadBalancingV2Client(createClientConfig(region, clientOptions));
-  const defaultActions = async (arn: string): Promise<readonly Action[]> => {
+  const readDefaultActions = async (arn: string): Promise<readonly Action[]> => {
     const answer = await elb.send(new DescribeListenersCommand({ ListenerArns: [arn] }));
     const actions = answer.Listeners?.[0]?.DefaultActions;
     if (actions === undefined) throw new Error(`the load balancer in ${region} answered without the listener ${arn}`);
@@ -36,15 +36,15 @@ export function createListenerClient(region: string, clientOptions: ClientOption
   };
   return {
     observe: async (arn) => {
-      const currentActions = await defaultActions(arn);
+      const currentActions = await readDefaultActions(arn);
       return { ...toListenerObservation(currentActions), action: sortActions(currentActions).at(-1) };
     },
     restore: async (arn, { Order: _, ...action }) => {
-      const DefaultActions = replaceLastAction(await defaultActions(arn), action);
+      const DefaultActions = replaceLastAction(await readDefaultActions(arn), action);
       await elb.send(new ModifyListenerCommand({ ListenerArn: arn, DefaultActions }));
     },
     forward: async (arn, targetGroupArn, idleGroupArns) => {
-      const DefaultActions = withForwardAction(await defaultActions(arn), targetGroupArn, idleGroupArns);
+      const DefaultActions = withForwardAction(await readDefaultActions(arn), targetGroupArn, idleGroupArns);
       await elb.send(new ModifyListenerCommand({ ListenerArn: arn, DefaultActions }));
     },
   };
@@ -75,12 +75,12 @@ export function toListenerObservation(defaultActions: readonly Action[]): Listen
 
 function toForwardObservation(action: Action): ListenerObserved {
   const groups = action.ForwardConfig?.TargetGroups ?? [{ TargetGroupArn: action.TargetGroupArn, Weight: 1 }];
-  const weightedGroups = groups.filter((group) => (group.Weight ?? 1) > 0);
+  const groupsWithTraffic = groups.filter((group) => (group.Weight ?? 1) > 0);
   const groupsText = groups.map((group) => `${group.TargetGroupArn ?? '?'} (weight ${group.Weight ?? 1})`).join(', ');
   return {
     leads: groups.length === 1 ? `forward to ${groups[0]?.TargetGroupArn ?? '?'}` : `forward to ${groupsText}`,
-    targetGroupArn: weightedGroups.length === 1 ? weightedGroups[0]?.TargetGroupArn : undefined,
-    targetGroups: weightedGroups.flatMap((group) => group.TargetGroupArn ?? []),
+    targetGroupArn: groupsWithTraffic.length === 1 ? groupsWithTraffic[0]?.TargetGroupArn : undefined,
+    targetGroups: groupsWithTraffic.flatMap((group) => group.TargetGroupArn ?? []),
   };
 }
 

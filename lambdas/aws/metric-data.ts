@@ -22,13 +22,13 @@ export async function readMetricData(
   input: GetMetricDataInput,
 ): Promise<readonly MetricDataResult[]> {
   let results: readonly MetricDataResult[] = [];
-  let next: { readonly NextToken?: string } = {};
+  let nextPageInput: { readonly NextToken?: string } = {};
   for (let page = 1; page <= MAX_PAGES; page += 1) {
     const {
       MetricDataResults = [],
       Messages = [],
       NextToken,
-    } = await client.send(new GetMetricDataCommand({ ...input, ...next }));
+    } = await client.send(new GetMetricDataCommand({ ...input, ...nextPageInput }));
     if (Messages.some(({ Code }) => Code === 'MaxMetricsExceeded')) throw createIncompleteError('MaxMetricsExceeded');
     results = appendPage(results, MetricDataResults);
     if (NextToken === undefined) {
@@ -36,7 +36,7 @@ export async function readMetricData(
       if (unfinished !== undefined) throw createIncompleteError(unfinished.StatusCode);
       return results;
     }
-    next = { NextToken };
+    nextPageInput = { NextToken };
   }
   throw createIncompleteError(`more than ${MAX_PAGES} pages`);
 }

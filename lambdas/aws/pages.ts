@@ -1,7 +1,7 @@
 import { PublishCommand, SNSClient } from '@aws-sdk/client-sns';
 import { createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 
-export interface Page {
+export interface PagerMessage {
   /** Pages with the same name are one incident. The page with `isResolved` ends it. */
   readonly name: string;
   readonly subject: string;
@@ -22,9 +22,9 @@ const truncateForSms = (text: string): string => text.slice(0, /^[\x20-\x7e]*$/.
  * format of a CloudWatch alarm, because PagerDuty is reported to discard everything else. Its subject begins with the
  * state, and its JSON body says the same (docs/slack.md).
  */
-export async function publishPage(
+export async function publishPagerMessage(
   topicArn: string,
-  page: Page,
+  page: PagerMessage,
   retryPolicy: RetryPolicy = STANDARD_RETRY,
 ): Promise<void> {
   const [, , , region = '', account = ''] = topicArn.split(':');

@@ -16,13 +16,13 @@ import {
 } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort, createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
+import { bestEffortRetry, createClientConfig, type RetryPolicy, STANDARD_RETRY } from '../base/clients.ts';
 
 /**
  * Returns the client for the strategy `record`, which changes the alias itself. Route 53's control plane is in
  * us-east-1, and the plan says so.
  */
-export const route53Client = (app: ApplicationConfig, retryPolicy: RetryPolicy): Route53Client =>
+export const createAppRoute53Client = (app: ApplicationConfig, retryPolicy: RetryPolicy): Route53Client =>
   new Route53Client(createClientConfig('us-east-1', getClientOptions(app, retryPolicy)));
 
 /** Returns all record sets of the application's names that decide where its users go. */
@@ -37,7 +37,7 @@ export async function readRecordSets(
   retryPolicy: RetryPolicy = STANDARD_RETRY,
 ): Promise<readonly RecordSet[]> {
   const { hostedZoneId } = app.traffic;
-  const client = route53Client(app, retryPolicy);
+  const client = createAppRoute53Client(app, retryPolicy);
   const setsByName = await Promise.all(
     listRecordNames(app.traffic).map((name) => listRecordSetsByName(client, hostedZoneId, name)),
   );
@@ -56,7 +56,7 @@ export async function writeRecordSets(
   moves: readonly RecordSetChange[],
   retryPolicy: RetryPolicy = STANDARD_RETRY,
 ): Promise<string> {
-  const answer = await route53Client(app, retryPolicy).send(
+  const answer = await createAppRoute53Client(app, retryPolicy).send(
     new ChangeResourceRecordSetsCommand({
       HostedZoneId: app.traffic.hostedZoneId,
       ChangeBatch: {
@@ -72,9 +72,9 @@ export async function writeRecordSets(
  * A change reaches all name servers within 60 s (Developer Guide, "How Amazon Route 53 checks"). This is twice that, to
  * include resolvers.
  */
-export const PROPAGATION_S = 120;
+export const DNS_PROPAGATION_S = 120;
 export const ROUTE_53_TIMEOUT_MS = 5_000;
 
 /** Route 53's control plane is in us-east-1. If users leave that region, nothing may depend on an answer from there. */
 export const getRoute53Retry = (sourceRegion: string): RetryPolicy =>
-  sourceRegion === ROUTE_53_REGION ? bestEffort(ROUTE_53_TIMEOUT_MS) : STANDARD_RETRY;
+  sourceRegion === ROUTE_53_REGION ? bestEffortRetry(ROUTE_53_TIMEOUT_MS) : STANDARD_RETRY;

@@ -19,26 +19,26 @@ export interface SeriesSelector {
 /** The series of one metric, and in each its data points, newest first. */
 export type Series = readonly (readonly MetricPoint[])[];
 
-const WINDOW_MS = 30 * 60_000;
+const DEFAULT_WINDOW_MS = 30 * 60_000;
 
 /**
  * Returns the series of each metric within its window. A series without a data point is left out. Metrics with the same
  * window are one call.
  */
 export async function readSeries(
-  metrics: CloudWatchClient,
+  cloudWatch: CloudWatchClient,
   selectors: readonly SeriesSelector[],
   now_ms: number,
 ): Promise<readonly Series[]> {
-  const starts = [...new Set(selectors.map((selector) => selector.since_ms ?? now_ms - WINDOW_MS))];
+  const windowStarts_ms = [...new Set(selectors.map((selector) => selector.since_ms ?? now_ms - DEFAULT_WINDOW_MS))];
   const answers = await Promise.all(
-    starts.map((start_ms) =>
-      readMetricData(metrics, {
+    windowStarts_ms.map((start_ms) =>
+      readMetricData(cloudWatch, {
         StartTime: new Date(start_ms),
         EndTime: new Date(now_ms),
         ScanBy: 'TimestampDescending',
         MetricDataQueries: selectors.flatMap((selector, queryIndex) =>
-          (selector.since_ms ?? now_ms - WINDOW_MS) === start_ms
+          (selector.since_ms ?? now_ms - DEFAULT_WINDOW_MS) === start_ms
             ? [buildQuery(selector, queryIndex, now_ms - start_ms)]
             : [],
         ),
@@ -61,15 +61,15 @@ export async function readSeries(
 
 /** Reads the metrics of several subjects together, and returns their series subject by subject. */
 export async function readSeriesGroups(
-  metrics: CloudWatchClient,
-  selectors: readonly (readonly SeriesSelector[])[],
+  cloudWatch: CloudWatchClient,
+  selectorGroups: readonly (readonly SeriesSelector[])[],
   now_ms: number,
 ): Promise<readonly (readonly Series[])[]> {
-  const allSeries = await readSeries(metrics, selectors.flat(), now_ms);
-  let at = 0;
-  return selectors.map(({ length }) => {
-    at += length;
-    return allSeries.slice(at - length, at);
+  const allSeries = await readSeries(cloudWatch, selectorGroups.flat(), now_ms);
+  let groupEndIndex = 0;
+  return selectorGroups.map(({ length }) => {
+    groupEndIndex += length;
+    return allSeries.slice(groupEndIndex - length, groupEndIndex);
   });
 }
 

@@ -32,15 +32,15 @@ export const observeTargets = (
       const answer = await getElbClient(region, clientOptions).send(
         new DescribeTargetHealthCommand({ TargetGroupArn: group }),
       );
-      const observation = (answer.TargetHealthDescriptions ?? []).map(({ Target, TargetHealth }, index) => ({
+      const targets = (answer.TargetHealthDescriptions ?? []).map(({ Target, TargetHealth }, index) => ({
         id: Target?.Id ?? `${index}`,
         port: Target?.Port,
         state: TargetHealth?.State,
       }));
       return {
         group,
-        registered: observation.filter(({ state }) => state !== 'draining'),
-        healthy: observation.filter(({ state }) => state === 'healthy'),
+        registered: targets.filter(({ state }) => state !== 'draining'),
+        healthy: targets.filter(({ state }) => state === 'healthy'),
       };
     }),
   );
@@ -58,15 +58,15 @@ export async function readDeregistrationDelay_s(
 }
 
 /** A target that is healthy in two groups is one target. */
-export const countHealthy = (observation: readonly TargetsObserved[]): number =>
+export const countHealthyTargets = (observation: readonly TargetsObserved[]): number =>
   new Set(observation.flatMap(({ healthy }) => healthy.map(({ id, port }) => `${id}:${port}`))).size;
 
-export const listHealthyIds = (observation: readonly TargetsObserved[]): readonly string[] => [
+export const listHealthyTargetIds = (observation: readonly TargetsObserved[]): readonly string[] => [
   ...new Set(observation.flatMap(({ healthy }) => healthy.map(({ id }) => id))),
 ];
 
 /** Returns the group that holds the tasks, or the first one while none has any. */
-export const findFullestGroup = ([first, ...others]: readonly TargetsObserved[]): string | undefined =>
+export const findFullestTargetGroup = ([first, ...others]: readonly TargetsObserved[]): string | undefined =>
   others.reduce(
     (best, candidate) => (candidate.registered.length > (best?.registered.length ?? 0) ? candidate : best),
     first,

@@ -3,13 +3,13 @@ import { normalizeHostName } from '../../core/aws/alias.ts';
 import { type RecordSetSummary, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
-import { listRecordSetsByName, route53Client } from './records.ts';
+import { createAppRoute53Client, listRecordSetsByName } from './records.ts';
 
 /**
  * Returns the alias record of a rehearsal, which points to the standby's load balancer. Only Muster creates and removes
  * it.
  */
-const createAliasRecord = ({ traffic }: ApplicationConfig, Name: string): ResourceRecordSet => ({
+const buildAliasRecord = ({ traffic }: ApplicationConfig, Name: string): ResourceRecordSet => ({
   Name,
   Type: 'A',
   AliasTarget: { DNSName: traffic.standby.target, HostedZoneId: traffic.standby.zoneId, EvaluateTargetHealth: false },
@@ -19,7 +19,7 @@ export const observeTestRecordSets = async (
   app: ApplicationConfig,
   name: string,
 ): Promise<readonly RecordSetSummary[]> =>
-  (await listRecordSetsByName(route53Client(app, STANDARD_RETRY), app.traffic.hostedZoneId, name)).map(
+  (await listRecordSetsByName(createAppRoute53Client(app, STANDARD_RETRY), app.traffic.hostedZoneId, name)).map(
     summarizeRecordSet,
   );
 
@@ -39,18 +39,18 @@ export const createTestRecord = (app: ApplicationConfig, name: string): Promise<
  * still exists afterwards.
  */
 export async function removeTestRecord(app: ApplicationConfig, name: string): Promise<void> {
-  const exists = async (): Promise<boolean> =>
+  const hasTestRecord = async (): Promise<boolean> =>
     (await observeTestRecordSets(app, name)).some((set) => isTestRecord(set, app));
-  if (!(await exists())) return;
+  if (!(await hasTestRecord())) return;
   await changeTestRecord(app, 'DELETE', name);
-  if (await exists()) throw new Error(`the record ${name} is still there`);
+  if (await hasTestRecord()) throw new Error(`the record ${name} is still there`);
 }
 
 async function changeTestRecord(app: ApplicationConfig, Action: 'CREATE' | 'DELETE', name: string): Promise<void> {
-  await route53Client(app, STANDARD_RETRY).send(
+  await createAppRoute53Client(app, STANDARD_RETRY).send(
     new ChangeResourceRecordSetsCommand({
       HostedZoneId: app.traffic.hostedZoneId,
-      ChangeBatch: { Comment: 'muster drill', Changes: [{ Action, ResourceRecordSet: createAliasRecord(app, name) }] },
+      ChangeBatch: { Comment: 'muster drill', Changes: [{ Action, ResourceRecordSet: buildAliasRecord(app, name) }] },
     }),
   );
 }

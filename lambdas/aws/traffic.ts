@@ -1,12 +1,12 @@
-import { getHealthUrl, getHost, listAddressTypes, listRecordNames } from '../../core/aws/alias.ts';
+import { getHealthUrl, getHostToResolve, listAddressTypes, listRecordNames } from '../../core/aws/alias.ts';
 import type { TrafficObserved } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
 import { tryCall } from '../base/errors.ts';
-import { type ProbeResponse, resolveWith, sendHttpsRequest } from './web.ts';
+import { type ProbeResponse, resolveAddresses, sendHttpsRequest } from './web.ts';
 
 const RESOLVE_TIMEOUT_MS = 2_000;
-type Answer = TrafficObserved['answer'];
+type TrafficSide = TrafficObserved['answer'];
 
 /** Returns where the application's names lead now, according to every configured resolver that answers. */
 export async function observeTraffic(app: ApplicationConfig): Promise<Observed<TrafficObserved>> {
@@ -15,14 +15,14 @@ export async function observeTraffic(app: ApplicationConfig): Promise<Observed<T
   const answers = perResolver.filter((answer) => answer !== undefined);
   if (answers.length === 0) return unknown(`none of the resolvers ${verify.resolvers.join(', ')} answered`);
   const merged = mergeViews(answers);
-  const kinds = new Set(merged.kinds);
-  const [soleKind] = kinds;
+  const distinctSides = new Set(merged.sides);
+  const [soleSide] = distinctSides;
   const hasSilentResolver = answers.length < perResolver.length;
   const isIncomplete = hasSilentResolver && isRoutedByLocation(app.traffic);
   return known({
-    answer: kinds.size === 1 && soleKind !== undefined ? soleKind : 'mixed',
+    answer: distinctSides.size === 1 && soleSide !== undefined ? soleSide : 'mixed',
     addresses: [...new Set(merged.addresses)].sort(),
-    ...(kinds.size > 1 && kinds.has('neither') && { isPartlyElsewhere: true }),
+    ...(distinctSides.size > 1 && distinctSides.has('neither') && { isPartlyElsewhere: true }),
     ...(isIncomplete && { isIncomplete }),
     ...(hasSilentResolver && { hasSilentResolver }),
   });
@@ -33,12 +33,12 @@ const isRoutedByLocation = (traffic: ApplicationConfig['traffic']): boolean =>
 
 interface ResolverView {
   /** Where each name and address type leads. They are kept apart, because one of them may lead to neither region. */
-  readonly kinds: readonly Answer[];
+  readonly sides: readonly TrafficSide[];
   readonly addresses: readonly string[];
 }
 
 const mergeViews = (views: readonly ResolverView[]): ResolverView => ({
-  kinds: views.flatMap(({ kinds }) => kinds),
+  sides: views.flatMap(({ sides }) => sides),
   addresses: views.flatMap(({ addresses }) => addresses),
 });
 
@@ -52,24 +52,24 @@ async function observeResolver(resolver: string, app: ApplicationConfig): Promis
 async function observeName(resolver: string, app: ApplicationConfig, name: string): Promise<ResolverView | undefined> {
   const { traffic } = app;
   const tryResolve = (host: string, type: 'A' | 'AAAA'): Promise<readonly string[] | undefined> =>
-    resolveWith(resolver, host, RESOLVE_TIMEOUT_MS, type).catch(() => undefined);
-  const families = await Promise.all(
+    resolveAddresses(resolver, host, RESOLVE_TIMEOUT_MS, type).catch(() => undefined);
+  const viewsPerAddressType = await Promise.all(
     listAddressTypes(traffic).map(async (type) => {
       const [addresses, home = [], standby = []] = await Promise.all([
-        tryResolve(getHost(app, name), type),
+        tryResolve(getHostToResolve(app, name), type),
         tryResolve(traffic.home.target, type),
         tryResolve(traffic.standby.target, type),
       ]);
       if (addresses === undefined) return undefined;
       // A Lambda function outside a VPC has no access to IPv6. So IPv6 addresses are matched only by overlap.
       const reportedSide = type === 'A' ? await probeServingSide(app, name, addresses) : undefined;
-      return { kinds: [reportedSide ?? classifyAddresses(addresses, { home, standby })], addresses };
+      return { sides: [reportedSide ?? classifyAddresses(addresses, { home, standby })], addresses };
     }),
   );
-  const answered = families.filter((family) => family !== undefined);
-  if (answered.length < families.length) return undefined;
+  const answered = viewsPerAddressType.filter((family) => family !== undefined);
+  if (answered.length < viewsPerAddressType.length) return undefined;
   const nonEmpty = answered.filter((view) => view.addresses.length > 0);
-  return nonEmpty.length === 0 ? { kinds: ['neither'], addresses: [] } : mergeViews(nonEmpty);
+  return nonEmpty.length === 0 ? { sides: ['neither'], addresses: [] } : mergeViews(nonEmpty);
 }
 
 /**
@@ -79,7 +79,7 @@ async function probeServingSide(
   app: ApplicationConfig,
   name: string,
   [address]: readonly string[],
-): Promise<Answer | undefined> {
+): Promise<TrafficSide | undefined> {
   if (app.verify.regionHeader === undefined || address === undefined) return undefined;
   const answer = await tryCall(sendHttpsRequest('GET', getHealthUrl(app, name), address, RESOLVE_TIMEOUT_MS));
   return answer.ok ? findSideByHeader(answer.value, app) : undefined;
@@ -89,7 +89,7 @@ async function probeServingSide(
 export function findSideByHeader(
   { headers }: Pick<ProbeResponse, 'headers'>,
   { home, standby, verify }: Pick<ApplicationConfig, 'home' | 'standby' | 'verify'>,
-): Answer | undefined {
+): TrafficSide | undefined {
   const region = verify.regionHeader === undefined ? undefined : headers[verify.regionHeader.toLowerCase()]?.trim();
   return region === standby ? 'standby' : region === home ? 'home' : undefined;
 }
@@ -101,7 +101,7 @@ export function findSideByHeader(
 export function classifyAddresses(
   addresses: readonly string[],
   { home, standby }: { readonly home: readonly string[]; readonly standby: readonly string[] },
-): Answer {
+): TrafficSide {
   const isAtStandby = addresses.some((a) => standby.includes(a));
   const isAtHome = addresses.some((a) => home.includes(a));
   if (isAtStandby && isAtHome) return 'mixed';

@@ -5,7 +5,7 @@ import { type ClientOptions, createClientConfig } from '../base/clients.ts';
  * Calls one of the team's own functions and waits for its answer. `error` is what the function threw (Lambda API
  * reference, Invoke, `FunctionError`).
  */
-export async function invokeUserFunction(
+export async function invokeTeamFunction(
   region: string,
   clientOptions: ClientOptions,
   name: string,

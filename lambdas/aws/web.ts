@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import https from 'node:https';
 import type { AddressType } from '../../core/aws/alias.ts';
 import { formatMilliseconds } from '../../core/base/units.ts';
-import { startDeadline } from '../base/deadline.ts';
+import { startWaitBudget } from '../base/deadline.ts';
 import { createTimeoutError } from '../base/errors.ts';
 import { MAX_CPU_MS } from '../base/stopwatch.ts';
 
@@ -33,7 +33,7 @@ export function queryDns<T>(server: string, timeout_ms: number, query: (dns: Res
   const dns = new Resolver({ timeout: Math.ceil(timeout_ms) + MAX_CPU_MS, tries: 1 });
   return new Promise((resolve, reject) => {
     dns.setServers([server]);
-    const cancel = startDeadline(timeout_ms).onExpiry(() => {
+    const cancelTimeout = startWaitBudget(timeout_ms).onExpiry(() => {
       reject(
         Object.assign(new Error(`no answer from ${server} within ${formatMilliseconds(timeout_ms)}`), {
           code: 'ETIMEOUT',
@@ -41,12 +41,12 @@ export function queryDns<T>(server: string, timeout_ms: number, query: (dns: Res
       );
       dns.cancel();
     });
-    query(dns).finally(cancel).then(resolve, reject);
+    query(dns).finally(cancelTimeout).then(resolve, reject);
   });
 }
 
 /** Addresses that one resolver gives for a name, now. A name that does not exist is an empty list. */
-export async function resolveWith(
+export async function resolveAddresses(
   resolver: string,
   name: string,
   timeout_ms: number,
@@ -73,7 +73,7 @@ export async function resolveFirstAddress(
   name: string,
   timeout_ms: number,
 ): Promise<string | undefined> {
-  const answers = resolvers.map((resolver) => resolveWith(resolver, name, timeout_ms));
+  const answers = resolvers.map((resolver) => resolveAddresses(resolver, name, timeout_ms));
   const pendingAddresses = answers.map(async (answer) => {
     const [address] = await answer;
     if (address === undefined) throw new Error('no address');
@@ -118,7 +118,7 @@ export function sendHttpsRequest(
         const chunks: Buffer[] = [];
         incoming.on('data', (chunk: Buffer) => chunks.push(chunk));
         incoming.on('end', () => {
-          cancel();
+          cancelTimeout();
           const body = Buffer.concat(chunks).toString('utf8').slice(0, 2_000);
           const at_ms = Date.now();
           const at = new Date(at_ms).toISOString();
@@ -128,11 +128,11 @@ export function sendHttpsRequest(
         incoming.on('error', reject);
       },
     );
-    const cancel = startDeadline(timeout_ms).onExpiry(() => {
+    const cancelTimeout = startWaitBudget(timeout_ms).onExpiry(() => {
       outgoing.destroy(createTimeoutError(`no answer from ${address} within ${formatMilliseconds(timeout_ms)}`));
     });
     outgoing.on('error', (error) => {
-      cancel();
+      cancelTimeout();
       reject(error);
     });
     outgoing.end();

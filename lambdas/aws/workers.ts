@@ -28,17 +28,17 @@ export interface WorkerObserved {
 export interface WorkerClient {
   observe(worker: WorkerConfig): Promise<WorkerObserved>;
   /** Twice is as once. `now_ms`: Unix milliseconds. */
-  set(worker: WorkerConfig, enabled: boolean, now_ms: number): Promise<void>;
+  setEnabled(worker: WorkerConfig, enabled: boolean, now_ms: number): Promise<void>;
 }
 
 export function createWorkerClient(region: string, side: Side, clientOptions: ClientOptions): WorkerClient {
   const settings = createClientConfig(region, clientOptions);
-  const rules = new EventBridgeClient(settings);
-  const schedules = new SchedulerClient(settings);
+  const eventBridge = new EventBridgeClient(settings);
+  const scheduler = new SchedulerClient(settings);
   const lambda = new LambdaClient(settings);
 
-  const schedule = async (ref: ScheduleRef): Promise<FetchedSchedule> => {
-    const definition = await schedules.send(new GetScheduleCommand({ Name: ref.name, GroupName: ref.group }));
+  const fetchSchedule = async (ref: ScheduleRef): Promise<FetchedSchedule> => {
+    const definition = await scheduler.send(new GetScheduleCommand({ Name: ref.name, GroupName: ref.group }));
     return { schedule: definition, blocker: findScheduleRoleMismatch(ref, definition, side) };
   };
 
@@ -48,28 +48,30 @@ export function createWorkerClient(region: string, side: Side, clientOptions: Cl
         case 'eventbridge-rule': {
           const { name, bus } = worker[side];
           return toWorkerObservation(
-            (await rules.send(new DescribeRuleCommand({ Name: name, EventBusName: bus }))).State,
+            (await eventBridge.send(new DescribeRuleCommand({ Name: name, EventBusName: bus }))).State,
           );
         }
         case 'schedule':
-          return toScheduleObservation(await schedule(worker[side]));
+          return toScheduleObservation(await fetchSchedule(worker[side]));
         case 'event-source-mapping':
           return toWorkerObservation(
             (await lambda.send(new GetEventSourceMappingCommand({ UUID: worker[side].uuid }))).State,
           );
       }
     },
-    set: async (worker, enabled, now_ms) => {
+    setEnabled: async (worker, enabled, now_ms) => {
       switch (worker.kind) {
         case 'eventbridge-rule': {
           const ref = { Name: worker[side].name, EventBusName: worker[side].bus };
-          await (enabled ? rules.send(new EnableRuleCommand(ref)) : rules.send(new DisableRuleCommand(ref)));
+          await (enabled
+            ? eventBridge.send(new EnableRuleCommand(ref))
+            : eventBridge.send(new DisableRuleCommand(ref)));
           return;
         }
         case 'schedule': {
-          const { schedule: found, blocker } = await schedule(worker[side]);
+          const { schedule: currentSchedule, blocker } = await fetchSchedule(worker[side]);
           if (blocker !== undefined) throw new Error(blocker);
-          await schedules.send(new UpdateScheduleCommand(toUpdateScheduleInput(found, enabled, now_ms)));
+          await scheduler.send(new UpdateScheduleCommand(toUpdateScheduleInput(currentSchedule, enabled, now_ms)));
           return;
         }
         case 'event-source-mapping':
@@ -117,10 +119,10 @@ export const parseRoleName = (arn: string | undefined): string | undefined => /:
  * Reads AWS's state of a worker. A rule may also be `ENABLED_WITH_ALL_CLOUDTRAIL_MANAGEMENT_EVENTS`. An event source
  * mapping passes through `Enabling`, `Disabling`, `Updating` (EventBridge and Lambda API references).
  */
-export function toWorkerObservation(raw: string | undefined): WorkerObserved {
-  const name = raw ?? 'unknown';
-  if (/^enabled/i.test(name)) return { state: 'enabled', awsState: name };
-  return { state: /^disabled$/i.test(name) ? 'disabled' : 'changing', awsState: name };
+export function toWorkerObservation(reportedState: string | undefined): WorkerObserved {
+  const awsState = reportedState ?? 'unknown';
+  if (/^enabled/i.test(awsState)) return { state: 'enabled', awsState };
+  return { state: /^disabled$/i.test(awsState) ? 'disabled' : 'changing', awsState };
 }
 
 /**

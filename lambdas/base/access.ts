@@ -1,6 +1,6 @@
 import { fromTemporaryCredentials } from '@aws-sdk/credential-providers';
-import { type AccountConfig, accessStackName, roleArn, roleName } from '../../core/base/access.ts';
-import { startDeadline } from './deadline.ts';
+import { type AccountConfig, formatRoleArn, getAccessStackName, getFunctionRoleName } from '../../core/base/access.ts';
+import { startWaitBudget } from './deadline.ts';
 import { createTimeoutError } from './errors.ts';
 
 export interface Credentials {
@@ -13,14 +13,14 @@ export interface Credentials {
 /** The function of Muster that enters another account. */
 export interface CallerIdentity {
   /** As Lambda knows it. Its roles are named after it. */
-  readonly name: string;
+  readonly functionName: string;
   /** Where Muster runs. */
   readonly region: string;
   readonly partition: string;
 }
 
 /** The code of a failure where STS refused (errors.ts). */
-const NO_ACCESS = 'NoAccess';
+const NO_ACCESS_ERROR_NAME = 'NoAccess';
 
 /**
  * Credentials are renewed this long before they expire, while calls still use the old ones. The SDK renews them 5
@@ -37,9 +37,8 @@ interface CredentialCacheEntry {
   /** The last credentials from STS. */
   credentials: Credentials | undefined;
   /** The request to STS that is under way. */
-  pending: Promise<Credentials> | undefined;
-  /** Unix milliseconds: not renewed before. */
-  renewAt_ms: number;
+  pendingRequest: Promise<Credentials> | undefined;
+  renewNotBefore_ms: number;
   /** Why STS refused, if its last answer was a refusal. Undefined if it gave credentials, or did not answer. */
   refusalReason: string | undefined;
 }
@@ -53,37 +52,38 @@ type StsClientConfig = NonNullable<Parameters<typeof fromTemporaryCredentials>[0
  * runs at a time, at the standby's STS, whose credentials are valid in every region (IAM user guide, "Manage AWS STS in
  * an AWS Region"). A caller waits at most `wait_ms` for it, and not at all while the old credentials are valid.
  */
-export async function getCredentials(
+export async function getOrRenewCredentials(
   account: AccountConfig,
   caller: CallerIdentity,
   settings: StsClientConfig,
   wait_ms: number,
 ): Promise<Credentials> {
-  const renew = (): Promise<Credentials> => refreshCredentials(entry, () => assume(account, caller, settings));
-  const entry = getCacheEntry(account.id);
+  const renew = (): Promise<Credentials> =>
+    refreshCredentials(entry, () => assumeAccountRole(account, caller, settings));
+  const entry = getOrCreateCacheEntry(account.id);
   const now_ms = Date.now();
   const { credentials } = entry;
   const remaining_ms = (credentials?.expiration?.getTime() ?? 0) - now_ms;
   if (credentials === undefined || remaining_ms < EXPIRY_MARGIN_MS)
     return withCredentialTimeout(wait_ms, renew(), account);
   // The old credentials are still valid, so the calls continue and a failed renewal is ignored.
-  if (remaining_ms < RENEW_BEFORE_MS && now_ms >= entry.renewAt_ms) renew().catch(() => undefined);
+  if (remaining_ms < RENEW_BEFORE_MS && now_ms >= entry.renewNotBefore_ms) renew().catch(() => undefined);
   return credentials;
 }
 
-function getCacheEntry(id: string): CredentialCacheEntry {
+function getOrCreateCacheEntry(id: string): CredentialCacheEntry {
   const entry = credentialCache.get(id) ?? {
     credentials: undefined,
-    pending: undefined,
-    renewAt_ms: 0,
+    pendingRequest: undefined,
+    renewNotBefore_ms: 0,
     refusalReason: undefined,
   };
   credentialCache.set(id, entry);
   return entry;
 }
 
-function refreshCredentials(entry: CredentialCacheEntry, assume: () => Promise<Credentials>): Promise<Credentials> {
-  entry.pending ??= assume()
+function refreshCredentials(entry: CredentialCacheEntry, assumeRole: () => Promise<Credentials>): Promise<Credentials> {
+  entry.pendingRequest ??= assumeRole()
     .then(
       (credentials) => {
         entry.credentials = credentials;
@@ -91,25 +91,25 @@ function refreshCredentials(entry: CredentialCacheEntry, assume: () => Promise<C
         return credentials;
       },
       (error: { readonly name?: string; readonly message?: string }) => {
-        entry.renewAt_ms = Date.now() + RENEW_RETRY_MS;
+        entry.renewNotBefore_ms = Date.now() + RENEW_RETRY_MS;
         // A refused renewal counts only once the old credentials have ended.
         const isExpired = (entry.credentials?.expiration?.getTime() ?? 0) - Date.now() < EXPIRY_MARGIN_MS;
-        entry.refusalReason = isExpired && error.name === NO_ACCESS ? error.message : undefined;
+        entry.refusalReason = isExpired && error.name === NO_ACCESS_ERROR_NAME ? error.message : undefined;
         throw error;
       },
     )
     .finally(() => {
-      entry.pending = undefined;
+      entry.pendingRequest = undefined;
     });
-  return entry.pending;
+  return entry.pendingRequest;
 }
 
-async function assume(
+async function assumeAccountRole(
   account: AccountConfig,
-  { name: functionName, region, partition }: CallerIdentity,
+  { functionName, region, partition }: CallerIdentity,
   settings: StsClientConfig,
 ): Promise<Credentials> {
-  const arn = roleArn(partition, account.id, roleName(functionName, region));
+  const arn = formatRoleArn(partition, account.id, getFunctionRoleName(functionName, region));
   try {
     return await fromTemporaryCredentials({
       params: { RoleArn: arn, RoleSessionName: functionName, ExternalId: account.externalId },
@@ -119,9 +119,9 @@ async function assume(
   } catch (error) {
     const { name = '', $metadata } = error as { name?: string; $metadata?: object };
     if (name !== 'AccessDenied') throw error;
-    const todo = `deploy the stack ${accessStackName(account.id)} there, or check externalId`;
-    const message = `AWS refused to let ${functionName} assume the role ${arn} in account ${account.id}: ${todo}`;
-    throw Object.assign(new Error(message, { cause: error }), { name: NO_ACCESS, says: message, $metadata });
+    const fixHint = `deploy the stack ${getAccessStackName(account.id)} there, or check externalId`;
+    const message = `AWS refused to let ${functionName} assume the role ${arn} in account ${account.id}: ${fixHint}`;
+    throw Object.assign(new Error(message, { cause: error }), { name: NO_ACCESS_ERROR_NAME, says: message, $metadata });
   }
 }
 
@@ -140,7 +140,7 @@ async function withCredentialTimeout<T>(wait_ms: number, promise: Promise<T>, ac
   let cancel = (): void => undefined;
   const timeout = new Promise<never>((_, reject) => {
     const error = createTimeoutError(`no credentials for account ${account.id} in ${wait_ms / 1000} s`);
-    cancel = startDeadline(wait_ms).onExpiry(() => reject(error));
+    cancel = startWaitBudget(wait_ms).onExpiry(() => reject(error));
   });
   try {
     return await Promise.race([promise, timeout]);

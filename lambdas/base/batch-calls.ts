@@ -8,7 +8,7 @@ export function batchCalls<Input, Output>(
   callBatch: (inputs: readonly Input[]) => Promise<readonly (Output | Error)[]>,
 ): (input: Input) => Promise<Output> {
   let queue: { readonly input: Input; readonly resolve: (result: Output | PromiseLike<Output>) => void }[] = [];
-  const send = (): void => {
+  const flushQueue = (): void => {
     const queued = queue;
     queue = [];
     for (let offset = 0; offset < queued.length; offset += maxBatchSize) {
@@ -21,7 +21,7 @@ export function batchCalls<Input, Output>(
   return (input) =>
     new Promise((resolve) => {
       // Waits a moment, because callers that also wait for credentials ask some steps later.
-      if (queue.length === 0) setTimeout(send, BATCH_WINDOW_MS);
+      if (queue.length === 0) setTimeout(flushQueue, BATCH_WINDOW_MS);
       queue.push({ input, resolve });
     });
 }

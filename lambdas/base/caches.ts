@@ -13,14 +13,14 @@ export interface CacheObserved {
   readonly primary: string | undefined;
 }
 
-export interface CacheClient {
+export interface GlobalDatastoreClient {
   observe(cache: CacheConfig): Promise<CacheObserved>;
   /** Returns once ElastiCache has begun. The region that is left need not answer. */
   promote(cache: CacheConfig): Promise<void>;
 }
 
 /** Asks in the region that takes over, whose cache stands under `standby` (core/plan/direction.ts). */
-export function createCacheClient(region: string, clientOptions: ClientOptions): CacheClient {
+export function createGlobalDatastoreClient(region: string, clientOptions: ClientOptions): GlobalDatastoreClient {
   const elasticache = new ElastiCacheClient(createClientConfig(region, clientOptions));
   return {
     observe: async ({ globalDatastore }) => {

@@ -1,5 +1,5 @@
 import type { AccountConfig } from '../../core/base/access.ts';
-import { type CallerIdentity, type Credentials, getCredentials } from './access.ts';
+import { type CallerIdentity, type Credentials, getOrRenewCredentials } from './access.ts';
 import { type ClientOptions, createClientConfig, type RetryPolicy, STANDARD_RETRY } from './clients.ts';
 import { readEnvironment } from './environment.ts';
 
@@ -21,7 +21,7 @@ export const getClientOptions = ({ account }: HasAccount, retryPolicy: RetryPoli
  * Assumes the role in an application's account now, so that later calls do not wait for it. Throws if STS refuses or
  * does not answer.
  */
-export async function assumeRole({ account }: HasAccount): Promise<void> {
+export async function preloadAccountCredentials({ account }: HasAccount): Promise<void> {
   if (account !== undefined) await getAccountCredentials(account, STANDARD_RETRY);
 }
 
@@ -35,7 +35,7 @@ function getAccountCredentials(
 ): Promise<Credentials> {
   const caller = getOwnIdentity();
   const wait_ms = isBestEffort ? timeout_ms : STS_RETRY.timeout_ms * STS_RETRY.attempts + 3_000;
-  return getCredentials(account, caller, createClientConfig(caller.region, STS_RETRY), wait_ms);
+  return getOrRenewCredentials(account, caller, createClientConfig(caller.region, STS_RETRY), wait_ms);
 }
 
 /**
@@ -43,7 +43,7 @@ function getAccountCredentials(
  * would fail only for an application in another account.
  */
 function getOwnIdentity(): CallerIdentity {
-  const { region, machines } = readEnvironment();
-  const [, partition = 'aws'] = machines.split(':');
-  return { name: process.env['AWS_LAMBDA_FUNCTION_NAME'] ?? '', region, partition };
+  const { region, stateMachineArnPrefix } = readEnvironment();
+  const [, partition = 'aws'] = stateMachineArnPrefix.split(':');
+  return { functionName: process.env['AWS_LAMBDA_FUNCTION_NAME'] ?? '', region, partition };
 }

@@ -22,7 +22,7 @@ export interface RetryPolicy {
 export const STANDARD_RETRY: RetryPolicy = { timeout_ms: 10_000, attempts: 4, throttledAttempts: 8, bestEffort: false };
 
 /** For calls to the region that is left, and to distant control planes. One try. */
-export const bestEffort = (timeout_ms: number): RetryPolicy => ({ timeout_ms, attempts: 1, bestEffort: true });
+export const bestEffortRetry = (timeout_ms: number): RetryPolicy => ({ timeout_ms, attempts: 1, bestEffort: true });
 
 /**
  * Returns the reach for a service that only adds to another's answer. If it is silent, that costs about a second. If it throttles,
@@ -81,7 +81,7 @@ export function setUserAgentTag(text: string): void {
  * during an outage, when AWS throttles many customers. So it never pauses for more than 2 s, with full jitter.
  */
 const MAX_BACKOFF_MS = 2_000;
-const backoff_ms = (tries: number): number => Math.random() * Math.min(MAX_BACKOFF_MS, 200 * 2 ** tries);
+const pickBackoff_ms = (tries: number): number => Math.random() * Math.min(MAX_BACKOFF_MS, 200 * 2 ** tries);
 
 /**
  * All calls of an SDK client share one budget of retries. An API that throttles most calls uses it up within minutes, and then each
@@ -91,14 +91,14 @@ class UnbudgetedRetryStrategy extends ConfiguredRetryStrategy {
   readonly #policy: RetryPolicy;
 
   constructor(policy: RetryPolicy) {
-    super(policy.attempts, backoff_ms);
+    super(policy.attempts, pickBackoff_ms);
     this.#policy = policy;
   }
 
   override refreshRetryTokenForRetry(token: StandardRetryToken, error: RetryErrorInfo): Promise<StandardRetryToken> {
     const { attempts, throttledAttempts = attempts } = this.#policy;
     const maxAttempts = error.errorType === 'THROTTLING' ? throttledAttempts : attempts;
-    return new ConfiguredRetryStrategy(maxAttempts, backoff_ms).refreshRetryTokenForRetry(token, error);
+    return new ConfiguredRetryStrategy(maxAttempts, pickBackoff_ms).refreshRetryTokenForRetry(token, error);
   }
 }
 

@@ -1,24 +1,24 @@
 import http, { type ClientRequest } from 'node:http';
 import https from 'node:https';
 import { formatMilliseconds } from '../../core/base/units.ts';
-import { startDeadline } from './deadline.ts';
+import { startWaitBudget } from './deadline.ts';
 
 /**
  * All connections of a function. They last for one invocation. Lambda freezes a function between invocations, and the other
  * side or Lambda itself may close an idle connection meanwhile. The function notices that only when its next request fails
  * (Lambda developer guide, "Best practices": "Lambda purges idle connections over time").
  */
-const POOL = { keepAlive: true, maxSockets: 50 };
-const agents = { httpAgent: new http.Agent(POOL), httpsAgent: new https.Agent(POOL) };
+const POOL_OPTIONS = { keepAlive: true, maxSockets: 50 };
+const agents = { httpAgent: new http.Agent(POOL_OPTIONS), httpsAgent: new https.Agent(POOL_OPTIONS) };
 
 type Handler = (event: unknown, context: unknown) => unknown;
 
 /** Returns a handler that uses no connection of an earlier invocation. The build wraps every function's handler in it. */
 export function withFreshConnections(handler: Handler): Handler {
-  let wasFrozen = false;
+  let wasInvokedBefore = false;
   return (event, context) => {
-    if (wasFrozen) for (const agent of Object.values(agents)) agent.destroy();
-    wasFrozen = true;
+    if (wasInvokedBefore) for (const agent of Object.values(agents)) agent.destroy();
+    wasInvokedBefore = true;
     return handler(event, context);
   };
 }
@@ -39,11 +39,11 @@ export const getAgents = (limit_ms: number): typeof agents => ({
 
 function withResponseTimeout<Agent extends http.Agent>(agent: Agent, limit_ms: number): Agent {
   const addRequest: AgentInternals['addRequest'] = (request, options) => {
-    const cancel = startDeadline(limit_ms).onExpiry(() => {
+    const cancelTimeout = startWaitBudget(limit_ms).onExpiry(() => {
       const error = new Error(`no answer within ${formatMilliseconds(limit_ms)}`);
       request.destroy(Object.assign(error, { name: 'TimeoutError', code: 'ETIMEDOUT' }));
     });
-    request.once('response', cancel).once('close', cancel);
+    request.once('response', cancelTimeout).once('close', cancelTimeout);
     (agent as Agent & AgentInternals).addRequest(request, options);
   };
   return Object.assign(Object.create(agent) as Agent, { addRequest });

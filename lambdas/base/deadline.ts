@@ -1,9 +1,9 @@
 import type { Result } from '../../core/base/result.ts';
-import { type Failure, formatNoAnswer, tryCall } from './errors.ts';
+import { type AwsCallFailure, formatNoAnswer, tryCall } from './errors.ts';
 import { startStopwatch } from './stopwatch.ts';
 
 /** A time limit that counts only the time in which the function waits (stopwatch.ts). */
-export interface Deadline {
+export interface WaitBudget {
   readonly limit_ms: number;
   left_ms(): number;
   /** Calls `expire` when no time is left. Returns the function that cancels. */
@@ -13,29 +13,30 @@ export interface Deadline {
 /** No timer is set again for less. */
 const MIN_TIMER_MS = 5;
 
-export function startDeadline(limit_ms: number): Deadline {
+export function startWaitBudget(limit_ms: number): WaitBudget {
   const stopwatch = startStopwatch();
   const remaining_ms = (): number => Math.max(0, limit_ms - stopwatch.waited_ms());
   const onExpiry = (expire: () => void): (() => void) => {
     let timer: NodeJS.Timeout;
-    const wait = (): void => {
-      const cpuAtStart_ms = stopwatch.own_ms();
+    const scheduleExpiry = (): void => {
+      const cpuAtStart_ms = stopwatch.cpu_ms();
       timer = setTimeout(
-        () => (Math.min(stopwatch.own_ms() - cpuAtStart_ms, remaining_ms()) < MIN_TIMER_MS ? expire() : wait()),
+        () =>
+          Math.min(stopwatch.cpu_ms() - cpuAtStart_ms, remaining_ms()) < MIN_TIMER_MS ? expire() : scheduleExpiry(),
         remaining_ms(),
       );
     };
-    wait();
+    scheduleExpiry();
     return () => clearTimeout(timer);
   };
   return { limit_ms, left_ms: remaining_ms, onExpiry };
 }
 
 /** Returns the result of `promise`, or `fallback` if the deadline passes first. It continues in the background. */
-export async function withDeadline<T>(deadline: Deadline, promise: Promise<T>, fallback: T): Promise<T> {
+export async function withWaitBudget<T>(budget: WaitBudget, promise: Promise<T>, fallback: T): Promise<T> {
   let cancel = (): void => undefined;
   const timeout = new Promise<T>((resolve) => {
-    cancel = deadline.onExpiry(() => resolve(fallback));
+    cancel = budget.onExpiry(() => resolve(fallback));
   });
   try {
     return await Promise.race([promise, timeout]);
@@ -45,8 +46,12 @@ export async function withDeadline<T>(deadline: Deadline, promise: Promise<T>, f
 }
 
 /** Returns the answer of a service that nothing may depend on, or after `within_ms` a failure that names it. */
-export const tryCallWithin = <T>(within_ms: number, service: string, call: Promise<T>): Promise<Result<T, Failure>> =>
-  withDeadline<Result<T, Failure>>(startDeadline(within_ms), tryCall(call), {
+export const tryCallWithin = <T>(
+  within_ms: number,
+  service: string,
+  call: Promise<T>,
+): Promise<Result<T, AwsCallFailure>> =>
+  withWaitBudget<Result<T, AwsCallFailure>>(startWaitBudget(within_ms), tryCall(call), {
     ok: false,
     failure: { kind: 'silent', text: `${service} gave ${formatNoAnswer(within_ms)}` },
   });

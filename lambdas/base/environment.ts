@@ -18,7 +18,7 @@ export interface Environment {
     readonly selfTest: string;
   };
   /** The common prefix of the ARNs of all state machines: `arn:aws:states:...:stateMachine:muster`, then `-promote`. */
-  readonly machines: string;
+  readonly stateMachineArnPrefix: string;
   /** The ids of the FIS templates, by application. Only the step `isolate` has them. */
   readonly experimentTemplates?: Readonly<Record<string, string>>;
 }
@@ -34,7 +34,7 @@ export function readEnvironment(): Environment {
       botToken: requireVariable('MUSTER_BOT_TOKEN_ID'),
       selfTest: requireVariable('MUSTER_SELF_TEST_KEY_ID'),
     },
-    machines: requireVariable('MUSTER_MACHINES'),
+    stateMachineArnPrefix: requireVariable('MUSTER_MACHINES'),
     experimentTemplates: JSON.parse(process.env['MUSTER_EXPERIMENT_TEMPLATES'] ?? '{}') as Record<string, string>,
   };
 }

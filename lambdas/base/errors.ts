@@ -6,7 +6,7 @@ import { startStopwatch } from './stopwatch.ts';
  * A failed call, as decisions see it. Errors cross contexts and bundles, so code tells them apart by name and never by
  * `instanceof`.
  */
-export type Failure =
+export type AwsCallFailure =
   /** No answer came in time, or the connection broke. The call may have had an effect. */
   | { readonly kind: 'silent'; readonly text: string }
   | { readonly kind: 'throttled'; readonly code?: string; readonly text: string }
@@ -16,13 +16,13 @@ export type Failure =
   | { readonly kind: 'refused'; readonly code: string; readonly text: string };
 
 /** Returns the failure's cause for the ledger. */
-export const toFailureCause = (failure: Failure): FailureCause => ({
+export const toFailureCause = (failure: AwsCallFailure): FailureCause => ({
   code: ('code' in failure ? failure.code : undefined) ?? failure.kind,
   says: failure.text,
 });
 
 /** Returns what a call observed, or why it failed. */
-export const toObserved = <T>(result: Result<T, Failure>): Observed<T> =>
+export const toObserved = <T>(result: Result<T, AwsCallFailure>): Observed<T> =>
   result.ok ? known(result.value) : unknown(result.failure.text, toFailureCause(result.failure).code);
 
 /** Returns the error for a missing resource when AWS answered without one. */
@@ -51,10 +51,10 @@ export const getThrottleCount = (): number => throttleCount;
 
 /**
  * Converts an SDK error. Source: AWS SDK for JavaScript v3, "Error handling": `name` is the code, `$metadata` the
- * answer. `after_ms` is how long the caller waited, if it knows. If a service did not answer, the text says only that,
+ * answer. `waited_ms` is how long the caller waited, if it knows. If a service did not answer, the text says only that,
  * and not the SDK's name for it.
  */
-export function toCallFailure(error: unknown, after_ms = 0): Failure {
+export function toCallFailure(error: unknown, waited_ms = 0): AwsCallFailure {
   const sdkError = (error ?? {}) as SdkError;
   const name = sdkError.name ?? 'Error';
   const status = sdkError.$metadata?.httpStatusCode;
@@ -72,7 +72,7 @@ export function toCallFailure(error: unknown, after_ms = 0): Failure {
     };
   }
   if (status === undefined || name === 'TimeoutError')
-    return { kind: 'silent', text: sdkError.says ?? formatNoAnswer(after_ms) };
+    return { kind: 'silent', text: sdkError.says ?? formatNoAnswer(waited_ms) };
   return status >= 500 ? { kind: 'failing', code: name, text } : { kind: 'refused', code: name, text };
 }
 
@@ -80,8 +80,8 @@ export function toCallFailure(error: unknown, after_ms = 0): Failure {
  * Returns, for example, `no answer in 1.2 s`. Leaves the time out if there was none, because the connection was
  * refused.
  */
-export const formatNoAnswer = (after_ms: number): string =>
-  after_ms < 100 ? 'no answer' : `no answer in ${Math.round(after_ms / 100) / 10} s`;
+export const formatNoAnswer = (waited_ms: number): string =>
+  waited_ms < 100 ? 'no answer' : `no answer in ${Math.round(waited_ms / 100) / 10} s`;
 
 /** Returns the error of a call that Muster gave up itself. */
 export const createTimeoutError = (message: string): Error =>
@@ -91,7 +91,7 @@ const ACCESS_DENIED_PATTERN =
   /^(AccessDenied\w*|UnauthorizedOperation|AuthorizationError\w*|Forbidden|NotAuthorized)$|^403$/;
 
 /** Returns whether the caller lacks the permission. A HEAD answer has no body and so no code, only S3's status 403. */
-export function isDenied(error: unknown): boolean {
+export function isAccessDenied(error: unknown): boolean {
   const failure = toCallFailure(error);
   return (
     failure.kind === 'refused' &&
@@ -124,7 +124,7 @@ export function findOtherBucketRegion(error: unknown, askedRegion: string): stri
 export const countAttempts = (error: unknown): number => ((error ?? {}) as SdkError).$metadata?.attempts ?? 1;
 
 /** Runs a call that nothing may depend on. */
-export async function tryCall<T>(call: Promise<T>): Promise<Result<T, Failure>> {
+export async function tryCall<T>(call: Promise<T>): Promise<Result<T, AwsCallFailure>> {
   const stopwatch = startStopwatch();
   try {
     return { ok: true, value: await call };

@@ -7,7 +7,7 @@ import { logInfo } from './log.ts';
 
 type Invocation = Pick<Context, 'functionName' | 'getRemainingTimeInMillis'>;
 
-const POLL_MS = 500;
+const POLL_INTERVAL_MS = 500;
 /** The clocks of two execution environments may differ. */
 const CLOCK_MARGIN_MS = 1_000;
 
@@ -27,25 +27,25 @@ export function withLease<Event>(
   run: (event: Event) => Promise<void>,
   { whenBusy, clearCaches }: { readonly whenBusy: 'skip' | 'fail'; readonly clearCaches?: () => void },
 ): (event?: Event, context?: Invocation) => Promise<void> {
-  let lastHolder: string | undefined;
+  let lastOwnHolder: string | undefined;
   return async (event, context) => {
     const { MUSTER_LEASE_TABLE: table, MUSTER_LEASE_WAIT_S: wait_s = '0', AWS_REGION: region = '' } = process.env;
     if (table === undefined || context === undefined) return run(event as Event);
     const lease = createLease(getDynamoClient(region, STANDARD_RETRY), table, context.functionName);
-    const until_ms = Date.now() + context.getRemainingTimeInMillis() + CLOCK_MARGIN_MS;
-    const deadline_ms = Date.now() + Number(wait_s) * 1000;
-    let acquisition = await lease.holdUntil(until_ms);
+    const leaseEnd_ms = Date.now() + context.getRemainingTimeInMillis() + CLOCK_MARGIN_MS;
+    const giveUpAt_ms = Date.now() + Number(wait_s) * 1000;
+    let acquisition = await lease.holdUntil(leaseEnd_ms);
     while (acquisition === undefined) {
-      if (Date.now() >= deadline_ms) {
+      if (Date.now() >= giveUpAt_ms) {
         const text = `another ${context.functionName} still runs after ${wait_s} s`;
         if (whenBusy === 'fail') throw new Error(text);
         return logInfo(`${text}: this run is left out`);
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-      acquisition = await lease.holdUntil(until_ms);
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+      acquisition = await lease.holdUntil(leaseEnd_ms);
     }
-    if (acquisition.from !== lastHolder) clearCaches?.();
-    lastHolder = lease.holder;
+    if (acquisition.previousHolder !== lastOwnHolder) clearCaches?.();
+    lastOwnHolder = lease.holder;
     try {
       await run(event as Event);
     } finally {
@@ -60,7 +60,7 @@ function createLease(dynamo: DynamoDBClient, TableName: string, name: string) {
   return {
     holder: holder.S,
     /** Returns undefined if another invocation holds the lease. The SDK may repeat the call, so the holder itself passes. */
-    holdUntil: async (until_ms: number): Promise<{ readonly from: string | undefined } | undefined> => {
+    holdUntil: async (until_ms: number): Promise<{ readonly previousHolder: string | undefined } | undefined> => {
       const command = new PutItemCommand({
         TableName,
         Item: { name: { S: name }, holder, until_ms: { N: String(Math.ceil(until_ms)) } },
@@ -69,7 +69,7 @@ function createLease(dynamo: DynamoDBClient, TableName: string, name: string) {
         ExpressionAttributeValues: { ':holder': holder, ':now': { N: String(Date.now()) } },
       });
       try {
-        return { from: (await dynamo.send(command)).Attributes?.['holder']?.S };
+        return { previousHolder: (await dynamo.send(command)).Attributes?.['holder']?.S };
       } catch (error) {
         if ((error as Error).name === 'ConditionalCheckFailedException') return undefined;
         throw error;

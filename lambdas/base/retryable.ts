@@ -1,4 +1,4 @@
-import type { Failure } from './errors.ts';
+import type { AwsCallFailure } from './errors.ts';
 
 /**
  * Refusals (4xx) that pass by themselves, because AWS is still busy with something else there. Every other refusal stands until a
@@ -27,5 +27,5 @@ const RETRYABLE_CODES_BY_SERVICE: Readonly<Record<string, readonly string[]>> = 
 const RETRYABLE_CODES = Object.values(RETRYABLE_CODES_BY_SERVICE).flat();
 
 /** Returns whether waiting may cure a refusal. */
-export const isRetryable = (failure: Failure): boolean =>
+export const isRetryableRefusal = (failure: AwsCallFailure): boolean =>
   failure.kind === 'refused' && RETRYABLE_CODES.some((code) => failure.code.startsWith(code));

@@ -3,7 +3,7 @@
  * build, sign and send its requests, and more on a slow machine. That time says nothing about the other side.
  */
 export interface Stopwatch {
-  own_ms(): number;
+  cpu_ms(): number;
   waited_ms(): number;
 }
 
@@ -11,7 +11,7 @@ export interface Stopwatch {
 export const MAX_CPU_MS = 10_000;
 
 /** If the wall clock runs ahead of the event loop's by more, it was set, and the two cannot be compared. */
-const DRIFT_MS = 50;
+const MAX_CLOCK_DRIFT_MS = 50;
 
 /** Returns how long the event loop has worked and waited (nodejs.org/api/perf_hooks.html). */
 const readEventLoopUsage = () => performance.eventLoopUtilization?.() ?? { active: 0, idle: 0 };
@@ -22,7 +22,9 @@ export function startStopwatch(): Stopwatch {
   const cpu_ms = (): number => {
     const usage = readEventLoopUsage();
     const [active_ms, idle_ms] = [usage.active - startUsage.active, usage.idle - startUsage.idle];
-    return Date.now() - began_ms > active_ms + idle_ms + DRIFT_MS ? 0 : Math.min(MAX_CPU_MS, Math.round(active_ms));
+    return Date.now() - began_ms > active_ms + idle_ms + MAX_CLOCK_DRIFT_MS
+      ? 0
+      : Math.min(MAX_CPU_MS, Math.round(active_ms));
   };
-  return { own_ms: cpu_ms, waited_ms: () => Math.max(0, Date.now() - began_ms - cpu_ms()) };
+  return { cpu_ms, waited_ms: () => Math.max(0, Date.now() - began_ms - cpu_ms()) };
 }

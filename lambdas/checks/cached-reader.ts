@@ -1,7 +1,13 @@
 import * as v from 'valibot';
 import type { ReadAction } from '../../core/checks/actions.ts';
 import { type ReadAws, ReadError, type ReadRequest } from '../../core/checks/check.ts';
-import { type Failure, findOtherBucketRegion, isDenied, isNotFoundError, toCallFailure } from '../base/errors.ts';
+import {
+  type AwsCallFailure,
+  findOtherBucketRegion,
+  isAccessDenied,
+  isNotFoundError,
+  toCallFailure,
+} from '../base/errors.ts';
 import type { SdkReader } from './reads.ts';
 
 /**
@@ -11,7 +17,7 @@ import type { SdkReader } from './reads.ts';
 const CALLS_PER_S: Readonly<Record<string, number>> = { route53: 2, ecs: 8, rds: 8 };
 const DEFAULT_CALLS_PER_S = 5;
 /** After so many calls in a row without an answer, this run no longer calls the service. */
-const MAX_CONSECUTIVE_TIMEOUTS = 2;
+const MAX_CONSECUTIVE_FAILURES = 2;
 
 export interface CachedReader {
   readonly read: ReadAws;
@@ -37,7 +43,7 @@ interface ReaderOptions {
   /** Null for a person's few calls, which the SDK's retries keep within the rates. */
   readonly rateLimiter: RateLimiter | null;
   /** No call begins after that. */
-  readonly until_ms: number;
+  readonly deadline_ms: number;
   /** Returns what to do if the caller lacks a permission. */
   readonly suggestPermissionFix: (action: ReadAction, region: string) => string;
   /** Returns what to do if AWS gave no answer, or refused for another reason. */
@@ -52,7 +58,7 @@ interface ReaderOptions {
 export function createCachedReader({
   send,
   rateLimiter,
-  until_ms,
+  deadline_ms,
   suggestPermissionFix,
   suggestRetry,
 }: ReaderOptions): CachedReader {
@@ -65,8 +71,8 @@ export function createCachedReader({
     const [service = ''] = action.split(':');
     const key = `${service} ${endpoint ?? region}`;
     await rateLimiter?.acquire(service, region);
-    if (Date.now() > until_ms) throw createOutOfTimeError();
-    if ((failuresByService.get(key) ?? 0) >= MAX_CONSECUTIVE_TIMEOUTS)
+    if (Date.now() > deadline_ms) throw createOutOfTimeError();
+    if ((failuresByService.get(key) ?? 0) >= MAX_CONSECUTIVE_FAILURES)
       throw createSilentError(service, region, suggestRetry(region));
     callCount += 1;
     try {
@@ -81,7 +87,7 @@ export function createCachedReader({
         action,
         region,
         input,
-        fix: isDenied(error) ? suggestPermissionFix(action, region) : suggestRetry(region),
+        fix: isAccessDenied(error) ? suggestPermissionFix(action, region) : suggestRetry(region),
       });
     }
   };
@@ -116,7 +122,7 @@ interface FailedRead {
   readonly fix: string;
 }
 
-function toReadError(error: unknown, failure: Failure, { action, region, input, fix }: FailedRead): ReadError {
+function toReadError(error: unknown, failure: AwsCallFailure, { action, region, input, fix }: FailedRead): ReadError {
   const [service = ''] = action.split(':');
   const errorId = `${action}@${region}`;
   const bucketRegion = findOtherBucketRegion(error, region);
@@ -125,7 +131,7 @@ function toReadError(error: unknown, failure: Failure, { action, region, input, 
     const what = `the bucket ${bucket} is in ${bucketRegion}, not in ${region}`;
     return new ReadError('elsewhere', bucket, what, `name a bucket of ${region} in muster.yaml`);
   }
-  if (isDenied(error)) return new ReadError('denied', errorId, `no permission for ${action} in ${region}`, fix);
+  if (isAccessDenied(error)) return new ReadError('denied', errorId, `no permission for ${action} in ${region}`, fix);
   if (isNotFoundError(error)) {
     const resourceName = Object.values(input)
       .flat()

@@ -159,14 +159,14 @@ const SDK_CALLS: Readonly<Record<ReadAction, SdkCall>> = {
 };
 
 /** Makes calls with one client a service and endpoint, as long as it is kept. */
-export function createSdkReader(settingsFor: (region: string) => SdkClientConfig) {
+export function createSdkReader(getClientConfig: (region: string) => SdkClientConfig) {
   const clients = new Map<string, Client>();
   return ({ action, region, endpoint, input }: ReadCall): Promise<unknown> => {
     const { client: Client, command: Command } = SDK_CALLS[action];
     const key = `${action.split(':')[0]} ${endpoint ?? region}`;
     // SQS's client would prefer the host of a queue's URL to AWS_ENDPOINT_URL.
     const settings = {
-      ...settingsFor(region),
+      ...getClientConfig(region),
       useQueueUrlAsEndpoint: false,
       ...(endpoint === undefined ? {} : { endpoint }),
     };

@@ -7,13 +7,13 @@ import {
   type Rule,
   type RuleCondition,
 } from '@aws-sdk/client-elastic-load-balancing-v2';
-import { getHost } from '../../core/aws/alias.ts';
+import { getHostToResolve } from '../../core/aws/alias.ts';
 import {
   type BlockRulePlan,
-  type GroupOwners,
   type ListenerObservation,
   type ListenerRule,
   planBlockRules,
+  type TargetGroupOwners,
 } from '../../core/aws/block-rules.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getSide } from '../../core/base/side.ts';
@@ -26,7 +26,7 @@ export interface BlockRuleClient {
   /** From now on every user of the application gets a 503. */
   close(listener: string): Promise<void>;
   /** Returns whether Muster has a rule for this application. */
-  exists(listener: string): Promise<boolean>;
+  hasBlockRule(listener: string): Promise<boolean>;
   /** Deletes Muster's rules, if there are any. A repeated call has no effect. */
   open(listener: string): Promise<void>;
 }
@@ -37,18 +37,18 @@ export interface BlockRuleClient {
  * this answer too.
  */
 export const FENCE_MARKER = 'muster-fence';
-const formatBlockBody = (record: string): string =>
-  `This region is closed while the service moves to another. Please try again in a few minutes. (${FENCE_MARKER} ${record})`;
+const formatBlockBody = (applicationHost: string): string =>
+  `This region is closed while the service moves to another. Please try again in a few minutes. (${FENCE_MARKER} ${applicationHost})`;
 
 /** `neighbours` is required to create rules, so that their users are not turned away. */
 export function createBlockRuleClient(
   region: string,
   clientOptions: ClientOptions,
   app: ApplicationConfig,
-  neighbours?: GroupOwners,
+  neighbours?: TargetGroupOwners,
 ): BlockRuleClient {
   const elb = new ElasticLoadBalancingV2Client(createClientConfig(region, clientOptions));
-  const record = getHost(app);
+  const applicationHost = getHostToResolve(app);
   const listRules = async (listener: string): Promise<readonly Rule[]> => {
     const rules: Rule[] = [];
     let Marker: string | undefined;
@@ -61,19 +61,19 @@ export function createBlockRuleClient(
     } while (Marker !== undefined && Marker !== '');
     return rules;
   };
-  const listOwnRules = async (listener: string): Promise<readonly Rule[]> =>
-    (await listRules(listener)).filter((rule) => isOurRule(rule, record));
+  const listMusterRules = async (listener: string): Promise<readonly Rule[]> =>
+    (await listRules(listener)).filter((rule) => isMusterBlockRule(rule, applicationHost));
   const planRules = async (listener: string): Promise<BlockRulePlan> => {
-    const rules = (await listRules(listener)).map((rule) => toRuleObservation(rule, record));
+    const rules = (await listRules(listener)).map((rule) => toRuleObservation(rule, applicationHost));
     const configuredGroups = listConfiguredGroups(app, region);
-    const isAllKnown = rules.every(({ targetGroups }) =>
+    const areAllGroupsConfigured = rules.every(({ targetGroups }) =>
       targetGroups.every((group) => configuredGroups.includes(group)),
     );
     // Blue/green deployments lead users to groups that muster.yaml does not name.
-    const ownGroups = isAllKnown
+    const ownTargetGroups = areAllGroupsConfigured
       ? configuredGroups
       : [...configuredGroups, ...(await listDeployedGroups(app, region, clientOptions))];
-    return planBlockRules(listener, rules, ownGroups, neighbours);
+    return planBlockRules(listener, rules, ownTargetGroups, neighbours);
   };
   return {
     observe: async (arn) => {
@@ -82,7 +82,11 @@ export function createBlockRuleClient(
     },
     close: async (listener) => {
       for (const { priority, conditions } of (await planRules(listener)).missingRules) {
-        const fixedResponse = { StatusCode: '503', ContentType: 'text/plain', MessageBody: formatBlockBody(record) };
+        const fixedResponse = {
+          StatusCode: '503',
+          ContentType: 'text/plain',
+          MessageBody: formatBlockBody(applicationHost),
+        };
         await elb.send(
           new CreateRuleCommand({
             ListenerArn: listener,
@@ -93,43 +97,44 @@ export function createBlockRuleClient(
         );
       }
     },
-    exists: async (listener) => (await listOwnRules(listener)).length > 0,
+    hasBlockRule: async (listener) => (await listMusterRules(listener)).length > 0,
     open: async (listener) => {
-      for (const rule of await listOwnRules(listener)) await elb.send(new DeleteRuleCommand({ RuleArn: rule.RuleArn }));
+      for (const rule of await listMusterRules(listener))
+        await elb.send(new DeleteRuleCommand({ RuleArn: rule.RuleArn }));
     },
   };
 }
 
 /** Uses the target groups that muster.yaml names for the application. Pure. */
-export const planBlocksFromConfig = (
+export const planBlockRulesFromConfig = (
   listener: string,
   rules: readonly Rule[],
   app: ApplicationConfig,
   region: string,
-  neighbours?: GroupOwners,
+  neighbours?: TargetGroupOwners,
 ): BlockRulePlan =>
   planBlockRules(
     listener,
-    rules.map((rule) => toRuleObservation(rule, getHost(app))),
+    rules.map((rule) => toRuleObservation(rule, getHostToResolve(app))),
     listConfiguredGroups(app, region),
     neighbours,
   );
 
 /** Rules of earlier versions name no application. They exist only on listeners with a single application. */
-const isOurRule = (rule: Rule, record: string): boolean =>
+const isMusterBlockRule = (rule: Rule, applicationHost: string): boolean =>
   rule.Actions?.some(({ FixedResponseConfig: fixedResponse }) => {
     const [, ownerHost] = new RegExp(`${FENCE_MARKER}(?: ([^)]+))?`).exec(fixedResponse?.MessageBody ?? '') ?? [
       undefined,
       null,
     ];
-    return ownerHost === undefined || ownerHost === record;
+    return ownerHost === undefined || ownerHost === applicationHost;
   }) === true;
 
-const toRuleObservation = (rule: Rule, record: string): ListenerRule => ({
+const toRuleObservation = (rule: Rule, applicationHost: string): ListenerRule => ({
   priority: rule.IsDefault === true || rule.Priority === 'default' ? undefined : Number(rule.Priority),
   conditions: (rule.Conditions ?? []).map(toWritableCondition),
   targetGroups: (rule.Actions ?? []).flatMap(listActionTargetGroups),
-  isOurs: isOurRule(rule, record),
+  isMusterBlockRule: isMusterBlockRule(rule, applicationHost),
 });
 
 /** AWS answers the values twice, and refuses them twice. */

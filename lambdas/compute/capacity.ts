@@ -1,5 +1,5 @@
 import type { Capacity } from '../../core/aws/capacity.ts';
-import type { ScheduledObserved, ServiceObserved } from '../../core/aws/topology.ts';
+import type { ScheduledActionObserved, ServiceObserved } from '../../core/aws/topology.ts';
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import { shorten } from '../../core/base/shorten.ts';
 import type { Side } from '../../core/base/side.ts';
@@ -28,9 +28,9 @@ export interface CapacityClient {
   /** Sends no count, because scaling may just have raised it. */
   setBounds(service: ServiceConfig, bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
   /** The scheduled actions of its scaling. */
-  listSchedules(service: ServiceConfig): Promise<readonly ScheduledObserved[]>;
+  listSchedules(service: ServiceConfig): Promise<readonly ScheduledActionObserved[]>;
   /** Returns the last scaling activity since that time, in AWS's words, or undefined if there was none. */
-  findLastActivity(service: ServiceConfig, since_ms: number): Promise<string | undefined>;
+  findLastScalingCause(service: ServiceConfig, since_ms: number): Promise<string | undefined>;
 }
 
 export function createCapacityClient(region: string, side: Side, clientOptions: ClientOptions): CapacityClient {
@@ -42,7 +42,7 @@ export function createCapacityClient(region: string, side: Side, clientOptions: 
     set: (service, capacity) => clientFor(service).set(capacity),
     setBounds: (service, bounds) => clientFor(service).setBounds(bounds),
     listSchedules: (service) => clientFor(service).listSchedules(),
-    findLastActivity: async (service, since_ms) => {
+    findLastScalingCause: async (service, since_ms) => {
       const activities = await clientFor(service).listActivities(MAX_ACTIVITIES);
       const recent = activities.filter((activity) => (activity.StartTime?.getTime() ?? 0) >= since_ms);
       // Both services return the newest first. An activity that only carried out another's bounds explains less.

@@ -1,5 +1,5 @@
 import type { Capacity } from '../../core/aws/capacity.ts';
-import type { ScheduledObserved, ServiceObserved } from '../../core/aws/topology.ts';
+import type { ScheduledActionObserved, ServiceObserved } from '../../core/aws/topology.ts';
 import { observeTargets } from '../aws/targets.ts';
 import { type ClientOptions, withShortTimeout } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
@@ -11,14 +11,16 @@ export interface ComputeClient {
   observeInBatch(batches: ComputeBatches): Promise<ServiceObserved>;
   set(capacity: Capacity): Promise<void>;
   setBounds(bounds: Pick<Capacity, 'min' | 'max'>): Promise<void>;
-  listSchedules(): Promise<readonly ScheduledObserved[]>;
+  listSchedules(): Promise<readonly ScheduledActionObserved[]>;
   /** The newest activities of its scaling, the newest first. */
-  listActivities(max: number): Promise<readonly Activity[]>;
+  listActivities(max: number): Promise<readonly ScalingActivity[]>;
   /** Null if no deployment moves the service out of the target group that muster.yaml names. */
   readonly deployments: {
     listTargetGroups(): Promise<readonly string[]>;
     /** Returns the groups between which deployments move it, and whether they need each of them in the listener. */
-    findAlternates(configuredArn: string): Promise<{ readonly groups: readonly string[]; readonly needsAll: boolean }>;
+    findAlternateTargetGroups(
+      configuredArn: string,
+    ): Promise<{ readonly groups: readonly string[]; readonly needsAllInListener: boolean }>;
   } | null;
 }
 
@@ -50,7 +52,7 @@ export interface TaskClient {
   stop(taskArn: string, reason: string): Promise<void>;
 }
 
-interface Activity {
+interface ScalingActivity {
   readonly StartTime?: Date | undefined;
   readonly Cause?: string | undefined;
   readonly Description?: string | undefined;
@@ -61,16 +63,17 @@ export type ObservationScope = 'all' | 'count' | 'left';
 
 /** Answers of other services about an ECS service or a group. Only where everything is needed does a missing one throw. */
 export function createOptionalReader(scope: ObservationScope) {
-  const missing: { bounds?: string; health?: string } = {};
+  const failuresByPart: { bounds?: string; health?: string } = {};
   return {
-    told: async <T>(part: keyof typeof missing, answer: Promise<T>): Promise<T | undefined> => {
+    told: async <T>(part: keyof typeof failuresByPart, answer: Promise<T>): Promise<T | undefined> => {
       if (scope === 'all') return answer;
       const result = await tryCall(answer);
       if (result.ok) return result.value;
-      missing[part] = result.failure.text;
+      failuresByPart[part] = result.failure.text;
       return undefined;
     },
-    unreadParts: () => (scope === 'count' && Object.keys(missing).length > 0 ? { unreadParts: missing } : {}),
+    unreadParts: () =>
+      scope === 'count' && Object.keys(failuresByPart).length > 0 ? { unreadParts: failuresByPart } : {},
   };
 }
 
@@ -84,5 +87,5 @@ export const observeServiceTargets = (
   observeTargets(region, scope === 'count' ? withShortTimeout(clientOptions) : clientOptions, arns);
 
 /** Whether a capacity was set but for the bounds of its scaling: tasks start and stop without them. */
-export const lacksOnlyBounds = (error: unknown): boolean =>
+export const hasOnlyBoundsFailed = (error: unknown): boolean =>
   (error as { readonly lacksOnlyBounds?: true } | undefined)?.lacksOnlyBounds === true;

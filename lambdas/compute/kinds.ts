@@ -1,4 +1,4 @@
-import { type ByKind, bindKind } from '../../core/base/by-kind.ts';
+import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import type { ClientOptions } from '../base/clients.ts';
@@ -21,7 +21,7 @@ const TASK_CLIENTS: ByKind<ServiceConfig, 'kind', TaskClient | null, ClientArgum
 };
 
 export const getComputeClient = (service: ServiceConfig, ...clientArguments: ClientArguments): ComputeClient =>
-  bindKind(COMPUTE_CLIENTS, 'kind', service, ...clientArguments);
+  dispatchByKind(COMPUTE_CLIENTS, 'kind', service, ...clientArguments);
 
 export const getTaskClient = (service: ServiceConfig, ...clientArguments: ClientArguments): TaskClient | null =>
-  bindKind(TASK_CLIENTS, 'kind', service, ...clientArguments);
+  dispatchByKind(TASK_CLIENTS, 'kind', service, ...clientArguments);

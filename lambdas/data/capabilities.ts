@@ -37,9 +37,9 @@ export async function readRegionCapabilities(
     typeof key === 'string' ? readKeyState(region, clientOptions, key) : undefined,
   ]);
   return {
-    family: versions.DBEngineVersions?.[0]?.DBParameterGroupFamily,
-    classes: classes.flat(),
-    groups: groups.flat(),
+    parameterGroupFamily: versions.DBEngineVersions?.[0]?.DBParameterGroupFamily,
+    offeredClasses: classes.flat(),
+    existingGroups: groups.flat(),
     keyState,
   };
 }

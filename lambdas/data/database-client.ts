@@ -4,9 +4,9 @@ import type { SnapshotObserved } from '../../core/aws/snapshots.ts';
 import type {
   ClusterObserved,
   DatabaseObserved,
+  GlobalClusterMembership,
   InstanceObserved,
   LagPoint,
-  Membership,
 } from '../../core/aws/topology.ts';
 import type { DatabaseConfig } from '../../core/base/config/schema.ts';
 import type { Observed } from '../../core/base/observed.ts';
@@ -20,16 +20,16 @@ import type { ClientOptions } from '../base/clients.ts';
 
 /** Answers of earlier calls, which may stand in for one that RDS is too busy to give. */
 export interface CallCache {
-  call<T>(key: string, call: () => Promise<T>): Promise<T>;
+  callOrUseLast<T>(key: string, call: () => Promise<T>): Promise<T>;
 }
 
 /** What the clients of many applications share, so that one call answers for all. */
 export type DatabaseBatches = Map<string, unknown>;
 
-export interface ObserveOptions {
+export interface DatabaseObserveOptions {
   /** Left out: the lag is not read. */
   readonly now_ms?: number | undefined;
-  readonly lagWithin_ms?: number | undefined;
+  readonly lagTimeout_ms?: number | undefined;
   /** Left out: home is not asked. */
   readonly home?: ClientOptions | undefined;
   /** Left out: the old writer's region is not asked how much it has sent. */
@@ -45,13 +45,16 @@ interface ReplicationFinding {
 /** One application's database in AWS. An observation is undefined if the kind has nothing to observe. */
 export interface DatabaseClient {
   /** Observes it through the standby's endpoints. */
-  observe(clientOptions: ClientOptions, options?: ObserveOptions): Promise<Observed<DatabaseObserved> | undefined>;
+  observe(
+    clientOptions: ClientOptions,
+    options?: DatabaseObserveOptions,
+  ): Promise<Observed<DatabaseObserved> | undefined>;
   /** The same while an accepted move is polled, with as few calls as possible. */
   pollMove(
     clientOptions: ClientOptions,
     responseCache: CallCache | undefined,
   ): Promise<Observed<DatabaseObserved> | undefined>;
-  observeMembers(region: string, clientOptions: ClientOptions): Promise<Membership | undefined>;
+  observeMembers(region: string, clientOptions: ClientOptions): Promise<GlobalClusterMembership | undefined>;
   observePart(part: DatabasePart, clientOptions: ClientOptions): Promise<ClusterObserved>;
   /** The standby's. */
   observeLag(clientOptions: ClientOptions, now_ms: number): Promise<Observed<LagPoint>>;
@@ -92,7 +95,7 @@ export interface ClusterDetails {
   /** The global cluster that it says it is in, or the instance that it follows. */
   readonly memberOf: string | undefined;
   /** Its read replicas beside the standby. */
-  readonly followers?: readonly string[] | undefined;
+  readonly otherReplicas?: readonly string[] | undefined;
   readonly isProtected: boolean;
   readonly encrypted: boolean;
   readonly instances: readonly InstanceObserved[];
@@ -122,27 +125,27 @@ export interface RebuildClient {
   /** Returns undefined if there is none. */
   observeHome(): Promise<ClusterDetails | undefined>;
   observeWriter(): Promise<ClusterObserved>;
-  observeClients(now_ms: number): Promise<ConnectionSamples>;
+  observeConnections(now_ms: number): Promise<ConnectionSamples>;
   /** Returns the snapshot with this name, of any database. Undefined if there is none. */
   observeSnapshot(id: string): Promise<SnapshotObserved | undefined>;
   /** Returns `KeyState` as KMS gives it, or undefined if the snapshot has no key. */
-  observeKey(snapshot: SnapshotObserved | undefined): Promise<string | undefined>;
+  observeKeyState(snapshot: SnapshotObserved | undefined): Promise<string | undefined>;
   takeSnapshot(id: string, operation: string): Promise<void>;
   /**
-   * Returns why home's part could not be deleted whole, or created again, with the next action. `deployed` is what the
+   * Returns why home's part could not be deleted whole, or created again, with the next action. `deployedConfig` is what the
    * roles were made for.
    */
-  findObstacle(
+  findRebuildObstacle(
     home: ClusterDetails,
     engineVersion: string,
-    deployed: DatabaseConfig | undefined,
+    deployedConfig: DatabaseConfig | undefined,
   ): Promise<string | undefined>;
   /** Returns the next calls that delete it, in AWS's order. */
   listDeletions(home: ClusterDetails): readonly RebuildCall[];
   /** Removes what is left after the deletion. */
   planCleanUp(active: ActiveDatabase): RebuildProgress | undefined;
   /** Lets the writer have a follower. */
-  planSource(active: ActiveDatabase): RebuildProgress | undefined;
+  planReplicationSource(active: ActiveDatabase): RebuildProgress | undefined;
   /** Creates the follower. Without a `shape`, it only waits for one that exists. */
   planFollower(
     active: ActiveDatabase,
@@ -151,13 +154,13 @@ export interface RebuildClient {
     application: string,
   ): RebuildProgress | undefined;
   /** AWS's own snapshots of an old writer. Null if it takes none. */
-  readonly rescue: ((side: Side) => RescueClient) | null;
+  readonly getRescueClient: ((side: Side) => RescueSnapshotClient) | null;
 }
 
-export interface RescueClient {
+export interface RescueSnapshotClient {
   readonly cluster: string;
   readonly within_days: number;
   list(): Promise<readonly SnapshotObserved[]>;
   /** Copies a snapshot to one that does not expire, tagged with the operation. */
-  keep(id: string, copyName: string, operation: string): Promise<void>;
+  copySnapshot(id: string, copyName: string, operation: string): Promise<void>;
 }

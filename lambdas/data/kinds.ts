@@ -1,14 +1,14 @@
-import { type ByKind, bindKind } from '../../core/base/by-kind.ts';
+import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
 import type { ApplicationConfig, DatabaseConfig } from '../../core/base/config/schema.ts';
 import type { AppRegions } from '../../core/data/database-rules.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { createAddedInstanceClient } from './aurora-global/added-instance.ts';
 import { createAuroraClient } from './aurora-global/client.ts';
-import { createAuroraRebuild } from './aurora-global/rebuild.ts';
+import { createAuroraRebuildClient } from './aurora-global/rebuild.ts';
 import type { AddedInstanceClient, DatabaseBatches, DatabaseClient, RebuildClient } from './database-client.ts';
 import { NO_DATABASE_CLIENT } from './none/client.ts';
 import { createReplicaClient } from './rds-replica/client.ts';
-import { createReplicaRebuild } from './rds-replica/rebuild.ts';
+import { createReplicaRebuildClient } from './rds-replica/rebuild.ts';
 
 const DATABASE_CLIENTS: ByKind<DatabaseConfig, 'kind', DatabaseClient, [AppRegions, DatabaseBatches | undefined]> = {
   'aurora-global': createAuroraClient,
@@ -18,8 +18,8 @@ const DATABASE_CLIENTS: ByKind<DatabaseConfig, 'kind', DatabaseClient, [AppRegio
 
 /** A table of its own, so that a bundle that only observes has no code that deletes. */
 const REBUILD_CLIENTS: ByKind<DatabaseConfig, 'kind', RebuildClient | null, [AppRegions, ClientOptions]> = {
-  'aurora-global': createAuroraRebuild,
-  'rds-replica': createReplicaRebuild,
+  'aurora-global': createAuroraRebuildClient,
+  'rds-replica': createReplicaRebuildClient,
   none: () => null,
 };
 
@@ -31,14 +31,14 @@ const ADDED_INSTANCE_CLIENTS: ByKind<DatabaseConfig, 'kind', AddedInstanceClient
   };
 
 export const getDatabaseClient = (app: ApplicationConfig, batches?: DatabaseBatches): DatabaseClient =>
-  bindKind(DATABASE_CLIENTS, 'kind', app.database, app, batches);
+  dispatchByKind(DATABASE_CLIENTS, 'kind', app.database, app, batches);
 
 /** `app` is as in muster.yaml, never with its sides exchanged. */
 export const getRebuildClient = (app: ApplicationConfig, clientOptions: ClientOptions): RebuildClient | null =>
-  bindKind(REBUILD_CLIENTS, 'kind', app.database, app, clientOptions);
+  dispatchByKind(REBUILD_CLIENTS, 'kind', app.database, app, clientOptions);
 
 /** `app` is as in muster.yaml, never with its sides exchanged. */
 export const getAddedInstanceClient = (
   app: ApplicationConfig,
   clientOptions: ClientOptions,
-): AddedInstanceClient | null => bindKind(ADDED_INSTANCE_CLIENTS, 'kind', app.database, app, clientOptions);
+): AddedInstanceClient | null => dispatchByKind(ADDED_INSTANCE_CLIENTS, 'kind', app.database, app, clientOptions);

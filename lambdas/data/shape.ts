@@ -1,6 +1,6 @@
 import type { Tag, VpcSecurityGroupMembership } from '@aws-sdk/client-rds';
 
-export type Nullable<T> = { readonly [K in keyof T]: T[K] | undefined };
+export type WithUndefinedValues<T> = { readonly [K in keyof T]: T[K] | undefined };
 
 export const listSecurityGroupIds = (groups: readonly VpcSecurityGroupMembership[] | undefined): string[] =>
   (groups ?? []).flatMap(({ VpcSecurityGroupId }) => VpcSecurityGroupId ?? []);

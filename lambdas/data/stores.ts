@@ -6,23 +6,28 @@ import type { ReplicationDirection } from '../../core/data/store.ts';
 import { getMetricsClient } from '../aws/metric-data.ts';
 import { readSeriesGroups, type SeriesSelector } from '../aws/series.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort, type RetryPolicy } from '../base/clients.ts';
-import { startDeadline, withDeadline } from '../base/deadline.ts';
+import { bestEffortRetry, type RetryPolicy } from '../base/clients.ts';
+import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
-import { observeTable, tableSeries } from './dynamodb-table/table.ts';
-import { getBucketCopy, groupByRule, observeSourceBucket, replicationSeries } from './s3-bucket/bucket.ts';
-import { countFailedCopies, failureSeries } from './s3-bucket/failed-copies.ts';
+import { listTableSeriesSelectors, observeTable } from './dynamodb-table/table.ts';
+import {
+  getBucketCopy,
+  groupMetricsByRule,
+  listBucketSeriesSelectors,
+  observeSourceBucket,
+} from './s3-bucket/bucket.ts';
+import { countFailedCopies, createFailedCopiesSelector } from './s3-bucket/failed-copies.ts';
 
 type BucketConfig = Extract<StoreConfig, { kind: 's3-bucket' }>;
 
-interface StoreTimeouts {
+interface ObserveStoresOptions {
   /** For calls to the region that is left, which may be lost. */
-  readonly source_ms: number;
+  readonly sourceTimeout_ms: number;
   readonly targetRetry: RetryPolicy;
   /** A store that has not answered by then is reported as not seen. */
-  readonly until_ms: number;
+  readonly deadline_ms: number;
   /** Failed copies of a bucket count for two weeks, or since then if that is longer. */
-  readonly since_ms?: number | undefined;
+  readonly failedCopiesSince_ms?: number | undefined;
 }
 
 /** Observes whether `to` follows `from` in each of an application's stores. All stores share their calls for metrics. */
@@ -31,49 +36,52 @@ export async function observeStores(
   app: ApplicationConfig,
   direction: ReplicationDirection,
   now_ms: number,
-  { source_ms, targetRetry, until_ms, since_ms }: StoreTimeouts,
+  { sourceTimeout_ms, targetRetry, deadline_ms, failedCopiesSince_ms }: ObserveStoresOptions,
 ): Promise<readonly Observed<StoreObserved>[]> {
-  const clientOptions = { from: getClientOptions(app, bestEffort(source_ms)), to: getClientOptions(app, targetRetry) };
+  const clientOptions = {
+    from: getClientOptions(app, bestEffortRetry(sourceTimeout_ms)),
+    to: getClientOptions(app, targetRetry),
+  };
   const { from } = direction;
-  const read = (side: 'from' | 'to', getSelectors: (store: StoreConfig) => readonly SeriesSelector[]) => {
+  const startMetricsRead = (side: 'from' | 'to', getSelectors: (store: StoreConfig) => readonly SeriesSelector[]) => {
     const pendingSeries = tryCall(
       readSeriesGroups(getMetricsClient(direction[side], clientOptions[side]), stores.map(getSelectors), now_ms),
     );
     return (index: number) =>
       pendingSeries.then((result) => (result.ok ? known(result.value[index] ?? []) : toObserved<never>(result)));
   };
-  const failureSelector = (bucket: BucketConfig): SeriesSelector =>
-    failureSeries(getBucketCopy(bucket, app, from), now_ms, since_ms);
-  const tableMetrics = read('from', (candidate) =>
-    candidate.kind === 'dynamodb-table' ? tableSeries(candidate.name, direction) : [],
+  const createFailureSelector = (bucket: BucketConfig): SeriesSelector =>
+    createFailedCopiesSelector(getBucketCopy(bucket, app, from), now_ms, failedCopiesSince_ms);
+  const getTableMetrics = startMetricsRead('from', (candidate) =>
+    candidate.kind === 'dynamodb-table' ? listTableSeriesSelectors(candidate.name, direction) : [],
   );
-  const sourceMetrics = read('from', (candidate) =>
-    candidate.kind === 's3-bucket' ? [failureSelector(candidate)] : [],
+  const getSourceMetrics = startMetricsRead('from', (candidate) =>
+    candidate.kind === 's3-bucket' ? [createFailureSelector(candidate)] : [],
   );
-  const destinationMetrics = read('to', (candidate) =>
-    candidate.kind === 's3-bucket' ? replicationSeries(getBucketCopy(candidate, app, from)) : [],
+  const getDestinationMetrics = startMetricsRead('to', (candidate) =>
+    candidate.kind === 's3-bucket' ? listBucketSeriesSelectors(getBucketCopy(candidate, app, from)) : [],
   );
   const observeBucket = async (store: BucketConfig, index: number): Promise<StoreObserved> => {
     const copy = getBucketCopy(store, app, from);
     const sourceContext = { app, region: from, clientOptions: clientOptions.from, now_ms };
-    const failed = sourceMetrics(index).then((observedSeries) =>
-      countFailedCopies(copy.source, failureSelector(store), observedSeries, sourceContext),
+    const failedCopies = getSourceMetrics(index).then((observedSeries) =>
+      countFailedCopies(copy.source, createFailureSelector(store), observedSeries, sourceContext),
     );
     const [source, lags] = await Promise.all([
-      observeSourceBucket(copy, from, clientOptions.from, failed),
-      destinationMetrics(index),
+      observeSourceBucket(copy, from, clientOptions.from, failedCopies),
+      getDestinationMetrics(index),
     ]);
-    return { kind: 's3-bucket', ...source, metrics: lags.known ? known(groupByRule(lags.value)) : lags };
+    return { kind: 's3-bucket', ...source, metrics: lags.known ? known(groupMetricsByRule(lags.value)) : lags };
   };
-  const deadline = startDeadline(until_ms - now_ms);
-  const timedOut = unknown(formatNoAnswer(deadline.limit_ms));
+  const deadline = startWaitBudget(deadline_ms - now_ms);
+  const timeoutObservation = unknown(formatNoAnswer(deadline.limit_ms));
   return Promise.all(
     stores.map((store, index) => {
       const observation: Promise<StoreObserved> =
         store.kind === 'dynamodb-table'
-          ? observeTable(store.name, direction, clientOptions.to, tableMetrics(index))
+          ? observeTable(store.name, direction, clientOptions.to, getTableMetrics(index))
           : observeBucket(store, index);
-      return withDeadline<Observed<StoreObserved>>(deadline, observation.then(known), timedOut);
+      return withWaitBudget<Observed<StoreObserved>>(deadline, observation.then(known), timeoutObservation);
     }),
   );
 }

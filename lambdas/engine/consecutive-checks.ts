@@ -7,17 +7,17 @@ import type { StepContext } from './runner/step.ts';
 const MAX_INVOCATION_S = 45;
 
 /** From the first check of `verify.inARow` to the last, in seconds. */
-export const streakDuration_s = ({ verify }: Pick<ApplicationConfig, 'verify'>): number =>
+export const getStreakDuration_s = ({ verify }: Pick<ApplicationConfig, 'verify'>): number =>
   (verify.inARow - 1) * verify.every_s;
 
 /** Each call makes one check then, and the ledger has since when all of them passed. */
-export const isSpreadOverInvocations = (app: Pick<ApplicationConfig, 'verify'>): boolean =>
-  streakDuration_s(app) > MAX_INVOCATION_S;
+export const needsSeveralInvocations = (app: Pick<ApplicationConfig, 'verify'>): boolean =>
+  getStreakDuration_s(app) > MAX_INVOCATION_S;
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>;
 
 /** Since when every check has passed, Unix milliseconds. A pause in which none was made ends the row. */
-function passingSince_ms({ operation, state }: Pick<Context, 'operation' | 'state'>): number | undefined {
+function findPassingSince_ms({ operation, state }: Pick<Context, 'operation' | 'state'>): number | undefined {
   const lastNote = operation.notes.findLast(
     ({ step, at }) => step === 'verify' && at >= getLastDecisionTime(operation, state),
   )?.note;
@@ -26,14 +26,14 @@ function passingSince_ms({ operation, state }: Pick<Context, 'operation' | 'stat
 
 /** Returns how many checks in a row have passed, including the present one. */
 export function countConsecutivePasses(context: Context): number {
-  const since_ms = passingSince_ms(context) ?? context.now_ms;
+  const since_ms = findPassingSince_ms(context) ?? context.now_ms;
   return 1 + Math.floor((context.now_ms - since_ms) / (context.app.verify.every_s * 1000));
 }
 
 /** Returns a note only for a change: since when checks pass, or that one failed. */
-export function streakEvents(problem: string | undefined, context: Context): readonly NewEvent[] {
-  const isPassing = passingSince_ms(context) !== undefined;
-  if (!isSpreadOverInvocations(context.app) || isPassing === (problem === undefined)) return [];
+export function listStreakEvents(problem: string | undefined, context: Context): readonly NewEvent[] {
+  const wasPassing = findPassingSince_ms(context) !== undefined;
+  if (!needsSeveralInvocations(context.app) || wasPassing === (problem === undefined)) return [];
   const note =
     problem === undefined
       ? ({ kind: 'checks-pass', since: new Date(context.now_ms).toISOString() } as const)

@@ -4,14 +4,17 @@ import { type Ledger, loadOperations } from './ledger.ts';
 import { readNewestOperationId } from './recent-operations.ts';
 
 /** Returns a group's operations in its order. One that could not be requested is a draft, or has ended as refused. */
-export async function loadMembers(ledger: Ledger, { members }: GroupRequest): Promise<readonly Operation[]> {
+export async function loadGroupOperations(ledger: Ledger, { members }: GroupRequest): Promise<readonly Operation[]> {
   const ids = members.map(({ operation }) => operation);
   return (await loadOperations(ledger, ids)).filter((operation) => operation !== undefined);
 }
 
 /** Returns the newest operation of each application that has one. */
-export async function loadNewestOperations(ledger: Ledger, names: readonly string[]): Promise<readonly Operation[]> {
-  const ids = await Promise.all(names.map((name) => readNewestOperationId(ledger, name)));
-  const known = ids.filter((id) => id !== undefined);
-  return (await loadOperations(ledger, known)).filter((operation) => operation !== undefined);
+export async function loadNewestOperations(
+  ledger: Ledger,
+  applications: readonly string[],
+): Promise<readonly Operation[]> {
+  const ids = await Promise.all(applications.map((name) => readNewestOperationId(ledger, name)));
+  const existingIds = ids.filter((id) => id !== undefined);
+  return (await loadOperations(ledger, existingIds)).filter((operation) => operation !== undefined);
 }

@@ -1,16 +1,16 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { KnownFaults } from '../../core/data/store.ts';
 import { listStoresOfKind } from '../../core/data/stores.ts';
-import { getFaultsStreamName } from '../../core/engine/known-faults.ts';
+import { getCopyFaultsStreamName } from '../../core/engine/known-faults.ts';
 import type { Ledger } from './ledger.ts';
 
 /** Returns what the watch last knew of the copies out of home's buckets. A watch that is off keeps nothing up to date. */
-export async function readKnownFaults(
+export async function readBucketCopyFaults(
   ledger: Pick<Ledger, 'readNewest' | 'watch'>,
   application: string,
   app: ApplicationConfig,
 ): Promise<readonly KnownFaults[]> {
   if (!app.watch || listStoresOfKind(app, 's3-bucket').length === 0) return [];
-  const [lastRecord] = await ledger.readNewest(ledger.watch(getFaultsStreamName(application)), 1);
+  const [lastRecord] = await ledger.readNewest(ledger.watch(getCopyFaultsStreamName(application)), 1);
   return lastRecord?.event.type === 'copy-faults-observed' ? lastRecord.event.data.stores : [];
 }

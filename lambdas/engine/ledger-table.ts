@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import type { Stream } from '../../core/base/streams.ts';
 import type { LedgerRecord } from '../../core/engine/ledger.ts';
-import { parseEvent } from '../../core/engine/stored.ts';
+import { parseStoredEvent } from '../../core/engine/stored.ts';
 import { cachePerRegion, createClientConfig, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
 
@@ -52,14 +52,14 @@ export function createLedgerTable({ region, table: TableName }: Pick<Environment
         KeyConditionExpression: '#stream = :stream AND #seq >= :next',
         ExpressionAttributeValues: { ':stream': { S: stream }, ':next': { N: String(seq) } },
       };
-      let start: Record<string, { S: string } | { N: string }> | undefined;
+      let startKey: Record<string, { S: string } | { N: string }> | undefined;
       do {
         const page = await dynamo.send(
-          new QueryCommand({ ...input, ...(start === undefined ? {} : { ExclusiveStartKey: start }) }),
+          new QueryCommand({ ...input, ...(startKey === undefined ? {} : { ExclusiveStartKey: startKey }) }),
         );
-        for (const item of page.Items ?? []) records.push(parseRecord(stream, item));
-        start = page.LastEvaluatedKey as typeof start;
-      } while (start !== undefined);
+        for (const item of page.Items ?? []) records.push(parseLedgerRecord(stream, item));
+        startKey = page.LastEvaluatedKey as typeof startKey;
+      } while (startKey !== undefined);
       return records;
     },
     readNewest: async (stream, count, beforeSeq) => {
@@ -73,15 +73,15 @@ export function createLedgerTable({ region, table: TableName }: Pick<Environment
               ExpressionAttributeValues: { ...values, ':before': { N: String(beforeSeq) } },
             };
       const page = await dynamo.send(new QueryCommand({ ...keyCondition, ScanIndexForward: false, Limit: count }));
-      return (page.Items ?? []).map((item) => parseRecord(stream, item)).toReversed();
+      return (page.Items ?? []).map((item) => parseLedgerRecord(stream, item)).toReversed();
     },
     readAt: async (positions) => {
       const Keys = positions.map(({ stream, seq }) => ({ stream: { S: stream }, seq: { N: String(seq) } }));
       const { Responses, UnprocessedKeys } = await dynamo.send(
         new BatchGetItemCommand({ RequestItems: { [TableName]: { Keys, ConsistentRead: true } } }),
       );
-      const unprocessed = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
-      return { items: Responses?.[TableName] ?? [], unreadStreams: new Set(unprocessed) };
+      const unprocessedStreams = (UnprocessedKeys?.[TableName]?.Keys ?? []).map((key) => key['stream']?.S ?? '');
+      return { items: Responses?.[TableName] ?? [], unreadStreams: new Set(unprocessedStreams) };
     },
     put: async ({ event, body, mac }) => {
       try {
@@ -117,7 +117,7 @@ function isConditionFailure(error: unknown): error is ConditionalCheckFailedExce
   return (error as { name?: unknown } | null)?.name === 'ConditionalCheckFailedException';
 }
 
-export function parseRecord(stream: Stream, item: TableItem): LedgerRecord {
+export function parseLedgerRecord(stream: Stream, item: TableItem): LedgerRecord {
   const body = item['body']?.S;
   const mac = item['mac']?.S;
   if (body === undefined || mac === undefined) {
@@ -125,7 +125,7 @@ export function parseRecord(stream: Stream, item: TableItem): LedgerRecord {
       `the ledger stream ${stream} holds an item that is no event: see docs/operate.md, section "Ledger verification"`,
     );
   }
-  const event = parseEvent(body);
+  const event = parseStoredEvent(body);
   if (event.stream !== stream) throw new Error(`the ledger stream ${stream} holds an event of ${event.stream}`);
   return { event, body, mac };
 }

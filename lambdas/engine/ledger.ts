@@ -8,12 +8,12 @@ import {
   serializeEvent,
   toEvents,
 } from '../../core/engine/ledger.ts';
-import { findNewerVersionProblem, foldIfSupported } from '../../core/engine/newer-version.ts';
+import { findNewerVersionProblem, foldOperationIfSupported } from '../../core/engine/newer-version.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { cachePerRegion, createClientConfig, STANDARD_RETRY } from '../base/clients.ts';
 import type { Environment } from '../base/environment.ts';
-import { createLedgerTable, parseRecord } from './ledger-table.ts';
-import { signBody, verifyMac } from './macs.ts';
+import { createLedgerTable, parseLedgerRecord } from './ledger-table.ts';
+import { signEventBody, verifyMac } from './macs.ts';
 import { createStreamReader, type StreamCache } from './stream-cache.ts';
 
 /** The ledger as this region writes it. `op`, `vote`, `view` and `app` name its streams. */
@@ -22,14 +22,19 @@ export interface Ledger extends StreamNames {
   read(stream: Stream): Promise<readonly LedgerRecord[]>;
   /**
    * Reads several streams. One call to DynamoDB is enough for all known streams with little news. It rejects a stream
-   * with an event of a newer version, unless `newer` allows it (core/engine/newer-version.ts).
+   * with an event of a newer version, unless `versionMode` allows it (core/engine/newer-version.ts).
    */
-  readAll(streams: readonly Stream[], newer?: 'newer-too'): Promise<readonly (readonly LedgerRecord[])[]>;
+  readAll(streams: readonly Stream[], versionMode?: 'newer-too'): Promise<readonly (readonly LedgerRecord[])[]>;
   /**
-   * Returns the newest records of a stream, at most `count`, oldest first, with a consistent read. With `before`, only
-   * those ahead of that place. `newer` is as for `readAll`.
+   * Returns the newest records of a stream, at most `count`, oldest first, with a consistent read. With `beforeSeq`, only
+   * those ahead of that place. `versionMode` is as for `readAll`.
    */
-  readNewest(stream: Stream, count: number, before?: number, newer?: 'newer-too'): Promise<readonly LedgerRecord[]>;
+  readNewest(
+    stream: Stream,
+    count: number,
+    beforeSeq?: number,
+    versionMode?: 'newer-too',
+  ): Promise<readonly LedgerRecord[]>;
   /** Returns whether this record was signed with the ledger's key. Throws if KMS does not answer. */
   isGenuine(record: LedgerRecord): Promise<boolean>;
   /**
@@ -66,20 +71,20 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
   return {
     ...createStreamNames(environment.region),
     read,
-    readAll: async (streams, newer) => {
+    readAll: async (streams, versionMode) => {
       const recordsByStream = await reader.readAll(streams);
-      return newer === undefined ? recordsByStream.map(requireSupportedVersion) : recordsByStream;
+      return versionMode === undefined ? recordsByStream.map(requireSupportedVersion) : recordsByStream;
     },
-    readNewest: async (stream, count, before, newer) => {
+    readNewest: async (stream, count, before, versionMode) => {
       const records = await table.readNewest(stream, count, before);
-      return newer === undefined ? requireSupportedVersion(records) : records;
+      return versionMode === undefined ? requireSupportedVersion(records) : records;
     },
     isGenuine: (record) => verifyMac(kms, environment.macKeyId, record),
     append: async (stream, decide, readMode) => {
       const cacheRecords = (records: readonly LedgerRecord[]) =>
         readMode === undefined ? remember(stream, records) : records;
       let before = cache.get(stream);
-      for (let round = 0; round < MAX_APPEND_ATTEMPTS; round += 1) {
+      for (let attempt = 0; attempt < MAX_APPEND_ATTEMPTS; attempt += 1) {
         // The condition on the place proves of what is appended that nothing came between. Nothing proves it of what is not.
         let records = requireSupportedVersion(
           before ?? (await (readMode === undefined ? read(stream) : table.readNewest(stream, 1))),
@@ -92,18 +97,18 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
         if (newEvent === undefined) return { records, appended: undefined };
         const event = createNextEvent(stream, records.at(-1), newEvent, randomUUID(), new Date().toISOString());
         const body = serializeEvent(event);
-        const mac = await signBody(kms, environment.macKeyId, body);
+        const mac = await signEventBody(kms, environment.macKeyId, body);
         const appended = { event, body, mac };
-        const winner = await table.put(appended);
-        if (winner === undefined) {
+        const winningItem = await table.put(appended);
+        if (winningItem === undefined) {
           return { records: cacheRecords([...records, appended]), appended };
         }
         // After its first lost race, a writer goes on from the record that won. After more, it reads to the end of the
         // stream, which is faster than meeting each winner.
-        const hasWinnerBody = round === 0 && winner['body'] !== undefined;
-        before = hasWinnerBody ? cacheRecords([...records, parseRecord(stream, winner)]) : undefined;
+        const hasWinnerBody = attempt === 0 && winningItem['body'] !== undefined;
+        before = hasWinnerBody ? cacheRecords([...records, parseLedgerRecord(stream, winningItem)]) : undefined;
         // Without a random pause, all losers would return at the same instant, and all but one would lose again.
-        await sleep(Math.random() * Math.min(MAX_BACKOFF_MS, 20 * 2 ** round));
+        await sleep(Math.random() * Math.min(MAX_BACKOFF_MS, 20 * 2 ** attempt));
       }
       throw new Error(
         `the ledger stream ${stream} is written to by too many at once (${MAX_APPEND_ATTEMPTS} rounds): try again`,
@@ -116,8 +121,8 @@ const sleep = (delay_ms: number): Promise<void> => new Promise((resolve) => setT
 
 /** A fold that leaves out what it does not know would be a wrong state. */
 function requireSupportedVersion(records: readonly LedgerRecord[]): readonly LedgerRecord[] {
-  const newer = findNewerVersionProblem(toEvents(records));
-  if (newer !== undefined) throw new Error(newer);
+  const versionProblem = findNewerVersionProblem(toEvents(records));
+  if (versionProblem !== undefined) throw new Error(versionProblem);
   return records;
 }
 
@@ -147,14 +152,22 @@ export async function tryLoadOperations(
   const recordsByStream = await ledger.readAll(streams, 'newer-too');
   return ids.map((id, index) => {
     const [events = [], votes = [], aborts = []] = recordsByStream.slice(3 * index, 3 * index + 3).map(toEvents);
-    return foldIfSupported(id, events, votes, aborts);
+    return foldOperationIfSupported(id, events, votes, aborts);
   });
 }
 
 /** Returns an operation with the events that its report and its thread tell of, or undefined for an unknown id. */
-export async function loadHistory(ledger: Ledger, id: string) {
-  const [op = [], votes, aborts] = await ledger.readAll([ledger.op(id), ledger.vote(id), ledger.abort(id)]);
-  const history = { events: toEvents(op), votes: toEvents(votes), head: op.at(-1)?.mac ?? '' };
+export async function loadOperationWithHistory(ledger: Ledger, id: string) {
+  const [operationRecords = [], votes, aborts] = await ledger.readAll([
+    ledger.op(id),
+    ledger.vote(id),
+    ledger.abort(id),
+  ]);
+  const history = {
+    events: toEvents(operationRecords),
+    votes: toEvents(votes),
+    head: operationRecords.at(-1)?.mac ?? '',
+  };
   const operation = foldOperation(id, history.events, history.votes, toEvents(aborts));
   return operation && { operation, history };
 }

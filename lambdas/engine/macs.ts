@@ -8,7 +8,7 @@ const ALGORITHM = 'HMAC_SHA_256';
 const sha256 = (body: string): Uint8Array => createHash('sha256').update(body, 'utf8').digest();
 
 /** The MAC of a stored text, base64url. */
-export async function signBody(kms: KMSClient, keyId: string, body: string): Promise<string> {
+export async function signEventBody(kms: KMSClient, keyId: string, body: string): Promise<string> {
   const answer = await kms.send(
     new GenerateMacCommand({ KeyId: keyId, MacAlgorithm: ALGORITHM, Message: sha256(body) }),
   );

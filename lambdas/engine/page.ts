@@ -2,17 +2,17 @@ import type { ApprovalConfig, Config } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { getApprovalRule } from '../../core/engine/approvals.ts';
-import { findVetoWindow, formatHold, getVetoEnd, isApprovedByMuster } from '../../core/engine/armed.ts';
+import { findVetoWindow, formatArmedHold, getVetoEnd, isApprovedByMuster } from '../../core/engine/armed.ts';
 import type { ApprovalRound, Vote } from '../../core/engine/folds/rounds.ts';
 import { isAskingWithGroup, isGroupRound } from '../../core/engine/groups.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import { findSoloVote, listUnansweredRounds } from '../../core/engine/solo-approval.ts';
-import { publishPage } from '../aws/pages.ts';
+import { publishPagerMessage } from '../aws/pages.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
 import { logError } from '../base/log.ts';
-import { loadMembers } from './groups.ts';
+import { loadGroupOperations } from './groups.ts';
 import type { StepDependencies } from './runner/dependencies.ts';
 
 interface Page {
@@ -50,8 +50,8 @@ export function findDuePage(
   const round = getCurrentRound(operation);
   if (round === undefined || round.decision !== undefined || operation.ended !== undefined) return undefined;
   const isUrgent = postingProblem !== undefined || shouldPageAtOnce(operation, round);
-  const armed = planArmedPages(operation, round, rule);
-  const stageMinutes = armed?.minutes ?? (isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes);
+  const armedPages = planArmedPages(operation, round, rule);
+  const stageMinutes = armedPages?.minutes ?? (isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes);
   const elapsed_minutes = (now_ms - Date.parse(round.askedAt)) / 60_000;
   const stage = stageMinutes.filter((after_minutes) => elapsed_minutes >= after_minutes).length;
   if (stage <= round.pagedStage) return undefined;
@@ -63,21 +63,24 @@ export function findDuePage(
           ? 'Muster cannot go on by itself'
           : 'the request before this one was not answered at all'))
       : `the approval was not completed for ${after_minutes} ${after_minutes === 1 ? 'minute' : 'minutes'}`;
-  return { round: round.round, stage, stages: stageMinutes.length, why: armed?.why ?? why };
+  return { round: round.round, stage, stages: stageMinutes.length, why: armedPages?.why ?? why };
 }
 
 /** Muster pages for its own request at once. If it then holds, it pages again, and the usual stages begin. */
 function planArmedPages(operation: Operation, round: ApprovalRound, rule: ApprovalConfig) {
-  const endsAt = getVetoEnd(operation, round);
-  if (endsAt === undefined) return undefined;
+  const vetoEndsAt = getVetoEnd(operation, round);
+  if (vetoEndsAt === undefined) return undefined;
   const { hold, askedAt } = round;
-  const start_minutes = (Date.parse(hold?.at ?? endsAt) - Date.parse(askedAt)) / 60_000;
-  const later = [...(hold ? [0] : []), ...rule.page_minutes].map((minutes) => start_minutes + minutes);
-  return { minutes: [0, ...later], why: hold ? formatHold(hold.says) : 'Muster has requested the promote by itself' };
+  const start_minutes = (Date.parse(hold?.at ?? vetoEndsAt) - Date.parse(askedAt)) / 60_000;
+  const laterStageMinutes = [...(hold ? [0] : []), ...rule.page_minutes].map((minutes) => start_minutes + minutes);
+  return {
+    minutes: [0, ...laterStageMinutes],
+    why: hold ? formatArmedHold(hold.says) : 'Muster has requested the promote by itself',
+  };
 }
 
 /** Starts the veto window of Muster's own request. The first announcement counts. */
-export async function recordAnnouncement(
+export async function recordArmedAnnouncement(
   { ledger }: StepDependencies,
   id: string,
   data: EventData['armed-announced'],
@@ -104,9 +107,11 @@ async function findPostingProblem(
   const round = rounds.at(-1);
   if (round === undefined || round.pagedStage > 0 || now_ms() - Date.parse(round.askedAt) < POST_GRACE_MS)
     return undefined;
-  const posted = (await ledger.read(ledger.view(id))).findLast(({ event }) => event.type === 'message-posted')?.event;
-  if (posted?.type !== 'message-posted') return 'Slack has not taken the request for approval';
-  return posted.data.channel === config.slack.channel ? undefined : 'Muster cannot write in its Slack channel';
+  const postedEvent = (await ledger.read(ledger.view(id))).findLast(
+    ({ event }) => event.type === 'message-posted',
+  )?.event;
+  if (postedEvent?.type !== 'message-posted') return 'Slack has not taken the request for approval';
+  return postedEvent.data.channel === config.slack.channel ? undefined : 'Muster cannot write in its Slack channel';
 }
 
 /** Pages the approvers, once per stage. The event is written before sending, so a crash cannot cause a second page. */
@@ -114,13 +119,13 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   const topicArn = deps.config.paging?.topicArn;
   // The self-test has an alarm of its own, and perhaps another channel.
   if (topicArn === undefined || KIND_TRAITS[operation.plan.kind].isInternal) return;
-  const due = findDuePage(
+  const duePage = findDuePage(
     operation,
     getApprovalRule(operation),
     deps.now_ms(),
     await findPostingProblem(operation, deps),
   );
-  if (due === undefined) return;
+  if (duePage === undefined) return;
   // The first member that waits for the answer pages for its whole group.
   const members = await loadGroupOfRound(operation, deps);
   if (members !== undefined && members.find(isAskingWithGroup)?.id !== operation.id) return;
@@ -128,20 +133,23 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
     records.some(
       (record) =>
         record.event.type === 'approval-paged' &&
-        record.event.data.round === due.round &&
-        record.event.data.stage >= due.stage,
+        record.event.data.round === duePage.round &&
+        record.event.data.stage >= duePage.stage,
     )
       ? undefined
-      : { type: 'approval-paged', by: 'step:read-approval', data: due },
+      : { type: 'approval-paged', by: 'step:read-approval', data: duePage },
   );
   if (appended === undefined) return;
   const now = new Date(deps.now_ms()).toISOString();
-  const { subject, text } = deps.pageFormatter.formatDue(operation, deps.config, now, due.why, members);
+  const { subject, text } = deps.pageFormatter.formatDue(operation, deps.config, now, duePage.why, members);
   try {
-    await publishPage(topicArn, withSlashCommand({ name: operation.id, subject, text }, deps.config.slack.command));
+    await publishPagerMessage(
+      topicArn,
+      withSlashCommand({ name: operation.id, subject, text }, deps.config.slack.command),
+    );
   } catch (error) {
     // The approval continues without the page. Slack still has the request, and the thread says that the page failed.
-    const data = { round: due.round, stage: due.stage, error: toCallFailure(error).text };
+    const data = { round: duePage.round, stage: duePage.stage, error: toCallFailure(error).text };
     await deps.ledger.append(deps.ledger.op(operation.id), () => ({
       type: 'approval-page-failed',
       by: 'step:read-approval',
@@ -150,13 +158,13 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
     return;
   }
   if (findVetoWindow(operation) !== undefined)
-    await recordAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.now_ms()).toISOString() });
+    await recordArmedAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.now_ms()).toISOString() });
 }
 
 /** Returns the members of the operation's group if its newest round is the group's. */
 async function loadGroupOfRound(operation: Operation, { ledger }: StepDependencies) {
   const { group } = operation.request;
-  return group && isGroupRound(operation, getCurrentRound(operation)) ? loadMembers(ledger, group) : undefined;
+  return group && isGroupRound(operation, getCurrentRound(operation)) ? loadGroupOperations(ledger, group) : undefined;
 }
 
 /** An approved operation must not wait for SNS. */
@@ -172,10 +180,11 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
   const topicArn = config.paging?.topicArn;
   const vote = findSoloVote(getCurrentRound(operation));
   if (topicArn === undefined || vote === undefined) return;
-  const isAlone = (member: Operation) => getCurrentRound(member)?.votes.some(({ choice }) => choice === vote.choice);
-  if (((await loadGroupOfRound(operation, deps))?.find(isAlone) ?? operation).id !== operation.id) return;
+  const hasSoloVote = (member: Operation) =>
+    getCurrentRound(member)?.votes.some(({ choice }) => choice === vote.choice);
+  if (((await loadGroupOfRound(operation, deps))?.find(hasSoloVote) ?? operation).id !== operation.id) return;
   try {
-    await publishPage(
+    await publishPagerMessage(
       topicArn,
       withSlashCommand(
         { name: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
@@ -192,12 +201,12 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
 }
 
 /** Closes the incident that a page opened, once no approval is open. If Muster moves by itself, people close it. */
-export async function clearPage(operation: Operation, { config, pageFormatter }: PagingDependencies): Promise<void> {
+export async function resolvePage(operation: Operation, { config, pageFormatter }: PagingDependencies): Promise<void> {
   const topicArn = config.paging?.topicArn;
   const isUnattended = isApprovedByMuster(operation) && operation.rounds.length === 1;
   if (topicArn === undefined || !wasPaged(operation) || isUnattended) return;
   try {
-    await publishPage(
+    await publishPagerMessage(
       topicArn,
       withSlashCommand(
         { name: operation.id, ...pageFormatter.formatResolved(operation, config), isResolved: true },

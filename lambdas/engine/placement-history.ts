@@ -1,10 +1,10 @@
 import { toEvents } from '../../core/engine/ledger.ts';
 import {
-  continueHistory,
+  continuePlacementHistory,
   isPlacementCurrent,
   isWorthRecording,
   listPlacements,
-  listRoutedWhileUp,
+  listRegionsRoutedWhileUp,
   type RecordedPlacement,
 } from '../../core/engine/placement-history.ts';
 import type { Placement } from '../../core/plan/placement.ts';
@@ -53,21 +53,22 @@ export async function recordPlacement(
   placement: Placement,
   isArmed = false,
 ): Promise<RecordedPlacement> {
-  let data = continueHistory(undefined, placement);
+  let recordedPlacement = continuePlacementHistory(undefined, placement);
   await ledger.append(
     ledger.placement(application),
     (records) => {
       const previous = listPlacements(toEvents(records)).at(-1);
-      data = continueHistory(previous, placement, lastObservedAt.get(application));
-      if (isArmed) data = { ...data, routedWhileUp: listRoutedWhileUp(previous, placement) };
+      recordedPlacement = continuePlacementHistory(previous, placement, lastObservedAt.get(application));
+      if (isArmed)
+        recordedPlacement = { ...recordedPlacement, routedWhileUp: listRegionsRoutedWhileUp(previous, placement) };
       const isArmedLossCheck =
-        isArmed && Object.keys(data.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
+        isArmed && Object.keys(recordedPlacement.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
       return isArmedLossCheck || isWorthRecording(previous, placement)
-        ? { type: 'placement-observed', by: 'muster', data }
+        ? { type: 'placement-observed', by: 'muster', data: recordedPlacement }
         : undefined;
     },
     'newest-only',
   );
   lastObservedAt.set(application, placement.at);
-  return data;
+  return recordedPlacement;
 }

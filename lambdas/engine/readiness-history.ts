@@ -25,13 +25,13 @@ export const getLatestReadiness = (states: readonly ReadinessSnapshot[]): Readin
   states.at(-1)?.state ?? EMPTY_READINESS;
 
 /** Returns when the last check of all applications ended, UTC, ISO 8601. Undefined if there was none. */
-export async function readLastCheckTime(ledger: Ledger): Promise<string | undefined> {
+export async function readLastReadinessRunTime(ledger: Ledger): Promise<string | undefined> {
   const [lastRecord] = await ledger.readNewest(ledger.ready(READINESS_RUNS_STREAM), 1);
   return lastRecord?.event.at;
 }
 
 /** Returns when the last check ended, and what it noted of an application. */
-export async function readLastRun(ledger: Ledger, application: string) {
+export async function readLastReadinessRun(ledger: Ledger, application: string) {
   const [lastRecord] = await ledger.readNewest(ledger.ready(READINESS_RUNS_STREAM), 1);
   const data = lastRecord?.event.type === 'readiness-looked' ? lastRecord.event.data : undefined;
   return {

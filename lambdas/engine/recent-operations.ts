@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { findKindTraits } from '../../core/base/kinds.ts';
-import { isDecisive } from '../../core/engine/intent.ts';
+import { hasDecidedPlacement } from '../../core/engine/intent.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { Dependencies } from './dependencies.ts';
@@ -11,8 +11,7 @@ export interface ReconcilerDependencies extends Dependencies {
   readonly now_ms: number;
 }
 
-/** The world of a run that happens every minute. */
-export interface MinuteDependencies extends ReconcilerDependencies {
+export interface MinutelyRunDependencies extends ReconcilerDependencies {
   /** Number of operations in flight, for all applications. */
   readonly inFlight: number;
 }
@@ -32,7 +31,7 @@ export interface ApplicationHistory extends RecentOperations {
 }
 
 /** The reconciler always reads this many operations, because it may still have to finish or report their work. */
-const MAX_RECENT = 5;
+const RECENT_OPERATION_COUNT = 5;
 
 /** An operation that took the lock of an application. */
 interface LockEntry {
@@ -64,7 +63,7 @@ async function loadStartedOperations(ledger: Ledger, lockEntries: readonly LockE
   const ids = lockEntries.map(({ id }) => id);
   for (const operation of await tryLoadOperations(ledger, ids)) {
     if (operation instanceof Error) {
-      if (!loaded.some(isDecisive)) throw operation;
+      if (!loaded.some(hasDecidedPlacement)) throw operation;
     } else if (operation !== undefined) loaded.push(operation);
   }
   return loaded;
@@ -74,7 +73,7 @@ async function loadStartedOperations(ledger: Ledger, lockEntries: readonly LockE
 export async function loadRecentOperations(
   ledger: Ledger,
   application: string,
-  max = MAX_RECENT,
+  max = RECENT_OPERATION_COUNT,
 ): Promise<RecentOperations> {
   const lockEntries = await readLockEntries(ledger, application, max);
   return { recent: await loadStartedOperations(ledger, lockEntries), lockedAt: lockEntries[0]?.at };
@@ -88,37 +87,39 @@ const OPERATIONS_PER_READ = 20;
 const isNotDrill = (id: string): boolean => findKindTraits(id)?.changes !== 'rolled-back';
 
 /**
- * Returns the newest operations, back to the one for which `isLast` returns true. The operation that decided where the
+ * Returns the newest operations, back to the one for which `isOldestNeeded` returns true. The operation that decided where the
  * application runs, and whose fence stands, may be long ago, with many failed requests since. After the first `initialCount`
  * operations, it includes only those that `isRelevant` selects by their id.
  */
 export async function loadOperationsBackTo(
   ledger: Ledger,
   application: string,
-  isLast: (operation: Operation) => boolean = isDecisive,
+  isOldestNeeded: (operation: Operation) => boolean = hasDecidedPlacement,
   {
-    initialCount = MAX_RECENT,
+    initialCount = RECENT_OPERATION_COUNT,
     isRelevant = isNotDrill,
   }: { readonly initialCount?: number; readonly isRelevant?: typeof isNotDrill } = {},
 ): Promise<RecentOperations> {
-  const newest = await readLockEntries(ledger, application, initialCount);
-  const recent = [...(await loadStartedOperations(ledger, newest))];
-  let oldestSeq = newest.at(-1)?.seq ?? 1;
-  while (oldestSeq > 1 && !recent.some(isLast)) {
-    const older = await readLockEntries(ledger, application, IDS_PER_READ, oldestSeq);
-    oldestSeq = older.at(-1)?.seq ?? 1;
-    const relevant = older.filter(({ id }) => isRelevant(id));
-    for (let offset = 0; offset < relevant.length && !recent.some(isLast); offset += OPERATIONS_PER_READ)
-      recent.push(...(await loadStartedOperations(ledger, relevant.slice(offset, offset + OPERATIONS_PER_READ))));
+  const newestEntries = await readLockEntries(ledger, application, initialCount);
+  const recent = [...(await loadStartedOperations(ledger, newestEntries))];
+  let oldestSeq = newestEntries.at(-1)?.seq ?? 1;
+  while (oldestSeq > 1 && !recent.some(isOldestNeeded)) {
+    const olderEntries = await readLockEntries(ledger, application, IDS_PER_READ, oldestSeq);
+    oldestSeq = olderEntries.at(-1)?.seq ?? 1;
+    const relevantEntries = olderEntries.filter(({ id }) => isRelevant(id));
+    for (let offset = 0; offset < relevantEntries.length && !recent.some(isOldestNeeded); offset += OPERATIONS_PER_READ)
+      recent.push(
+        ...(await loadStartedOperations(ledger, relevantEntries.slice(offset, offset + OPERATIONS_PER_READ))),
+      );
   }
-  return { recent, lockedAt: newest[0]?.at };
+  return { recent, lockedAt: newestEntries[0]?.at };
 }
 
 /**
  * Returns whether the application still belongs to this operation. Call it right before a change, because a new request
  * may take the lock meanwhile.
  */
-export async function isStillNewest(ledger: Ledger, history: ApplicationHistory): Promise<boolean> {
+export async function isOperationStillNewest(ledger: Ledger, history: ApplicationHistory): Promise<boolean> {
   const id = await readNewestOperationId(ledger, history.name);
   return id !== undefined && id === history.recent[0]?.id;
 }

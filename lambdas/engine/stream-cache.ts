@@ -1,6 +1,6 @@
 import type { Stream } from '../../core/base/streams.ts';
 import type { LedgerRecord } from '../../core/engine/ledger.ts';
-import { type LedgerTable, parseRecord } from './ledger-table.ts';
+import { type LedgerTable, parseLedgerRecord } from './ledger-table.ts';
 
 /**
  * The records of each stream that were already read. Streams only grow and have no gaps, so only the places after them
@@ -14,7 +14,7 @@ type Records = readonly LedgerRecord[];
  * Number of next places to read at once, which covers the events of some seconds. Each place costs a read, and one call
  * takes 100 (https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_BatchGetItem.html).
  */
-const READ_AHEAD = 2;
+const READ_AHEAD_RECORDS = 2;
 const MAX_BATCH_KEYS = 100;
 
 /** Reads streams from the table, and from what is known of them. */
@@ -42,29 +42,30 @@ export function createStreamReader(table: LedgerTable, cache: StreamCache): Stre
   /** Returns the known streams with their new records. Leaves out a stream if DynamoDB did not return all of it. */
   const readTails = async (streams: readonly Stream[]): Promise<StreamCache> => {
     // Another read may fill the cache meanwhile. The answer says nothing about the places after those records.
-    const knownBefore = new Map(streams.map((stream) => [stream, cache.get(stream) ?? []]));
-    const positions = [...knownBefore].flatMap(([stream, records]) => {
-      const next = nextSeq(records);
-      return Array.from({ length: READ_AHEAD }, (_, ahead) => ({ stream, seq: next + ahead }));
+    const cacheBeforeRead = new Map(streams.map((stream) => [stream, cache.get(stream) ?? []]));
+    const positions = [...cacheBeforeRead].flatMap(([stream, records]) => {
+      const firstUnreadSeq = nextSeq(records);
+      return Array.from({ length: READ_AHEAD_RECORDS }, (_, ahead) => ({ stream, seq: firstUnreadSeq + ahead }));
     });
     const { items, unreadStreams } = await table.readAt(positions);
-    const complete = new Map<Stream, Records>();
-    for (const [stream, known] of knownBefore) {
-      const records = [...known];
+    const completeStreams = new Map<Stream, Records>();
+    for (const [stream, knownRecords] of cacheBeforeRead) {
+      const records = [...knownRecords];
       const streamItems = items.filter((item) => item['stream']?.S === stream);
       // DynamoDB does not read the places at one instant. A record behind an empty place came later, and the next read
       // finds it.
       for (const item of streamItems.toSorted((a, b) => Number(a['seq']?.N) - Number(b['seq']?.N))) {
-        if (Number(item['seq']?.N) === nextSeq(records)) records.push(parseRecord(stream, item));
+        if (Number(item['seq']?.N) === nextSeq(records)) records.push(parseLedgerRecord(stream, item));
       }
       const longest = remember(stream, records);
-      if (records.length < known.length + READ_AHEAD && !unreadStreams.has(stream)) complete.set(stream, longest);
+      if (records.length < knownRecords.length + READ_AHEAD_RECORDS && !unreadStreams.has(stream))
+        completeStreams.set(stream, longest);
     }
-    return complete;
+    return completeStreams;
   };
 
   const readAll = async (streams: readonly Stream[]): Promise<readonly Records[]> => {
-    const cachedStreams = streams.filter((stream) => cache.has(stream)).slice(0, MAX_BATCH_KEYS / READ_AHEAD);
+    const cachedStreams = streams.filter((stream) => cache.has(stream)).slice(0, MAX_BATCH_KEYS / READ_AHEAD_RECORDS);
     const pendingTails = cachedStreams.length < 2 ? undefined : readTails(cachedStreams);
     return Promise.all(
       streams.map(async (stream) =>

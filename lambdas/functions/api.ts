@@ -42,7 +42,7 @@ export async function handler(event: UrlEvent): Promise<UrlResponse> {
     });
   }
   try {
-    return jsonResponse(200, await invokeForCli(readEnvironment(), request.to, request.inbound));
+    return jsonResponse(200, await invokeForCli(readEnvironment(), request.functionName, request.inbound));
   } catch (error) {
     logError(`not answered: ${String(error)}`);
     return jsonResponse(502, { error: error instanceof Error ? error.message : String(error) });
@@ -74,7 +74,7 @@ function parseSignedRequest({ body = '', isBase64Encoded = false }: UrlEvent): S
 }
 
 interface RoutedRequest {
-  readonly to: 'command' | 'approve';
+  readonly functionName: 'command' | 'approve';
   readonly inbound: InboundRequest;
 }
 
@@ -86,10 +86,16 @@ function routeRequest(signed: SignedRequest): RoutedRequest | undefined {
       const parsed = parseCommand(payload.text, Object.keys(config.applications), config.groups);
       const isVote = parsed.ok && parsed.value.spec.vote !== undefined;
       // The terminal shows dialogs itself. The request names the one to fill in.
-      return { to: isVote ? 'approve' : 'command', inbound: { kind: 'command', signed, viewId: payload.triggerId } };
+      return {
+        functionName: isVote ? 'approve' : 'command',
+        inbound: { kind: 'command', signed, viewId: payload.triggerId },
+      };
     }
     case 'submission':
-      return { to: isVoteModal(payload.callbackId) ? 'approve' : 'command', inbound: { kind: 'submission', signed } };
+      return {
+        functionName: isVoteModal(payload.callbackId) ? 'approve' : 'command',
+        inbound: { kind: 'submission', signed },
+      };
     default:
       return undefined;
   }

@@ -6,13 +6,13 @@ import { ok } from '../../core/base/result.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import { findGroupName } from '../../core/config/groups.ts';
 import type { VetoPoll } from '../../core/engine/armed.ts';
-import { escapeProse, sections } from '../../core/engine/format/block-kit.ts';
+import { escapeProse, packSections } from '../../core/engine/format/block-kit.ts';
 import { prefixIfDrill } from '../../core/engine/format/text.ts';
 import { CONFIRMATION_FIELDS } from '../../core/plan/approval.ts';
 import {
   type CliResponse,
   type InboundRequest,
-  isConfirmedChoice,
+  needsConfirmationModal,
   type SubmissionResponse,
 } from '../../core/slack/inbound.ts';
 import { modalView, renderRefusalModal } from '../../core/slack/messages/view.ts';
@@ -29,7 +29,7 @@ import { showConfirmation } from '../slack/approve/confirmation.ts';
 import { type IncomingVote, parseVote } from '../slack/approve/incoming.ts';
 import { recordVote, type VerifyVoter } from '../slack/approve/vote.ts';
 import { parseVoteCommand } from '../slack/approve/vote-command.ts';
-import { fieldError } from '../slack/commands/modals.ts';
+import { toFieldError } from '../slack/commands/modals.ts';
 import {
   checkAccountWithSlack,
   checkApproverGroup,
@@ -64,25 +64,31 @@ async function dispatch(
   if (selfTest === undefined && findIdentity(context.config, payload.user) === undefined) {
     return reject(refuse('not-listed', { approvers: formatApproverNames(context.config) }));
   }
-  const overlong = payload.kind === 'submission' ? findOverlongField(payload.values) : undefined;
-  if (overlong !== undefined) return fieldError(overlong.block, overlong.refusal);
+  const overlongField = payload.kind === 'submission' ? findOverlongField(payload.values) : undefined;
+  if (overlongField !== undefined) return toFieldError(overlongField.block, overlongField.refusal);
   const parsed = payload.kind === 'command' ? await parseVoteCommand(context, payload) : ok(payload);
   if (!parsed.ok) return reject(parsed.failure);
   const request = parsed.value;
-  if ('actionId' in request && isConfirmedChoice(request.actionId)) {
+  if ('actionId' in request && needsConfirmationModal(request.actionId)) {
     const isGroup = findGroupName(config, request.ids?.operation) !== undefined;
     await showConfirmation(context, request, viewId, isGroup ? renderGroupVoteModal : undefined);
     return null;
   }
-  const incoming = 'kind' in request ? parseVote(request) : 'actionId' in request ? undefined : request;
-  if (incoming !== undefined && selfTest === undefined && findGroupName(config, incoming.operation) !== undefined) {
-    const result = await recordGroupVote(context, incoming, verifyAccount);
-    return result.ok ? confirmGroupVote(context, payload, result.value) : reject(result.failure);
+  const incomingVote = 'kind' in request ? parseVote(request) : 'actionId' in request ? undefined : request;
+  if (
+    incomingVote !== undefined &&
+    selfTest === undefined &&
+    findGroupName(config, incomingVote.operation) !== undefined
+  ) {
+    const result = await recordGroupVote(context, incomingVote, verifyAccount);
+    return result.ok ? sendGroupVoteReceipt(context, payload, result.value) : reject(result.failure);
   }
-  const refusal = incoming === undefined ? refuse('button-unknown') : await castVote(context, incoming, selfTest);
-  if (refusal === undefined && incoming !== undefined) {
+  const refusal =
+    incomingVote === undefined ? refuse('button-unknown') : await castVote(context, incomingVote, selfTest);
+  if (refusal === undefined && incomingVote !== undefined) {
     // A click closes the dialog and redraws the message. A person who typed a command sees neither.
-    if (payload.kind === 'command' || context.terminal !== undefined) await confirmVote(context, payload, incoming);
+    if (payload.kind === 'command' || context.terminal !== undefined)
+      await sendVoteReceipt(context, payload, incomingVote);
     return null;
   }
   if (selfTest === undefined) return refusal === undefined ? null : reject(refusal);
@@ -90,10 +96,14 @@ async function dispatch(
   return null;
 }
 
-async function confirmVote(context: RequestContext, payload: SlackPayload, incoming: IncomingVote): Promise<void> {
+async function sendVoteReceipt(
+  context: RequestContext,
+  payload: SlackPayload,
+  incomingVote: IncomingVote,
+): Promise<void> {
   const responseUrl = payload.kind === 'submission' ? undefined : payload.responseUrl;
-  const operation = await loadOperation(context.ledger, incoming.operation);
-  const text = formatVoteReceipt(incoming);
+  const operation = await loadOperation(context.ledger, incomingVote.operation);
+  const text = formatVoteReceipt(incomingVote);
   await context.slack.respond(responseUrl ?? '', operation === undefined ? text : prefixIfDrill(operation.plan, text));
 }
 
@@ -101,14 +111,14 @@ async function confirmVote(context: RequestContext, payload: SlackPayload, incom
 const MAX_RECEIPT_SECTIONS = 5;
 
 /** A dialog closes, unless it has to name the operations that the vote did not reach. */
-async function confirmGroupVote(
+async function sendGroupVoteReceipt(
   { slack, terminal }: RequestContext,
   payload: SlackPayload,
   { receipt, isPartial }: { readonly receipt: string; readonly isPartial: boolean },
 ): Promise<SubmissionResponse> {
   const text = escapeProse(receipt);
   if (payload.kind === 'submission' && terminal === undefined) {
-    const blocks = sections('', text.split('\n'), MAX_RECEIPT_SECTIONS);
+    const blocks = packSections('', text.split('\n'), MAX_RECEIPT_SECTIONS);
     return isPartial ? { response_action: 'update', view: modalView('receipt', {}, 'Not for all', blocks) } : null;
   }
   if (payload.kind === 'command' || terminal !== undefined || isPartial)
@@ -119,12 +129,12 @@ async function confirmGroupVote(
 /** Returns why the vote does not count, or undefined if it does. */
 async function castVote(
   context: RequestContext,
-  incoming: IncomingVote,
+  incomingVote: IncomingVote,
   selfTest: SelfTestRequest | undefined,
 ): Promise<Refusal | undefined> {
-  const { operation } = incoming;
+  const { operation } = incomingVote;
   if (isSelfTestHidden(operation, selfTest)) return refuse('unknown-operation', { word: operation.slice(0, 60) });
-  return recordVote(context, incoming, selfTest === undefined ? verifyAccount : verifySelfTestLookup);
+  return recordVote(context, incomingVote, selfTest === undefined ? verifyAccount : verifySelfTestLookup);
 }
 
 /** People cannot vote on a self-test, so Muster tells them that it does not exist. */
@@ -155,15 +165,15 @@ async function respondWithRefusal(
     const field = ['reason', ...CONFIRMATION_FIELDS].find((name) => name in payload.values);
     return field === undefined
       ? { response_action: 'update', view: renderRefusalModal(refusal) }
-      : fieldError(field, refusal);
+      : toFieldError(field, refusal);
   }
   const view = renderRefusalModal(refusal);
   if (viewId !== undefined && (await context.slack.viewsUpdate(viewId, view)).ok) return null;
   const { responseUrl } = payload;
   const text = escapeProse(formatRefusal(refusal));
-  const responded = responseUrl === undefined ? { ok: false } : await context.slack.respond(responseUrl, text);
+  const respondResult = responseUrl === undefined ? { ok: false } : await context.slack.respond(responseUrl, text);
   // Unlisted people cost no call of Slack's Web API, because the others need its rate limits.
-  if (responded.ok || refusal.code === 'not-listed') return null;
+  if (respondResult.ok || refusal.code === 'not-listed') return null;
   await context.slack.postEphemeral(payload.channel, payload.user, text);
   return null;
 }

@@ -8,7 +8,12 @@ import { readEnvironment, requireVariable } from '../base/environment.ts';
 import { emitMetric } from '../base/metric.ts';
 import { createLedger } from '../engine/ledger.ts';
 import { exportRunbooks } from '../features/archive/runbooks.ts';
-import { archiveFolder, findAllTruncations, findTruncation, padSequence } from '../features/archive/truncation.ts';
+import {
+  archiveFolder,
+  listAllTruncations,
+  listOperationTruncations,
+  padSequence,
+} from '../features/archive/truncation.ts';
 
 /** EventBridge Scheduler's event has no records. */
 type Event = Partial<Pick<DynamoDBStreamEvent, 'Records'>>;
@@ -26,18 +31,20 @@ export async function handler(event: Event): Promise<void> {
   const deps = { s3, bucket: requireVariable('MUSTER_ARCHIVE_BUCKET'), ledger: createLedger(env) };
   if (event.Records === undefined) {
     await exportRunbooks(config, { region, account: requireVariable('MUSTER_ACCOUNT'), prefix: env.prefix });
-    return reportTampering(await findAllTruncations(deps, region));
+    return reportTampering(await listAllTruncations(deps, region));
   }
-  const changed = event.Records.filter((record) => record.eventName !== 'INSERT');
+  const tamperedRecords = event.Records.filter((record) => record.eventName !== 'INSERT');
   reportTampering(
-    changed.map(({ eventName, dynamodb: { Keys } = {} }) => `${eventName} ${Keys?.['stream']?.S} ${Keys?.['seq']?.N}`),
+    tamperedRecords.map(
+      ({ eventName, dynamodb: { Keys } = {} }) => `${eventName} ${Keys?.['stream']?.S} ${Keys?.['seq']?.N}`,
+    ),
   );
-  const records = event.Records.filter((record) => shouldArchive(record, region));
-  const conflicts = await Promise.all(records.map((record) => archiveRecord(deps, record)));
+  const recordsToArchive = event.Records.filter((record) => shouldArchive(record, region));
+  const conflicts = await Promise.all(recordsToArchive.map((record) => archiveRecord(deps, record)));
   reportTampering(conflicts.flatMap((conflict) => conflict ?? []));
   // At each decision and at the end of an operation: search for events that are missing by now.
-  const operations = new Set(records.flatMap((record) => findOperationToAudit(record) ?? []));
-  for (const operation of operations) reportTampering(await findTruncation(deps, operation));
+  const operationsToAudit = new Set(recordsToArchive.flatMap((record) => findOperationToAudit(record) ?? []));
+  for (const operation of operationsToAudit) reportTampering(await listOperationTruncations(deps, operation));
 }
 
 /**
@@ -95,8 +102,8 @@ async function archiveRecord({ s3, bucket }: Archive, record: DynamoDBRecord): P
   // If an object is encrypted with S3's own keys, its ETag is its MD5 (API reference, Object). So its content need not
   // be read.
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: key, MaxKeys: 1 }));
-  const tag = createHash('md5').update(body).digest('hex');
-  if (Contents[0]?.ETag?.replaceAll('"', '') === tag) return undefined;
+  const expectedETag = createHash('md5').update(body).digest('hex');
+  if (Contents[0]?.ETag?.replaceAll('"', '') === expectedETag) return undefined;
   await s3.send(new PutObjectCommand(toPutInput(key.replace('.json', `-again-${record.eventID ?? ''}.json`))));
   return `INSERT at a place that was taken: ${key}`;
 }

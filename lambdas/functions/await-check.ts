@@ -2,7 +2,7 @@ import { Route53Client } from '@aws-sdk/client-route-53';
 import type { CloudFormationCustomResourceEvent } from 'aws-lambda';
 import { ROUTE_53_REGION } from '../../core/aws/record-sets.ts';
 import { respondToCloudFormation } from '../aws/custom-resource.ts';
-import { readHealthCheck, SETTLE_TIMEOUT_MINUTES, waitForStableStatus } from '../aws/health-check.ts';
+import { readHealthCheck, SETTLE_TIMEOUT_MINUTES, waitForSettledHealthCheck } from '../aws/health-check.ts';
 import { createClientConfig, STANDARD_RETRY, setUserAgentTag } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 
@@ -14,7 +14,7 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
   setUserAgentTag('await-check');
   const { RequestType, RequestId, StackId, LogicalResourceId, ResourceProperties } = event;
   const id = String(ResourceProperties['HealthCheckId']);
-  const result = await tryCall(RequestType === 'Delete' ? Promise.resolve(true) : hasData(id));
+  const result = await tryCall(RequestType === 'Delete' ? Promise.resolve(true) : waitForHealthCheckData(id));
   const isReady = result.ok && result.value;
   const why = result.ok
     ? `Route 53's checkers gave no steady result within ${SETTLE_TIMEOUT_MINUTES} minutes`
@@ -31,11 +31,11 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
   });
 }
 
-async function hasData(id: string): Promise<boolean> {
+async function waitForHealthCheckData(id: string): Promise<boolean> {
   const route53 = new Route53Client(createClientConfig(ROUTE_53_REGION, STANDARD_RETRY));
   const config = await readHealthCheck(route53, id);
   // A promote has pinned it. It is not new, and its checkers ask nothing.
   if (config.Disabled === true) return true;
   const sleep = (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms));
-  return (await waitForStableStatus(route53, id, config, { now_ms: () => Date.now(), sleep })) !== undefined;
+  return (await waitForSettledHealthCheck(route53, id, config, { now_ms: () => Date.now(), sleep })) !== undefined;
 }

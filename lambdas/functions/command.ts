@@ -1,4 +1,4 @@
-import { findIdentity, type Identity, requireRole } from '../../core/base/people.ts';
+import { checkRole, findIdentity, type Identity } from '../../core/base/people.ts';
 import { findOverlongField } from '../../core/base/reason-length.ts';
 import { assertNever, formatRefusal, type Refusal, refuse } from '../../core/base/refusals.ts';
 import { ok, type Result } from '../../core/base/result.ts';
@@ -10,16 +10,16 @@ import type { Operation } from '../../core/engine/operation.ts';
 import type { ArmedDecision } from '../../core/features/armed/decide.ts';
 import { renderGroupStopModal } from '../../core/features/groups/group-modals.ts';
 import { getRunMode } from '../../core/plan/live-drill.ts';
-import { formatCommand, formatRepeatCommand, formatReverseCommand } from '../../core/plan/requests.ts';
+import { formatRepeatCommand, formatRequestCommand, formatReverseCommand } from '../../core/plan/requests.ts';
 import { type CommandSpec, findCommandByModal, parseCommand } from '../../core/slack/commands.ts';
 import {
   type CliResponse,
   type InboundRequest,
-  opensModal,
+  opensInputModal,
   PICKER_MODAL,
   type SubmissionResponse,
 } from '../../core/slack/inbound.ts';
-import { isReasonKind, type ReasonKind, renderReasonModal } from '../../core/slack/messages/modals.ts';
+import { isReasonModalKind, type ReasonModalKind, renderReasonModal } from '../../core/slack/messages/modals.ts';
 import { renderRefusalModal } from '../../core/slack/messages/view.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
@@ -27,10 +27,10 @@ import { readEnvironment } from '../base/environment.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { requestArmedPromote } from '../features/armed/request.ts';
 import { vetoIfArmed } from '../features/armed/veto.ts';
-import { awaitPickedCommand, showPicker } from '../features/picker/picker.ts';
+import { awaitPickedCommand, showApplicationPicker } from '../features/picker/picker.ts';
 import { startSelfTest } from '../features/self-test/start.ts';
 import type { CommandRequest } from '../slack/commands/handler.ts';
-import { fieldError } from '../slack/commands/modals.ts';
+import { toFieldError } from '../slack/commands/modals.ts';
 import { showRefusal } from '../slack/commands/respond.ts';
 import { submitPlan } from '../slack/commands/submit-plan.ts';
 import { identifyPerson, type RequestContext, type VerifiedRequest, verifyRequest } from '../slack/context.ts';
@@ -84,7 +84,7 @@ async function dispatch(
       }
       const answer = await handleSubmission(context, payload, inbound, now_ms);
       // In Slack the dialog closes, and the message in the channel says the rest.
-      if (answer === null) await context.terminal?.respond('', formatRequested(payload.ids?.operation ?? ''));
+      if (answer === null) await context.terminal?.respond('', formatRequestReceipt(payload.ids?.operation ?? ''));
       return answer;
     }
     default:
@@ -92,14 +92,14 @@ async function dispatch(
   }
 }
 
-const formatRequested = (operation: string): string =>
+const formatRequestReceipt = (operation: string): string =>
   `\`${operation}\` is requested. Approvers answer in Slack, or with \`/dr approve ${operation}\`.`;
 
 async function handleCommand(context: RequestContext, payload: CommandPayload, inbound: InboundRequest): Promise<void> {
   const request: CommandRequest = { payload, inbound, viewId: getViewId(inbound), person: undefined };
   const parsed = parseCommand(payload.text, Object.keys(context.config.applications), context.config.groups);
   if (!parsed.ok)
-    return (await showPicker(context, request)) ? undefined : showRefusal(context, request, parsed.failure);
+    return (await showApplicationPicker(context, request)) ? undefined : showRefusal(context, request, parsed.failure);
   const person = await authorizeCommand(context, parsed.value.spec, payload.user);
   if (!person.ok) return showRefusal(context, request, person.failure);
   await runCommandHandler(context, parsed.value.command, { ...request, person: person.value });
@@ -117,7 +117,7 @@ async function authorizeCommand(
 ): Promise<Result<Identity | undefined, Refusal>> {
   if (spec.role === 'anyone' || spec.vote !== undefined) return ok(undefined);
   return spec.dialog === undefined && spec.changesState === undefined
-    ? requireRole(context.config, spec.role, findIdentity(context.config, user))
+    ? checkRole(context.config, spec.role, findIdentity(context.config, user))
     : identifyPerson(context, user, spec.role);
 }
 
@@ -128,10 +128,10 @@ function handleSubmission(
   inbound: InboundRequest,
   now_ms: number,
 ): Promise<SubmissionResponse> {
-  const overlong = findOverlongField(payload.values);
-  if (overlong !== undefined) return Promise.resolve(fieldError(overlong.block, overlong.refusal));
-  const feature = findFeatureModal(payload.callbackId);
-  if (feature !== undefined) return feature.submit(context, payload, now_ms);
+  const overlongField = findOverlongField(payload.values);
+  if (overlongField !== undefined) return Promise.resolve(toFieldError(overlongField.block, overlongField.refusal));
+  const featureModal = findFeatureModal(payload.callbackId);
+  if (featureModal !== undefined) return featureModal.submit(context, payload, now_ms);
   const spec = findCommandByModal(payload.callbackId);
   return spec === undefined
     ? invokeApprove(context.environment, inbound, 'RequestResponse')
@@ -145,10 +145,17 @@ const getViewId = (inbound: InboundRequest): string | undefined =>
 const formatReturnCommand = ({ plan }: Operation): string =>
   getRunMode(plan) === 'live drill' ? formatRepeatCommand(plan) : formatReverseCommand(plan);
 
-type Origin = Omit<CommandPayload, 'kind' | 'command' | 'text' | 'responseUrl'> & { responseUrl?: string | undefined };
+type CommandOrigin = Omit<CommandPayload, 'kind' | 'command' | 'text' | 'responseUrl'> & {
+  responseUrl?: string | undefined;
+};
 
 /** Handles a button or the picker as if the person had typed its line, with the command's own checks. */
-function runAsCommand(context: RequestContext, origin: Origin, line: string, inbound: InboundRequest): Promise<void> {
+function runAsCommand(
+  context: RequestContext,
+  origin: CommandOrigin,
+  line: string,
+  inbound: InboundRequest,
+): Promise<void> {
   const [command = '', ...args] = line.split(' ');
   const { responseUrl = '' } = origin;
   return handleCommand(context, { ...origin, kind: 'command', responseUrl, command, text: args.join(' ') }, inbound);
@@ -158,15 +165,15 @@ function runAsCommand(context: RequestContext, origin: Origin, line: string, inb
 async function handleMoveBack(
   context: RequestContext,
   payload: ActionPayload,
-  operation: string,
+  operationId: string,
   inbound: InboundRequest,
 ): Promise<void> {
-  const loaded = await loadOperation(context.ledger, operation);
+  const loaded = await loadOperation(context.ledger, operationId);
   await runAsCommand(context, payload, loaded === undefined ? '/dr help' : formatReturnCommand(loaded), inbound);
 }
 
 /** An old message may still show the button of an operation that is over. */
-function renderStopModal(kind: ReasonKind, operation: Operation, round: number): ModalView {
+function renderStopModal(kind: ReasonModalKind, operation: Operation, round: number): ModalView {
   const stopRefusal = checkCanStop(operation, kind);
   return stopRefusal === undefined ? renderReasonModal(kind, operation, round) : renderRefusalModal(stopRefusal);
 }
@@ -179,38 +186,39 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
     return handleMoveBack(context, payload, ids.operation, inbound);
   const openedKind = (['promote', 'failback'] as const).find((candidate) => actionId === `modal:open-${candidate}`);
   if (openedKind !== undefined && payload.application !== undefined)
-    return runAsCommand(context, payload, formatCommand(openedKind, payload.application), inbound);
-  const modal = await findFeatureModal(actionId)?.open(context, payload, Date.now());
-  if (typeof modal === 'string') return runAsCommand(context, payload, modal, inbound);
-  if (modal !== undefined) return showModal(context, payload, viewId, modal, refuse('button-not-opened'));
-  const kind = opensModal(actionId) ? actionId.slice('modal:'.length) : '';
+    return runAsCommand(context, payload, formatRequestCommand(openedKind, payload.application), inbound);
+  const modalOrCommand = await findFeatureModal(actionId)?.open(context, payload, Date.now());
+  if (typeof modalOrCommand === 'string') return runAsCommand(context, payload, modalOrCommand, inbound);
+  if (modalOrCommand !== undefined)
+    return showModal(context, payload, viewId, modalOrCommand, refuse('button-not-opened'));
+  const kind = opensInputModal(actionId) ? actionId.slice('modal:'.length) : '';
   const group = findGroupName(context.config, ids?.operation);
-  if (ids !== undefined && group !== undefined && isReasonKind(kind)) {
-    const notOpened = refuse('confirmation-not-opened', { application: group });
-    return showModal(context, payload, viewId, renderGroupStopModal(kind, ids.operation, group), notOpened);
+  if (ids !== undefined && group !== undefined && isReasonModalKind(kind)) {
+    const notOpenedRefusal = refuse('confirmation-not-opened', { application: group });
+    return showModal(context, payload, viewId, renderGroupStopModal(kind, ids.operation, group), notOpenedRefusal);
   }
   const operation = ids === undefined ? undefined : await loadOperation(context.ledger, ids.operation);
   const view =
-    operation === undefined || !isReasonKind(kind)
+    operation === undefined || !isReasonModalKind(kind)
       ? renderRefusalModal(refuse('button-unknown'))
       : renderStopModal(kind, operation, ids?.round ?? 0);
   // To stop no dialog is needed.
   const refusal = refuse('confirmation-not-opened', { application: operation?.application ?? '<application>' });
   await Promise.all([
     showModal(context, payload, viewId, view, refusal),
-    operation && isReasonKind(kind) && vetoIfArmed(context, operation, payload.user),
+    operation && isReasonModalKind(kind) && vetoIfArmed(context, operation, payload.user),
   ]);
 }
 
-/** Shows a dialog in place of the loading view. If Slack does not show it, `refusal` appears below the message. */
+/** Shows a dialog in place of the loading view. If Slack does not show it, `notOpenedRefusal` appears below the message. */
 async function showModal(
   { slack }: RequestContext,
   { responseUrl }: ActionPayload,
   viewId: string | undefined,
   view: ModalView,
-  refusal: Refusal,
+  notOpenedRefusal: Refusal,
 ): Promise<void> {
   const updateResult = viewId === undefined ? { ok: false } : await slack.viewsUpdate(viewId, view);
   if (!updateResult.ok && responseUrl !== undefined)
-    await slack.respond(responseUrl, escapeEntities(formatRefusal(refusal)));
+    await slack.respond(responseUrl, escapeEntities(formatRefusal(notOpenedRefusal)));
 }

@@ -28,7 +28,7 @@ interface FlagRequest {
 /** An execution environment that was not asked for so long may have missed a failback. */
 const FLAG_CACHE_MS = 120_000;
 /** Until when a doubt counts as "the flag still exists". */
-let flagCachedUntil_ms = 0;
+let flagAssumedUntil_ms = 0;
 
 /**
  * Returns 200 while the flag exists, 404 if it is certainly absent, and 503 in doubt. The check is inverted: 200 sends
@@ -38,19 +38,19 @@ let flagCachedUntil_ms = 0;
  */
 export async function handler({ rawPath }: FlagRequest): Promise<FlagResponse> {
   const key = requireVariable('FLAG_KEY');
-  if (rawPath !== `/${key}` && parseFlagPath(rawPath) !== key) return respond(404, 'not asked for the flag');
+  if (rawPath !== `/${key}` && parseFlagPath(rawPath) !== key) return toFlagResponse(404, 'not asked for the flag');
   try {
     await s3.send(new HeadObjectCommand({ Bucket: requireVariable('FLAG_BUCKET'), Key: key }));
   } catch (error) {
     if (isNotFound(error)) {
-      flagCachedUntil_ms = 0;
-      return respond(404, 'home is active');
+      flagAssumedUntil_ms = 0;
+      return toFlagResponse(404, 'home is active');
     }
     logError(`in doubt: ${String(error)}`);
-    if (Date.now() > flagCachedUntil_ms) return respond(503, 'in doubt');
+    if (Date.now() > flagAssumedUntil_ms) return toFlagResponse(503, 'in doubt');
   }
-  flagCachedUntil_ms = Date.now() + FLAG_CACHE_MS;
-  return respond(200, 'the standby is active');
+  flagAssumedUntil_ms = Date.now() + FLAG_CACHE_MS;
+  return toFlagResponse(200, 'the standby is active');
 }
 
 /**
@@ -60,7 +60,7 @@ export async function handler({ rawPath }: FlagRequest): Promise<FlagResponse> {
 const isNotFound = (error: unknown): boolean =>
   ((error ?? {}) as { $metadata?: { httpStatusCode?: number } }).$metadata?.httpStatusCode === 404;
 
-const respond = (statusCode: FlagResponse['statusCode'], body: string): FlagResponse => ({
+const toFlagResponse = (statusCode: FlagResponse['statusCode'], body: string): FlagResponse => ({
   statusCode,
   headers: { 'content-type': 'text/plain', 'cache-control': 'no-store' },
   body,

@@ -4,7 +4,7 @@ import { queryCost } from '../features/cost/cost.ts';
 import { queryMayDeploy } from '../features/deploy-check/may-deploy.ts';
 import { handleDismiss } from '../features/follow-ups/dismiss.ts';
 import { queryGroupPlan, queryGroupWatch } from '../features/groups/queries.ts';
-import { showGroupPlan } from '../features/groups/request.ts';
+import { draftAndShowGroupPlan } from '../features/groups/request.ts';
 import { handleLock } from '../features/locks/lock.ts';
 import { handleUnlock } from '../features/locks/unlock.ts';
 import { queryReadiness } from '../features/readiness/readiness.ts';
@@ -16,17 +16,17 @@ import { queryWatch } from '../features/status/watch.ts';
 import { handleDrill } from '../slack/commands/drill.ts';
 import type { CommandHandler, CommandRequest } from '../slack/commands/handler.ts';
 import { handleHelp } from '../slack/commands/help.ts';
-import { queryHandler } from '../slack/commands/query.ts';
+import { createQueryHandler } from '../slack/commands/query.ts';
 import { showPlan } from '../slack/commands/show-plan.ts';
 import { handleUnfence } from '../slack/commands/unfence.ts';
 import { forwardVote } from '../slack/commands/vote.ts';
 import type { RequestContext } from '../slack/context.ts';
 
 /** The handler of each row of `COMMANDS`. A row without a handler does not compile. */
-export const HANDLERS: { readonly [Name in CommandName]: CommandHandler<Name> } = {
-  status: queryHandler(queryStatus),
-  plan: queryHandler(queryPlan),
-  readiness: queryHandler(queryReadiness),
+export const COMMAND_HANDLERS: { readonly [Name in CommandName]: CommandHandler<Name> } = {
+  status: createQueryHandler(queryStatus),
+  plan: createQueryHandler(queryPlan),
+  readiness: createQueryHandler(queryReadiness),
   promote: showPlan,
   failback: showPlan,
   approve: forwardVote,
@@ -35,24 +35,24 @@ export const HANDLERS: { readonly [Name in CommandName]: CommandHandler<Name> } 
   retry: forwardVote,
   skip: forwardVote,
   abort: forwardVote,
-  watch: queryHandler(queryWatch),
+  watch: createQueryHandler(queryWatch),
   unfence: handleUnfence,
   drill: handleDrill,
-  report: queryHandler(queryReport),
-  history: queryHandler(queryHistory),
-  cost: queryHandler(queryCost),
+  report: createQueryHandler(queryReport),
+  history: createQueryHandler(queryHistory),
+  cost: createQueryHandler(queryCost),
   lock: handleLock,
   unlock: handleUnlock,
   dismiss: handleDismiss,
-  'may-deploy': queryHandler(queryMayDeploy),
+  'may-deploy': createQueryHandler(queryMayDeploy),
   help: handleHelp,
 };
 
 /** What takes their place if the command names a group. */
 const GROUP_HANDLERS: { readonly [Name in CommandName]?: CommandHandler<Name> } = {
-  plan: queryHandler(queryGroupPlan),
-  promote: showGroupPlan,
-  watch: queryHandler(queryGroupWatch),
+  plan: createQueryHandler(queryGroupPlan),
+  promote: draftAndShowGroupPlan,
+  watch: createQueryHandler(queryGroupWatch),
 };
 
 export function runCommandHandler<Name extends CommandName>(
@@ -60,8 +60,11 @@ export function runCommandHandler<Name extends CommandName>(
   command: CommandOf<Name>,
   request: CommandRequest,
 ): Promise<void> {
-  const named: { name: string; application?: string | undefined; operation?: string; newestOf?: string } = command;
-  const isGroup = findGroupName(context.config, named.application ?? named.operation ?? named.newestOf) !== undefined;
+  const commandTargets: { name: string; application?: string | undefined; operation?: string; newestOf?: string } =
+    command;
+  const isGroup =
+    findGroupName(context.config, commandTargets.application ?? commandTargets.operation ?? commandTargets.newestOf) !==
+    undefined;
   const groupHandler = isGroup ? GROUP_HANDLERS[command.name] : undefined;
-  return (groupHandler ?? HANDLERS[command.name])(context, command, request);
+  return (groupHandler ?? COMMAND_HANDLERS[command.name])(context, command, request);
 }

@@ -2,10 +2,10 @@ import { renderAddFindingButton } from '../../core/features/findings/findings-me
 import { renderSelfTestMessage } from '../../core/features/self-test/self-test-message.ts';
 import { postFindings, recordDrillFindings } from '../features/findings/publish.ts';
 import { attachReport } from '../features/report/attach.ts';
-import type { MessageParts } from '../slack/notify/publish-context.ts';
+import type { FeatureHooks } from '../slack/notify/publish-context.ts';
 
 /** What each feature adds to the messages that `notify` draws. */
-export const MESSAGE_PARTS: MessageParts = {
+export const FEATURE_MESSAGE_HOOKS: FeatureHooks = {
   renderThreadlessMessage: renderSelfTestMessage,
   renderEndBlocks: renderAddFindingButton,
   postReport: async (deps, { operation, isReportAttached }, root) => {

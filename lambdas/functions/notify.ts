@@ -14,7 +14,7 @@ import { isUpdatePublished, publishOperation } from '../slack/notify/publish.ts'
 import type { PublishedState } from '../slack/notify/publish-context.ts';
 import { listOperationUpdates, type RedrawRequest } from '../slack/notify/stream-updates.ts';
 import { createSlack } from '../slack/slack.ts';
-import { MESSAGE_PARTS } from './message-parts.ts';
+import { FEATURE_MESSAGE_HOOKS } from './message-parts.ts';
 
 /** What was drawn when. It lives as long as the execution environment. Losing it costs one needless update. */
 const publishedCache = new Map<string, PublishedState>();
@@ -42,11 +42,11 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
     now: () => Date.now(),
     sleep: (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms)),
     publishedCache,
-    parts: MESSAGE_PARTS,
-    groups: new Map<string, GroupRequest>(),
+    featureHooks: FEATURE_MESSAGE_HOOKS,
+    groupsToRedraw: new Map<string, GroupRequest>(),
   };
   // The page does not wait for Slack.
-  const paged = pageIfUnattended(
+  const pendingPage = pageIfUnattended(
     deps,
     updates.flatMap(({ id, isOfFindings }) => (isOfFindings ? [] : [id])),
   );
@@ -55,7 +55,7 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
     const published = update.isOfFindings === true ? redrawFindings(deps, update.id) : publishOperation(deps, update);
     await published.catch((error: unknown) => failures.push(error));
   }
-  for (const group of deps.groups.values()) {
+  for (const group of deps.groupsToRedraw.values()) {
     await publishGroup(deps, group).catch((error: unknown) => {
       failures.push(error);
       // Otherwise the repeated batch would pass over a member with a message of its own, and so over its group.
@@ -65,7 +65,7 @@ async function run(event: DynamoDBStreamEvent | RedrawRequest): Promise<void> {
       }
     });
   }
-  await paged;
+  await pendingPage;
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 

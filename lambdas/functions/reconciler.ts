@@ -8,51 +8,51 @@ import {
   type ApplicationHistory,
   loadOperationsBackTo,
   loadRecentOperations,
-  type MinuteDependencies,
+  type MinutelyRunDependencies,
 } from '../engine/recent-operations.ts';
 import type { StreamCache } from '../engine/stream-cache.ts';
 import { addInstanceAfterMove, deleteAddedInstance } from '../reconciler/added-instance.ts';
-import { endBake, restoreHome, rollBackEnded } from '../reconciler/adjust.ts';
+import { endBake, restoreHome, rollBackEndedOperation } from '../reconciler/adjust.ts';
 import { checkInterruption } from '../reconciler/check-interruption.ts';
 import { cleanUpDrills } from '../reconciler/clean-drills.ts';
-import { isInFlight, recordInFlight } from '../reconciler/in-flight.ts';
+import { isInFlight, recordInFlightCount } from '../reconciler/in-flight.ts';
 import { enforceFence } from '../reconciler/keep-fence.ts';
 import { reconcileIntent } from '../reconciler/keep-intent.ts';
 import { preserveRescueSnapshot } from '../reconciler/keep-rescue.ts';
 import { reconcileLock } from '../reconciler/locks.ts';
 import { retryRecordMove } from '../reconciler/move-records-later.ts';
 import { retryPin } from '../reconciler/pin-later.ts';
-import { releaseMinimums, retryScalingBounds } from '../reconciler/raise-bounds.ts';
+import { releaseHeldMinimums, retryScalingBounds } from '../reconciler/raise-bounds.ts';
 import { recheckReadiness } from '../reconciler/recheck-readiness.ts';
 import { recordDatabaseShape } from '../reconciler/record-shape.ts';
-import { recordUsers } from '../reconciler/record-users.ts';
+import { recordPlacementChanges } from '../reconciler/record-users.ts';
 import { redrawStaleMessages } from '../reconciler/redraw.ts';
 import { retryWorkerStart } from '../reconciler/start-workers-later.ts';
-import { reportStuck } from '../reconciler/stuck.ts';
+import { emitStuckOperationMetric } from '../reconciler/stuck.ts';
 import { createGuard, type Guard } from '../steps/guard.ts';
 
-type Duty = (history: ApplicationHistory, deps: MinuteDependencies, guard: Guard) => Promise<void>;
+type Duty = (history: ApplicationHistory, deps: MinutelyRunDependencies, guard: Guard) => Promise<void>;
 const DUTIES: readonly Duty[] = [
   reconcileLock,
-  recordInFlight,
-  recordUsers,
+  recordInFlightCount,
+  recordPlacementChanges,
   checkInterruption,
   enforceFence,
   restoreHome,
   retryPin,
   retryRecordMove,
   retryScalingBounds,
-  releaseMinimums,
+  releaseHeldMinimums,
   retryWorkerStart,
   addInstanceAfterMove,
-  (history, deps, guard) => rollBackEnded(history, deps, guard, deleteAddedInstance),
+  (history, deps, guard) => rollBackEndedOperation(history, deps, guard, deleteAddedInstance),
   cleanUpDrills,
   endBake,
   preserveRescueSnapshot,
   recordDatabaseShape,
   recheckReadiness,
   redrawStaleMessages,
-  reportStuck,
+  emitStuckOperationMetric,
 ];
 
 /** Lives as long as the execution environment. Losing it costs some reads. */
@@ -75,10 +75,10 @@ async function run(): Promise<void> {
       }),
     ),
   );
-  const inFlight = histories.filter(
+  const inFlightCount = histories.filter(
     (history) => history.status === 'fulfilled' && isInFlight(history.value.recent[0]),
   ).length;
-  const deps: MinuteDependencies = { ...baseDeps, inFlight };
+  const deps: MinutelyRunDependencies = { ...baseDeps, inFlight: inFlightCount };
   const dutyRuns = histories.map((history) =>
     history.status === 'rejected' ? Promise.reject(history.reason) : runDuties(history.value, deps),
   );
@@ -95,7 +95,7 @@ async function run(): Promise<void> {
 
 async function runDuties(
   history: ApplicationHistory,
-  deps: MinuteDependencies,
+  deps: MinutelyRunDependencies,
 ): Promise<readonly PromiseSettledResult<void>[]> {
   const guard = createGuard(deps, history);
   const results = await Promise.allSettled(DUTIES.map((duty) => duty(history, deps, guard)));

@@ -1,5 +1,5 @@
 import type { SNSEvent } from 'aws-lambda';
-import { publishPage } from '../aws/pages.ts';
+import { publishPagerMessage } from '../aws/pages.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 
 /** Forwards Aurora's events from home to the standby's topic, because a topic at home would be lost with home. */
@@ -11,6 +11,6 @@ export async function handler(event: SNSEvent): Promise<void> {
     const [, , , region = 'elsewhere'] = Sns.TopicArn.split(':');
     const subject = `Aurora in ${region}: ${Sns.Subject ?? 'an event'}`;
     // Each event is an incident of its own, because Aurora does not report the end of one.
-    await publishPage(topicArn, { name: `aurora-${region}-${Sns.MessageId}`, subject, text: Sns.Message });
+    await publishPagerMessage(topicArn, { name: `aurora-${region}-${Sns.MessageId}`, subject, text: Sns.Message });
   }
 }

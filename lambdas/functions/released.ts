@@ -6,12 +6,12 @@ import { readEnvironment } from '../base/environment.ts';
 import { setLogContext } from '../base/log.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
 import { loadOperationsBackTo } from '../engine/recent-operations.ts';
-import { rollBackEnded } from '../reconciler/adjust.ts';
-import { endOperation, formatDeadExecution } from '../reconciler/locks.ts';
+import { rollBackEndedOperation } from '../reconciler/adjust.ts';
+import { endOperationAsFailed, formatDeadExecution } from '../reconciler/locks.ts';
 import { createGuard } from '../steps/guard.ts';
 
 /** https://docs.aws.amazon.com/step-functions/latest/dg/eventbridge-integration.html */
-interface StatusChange {
+interface ExecutionStatusChange {
   readonly stateMachineArn: string;
   readonly name: string;
   readonly status: string;
@@ -21,19 +21,19 @@ interface StatusChange {
 
 /** Frees the lock at once when an execution of Muster died. The reconciler does the same if this event is lost. */
 export async function handler(
-  event: EventBridgeEvent<'Step Functions Execution Status Change', StatusChange>,
+  event: EventBridgeEvent<'Step Functions Execution Status Change', ExecutionStatusChange>,
 ): Promise<void> {
   setUserAgentTag('released');
   const env = readEnvironment();
   const { stateMachineArn, name, status, error, cause } = event.detail;
-  const isOurs = stateMachineArn === `${env.machines}-${parseOperationKind(name)}`;
-  if (!isOurs || !['FAILED', 'TIMED_OUT', 'ABORTED'].includes(status)) return;
+  const isMusterExecution = stateMachineArn === `${env.stateMachineArnPrefix}-${parseOperationKind(name)}`;
+  if (!isMusterExecution || !['FAILED', 'TIMED_OUT', 'ABORTED'].includes(status)) return;
   const deps = { config, environment: env, ledger: createLedger(env), now_ms: Date.now() };
   setLogContext(name);
   const operation = await loadOperation(deps.ledger, name);
   if (operation === undefined) return;
   const why = [error, cause].filter((word) => word !== null && word !== '').join(': ');
-  await endOperation(deps, name, formatDeadExecution(operation, status, why));
+  await endOperationAsFailed(deps, name, formatDeadExecution(operation, status, why));
   const app = config.applications[operation.application];
   if (app === undefined) return;
   const history = {
@@ -41,5 +41,5 @@ export async function handler(
     app,
     ...(await loadOperationsBackTo(deps.ledger, operation.application)),
   };
-  await rollBackEnded(history, deps, createGuard(deps, history));
+  await rollBackEndedOperation(history, deps, createGuard(deps, history));
 }

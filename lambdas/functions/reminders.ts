@@ -1,12 +1,12 @@
 import { isInQuietHours, toLocalTime } from '../../core/base/calendar.ts';
 import { MAX_REMINDERS_PER_MESSAGE, type ReminderContent } from '../../core/features/reminders/reminder-message.ts';
-import { findDueReminder, takeMostUrgent } from '../../core/features/reminders/round.ts';
+import { findDueReminder, takeMostUrgentReminders } from '../../core/features/reminders/round.ts';
 import { setUserAgentTag } from '../base/clients.ts';
 import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { readBotToken } from '../base/secrets.ts';
 import { createLedger } from '../engine/ledger.ts';
-import { assignPeople } from '../features/reminders/people.ts';
+import { assignRemindersToPresentPeople } from '../features/reminders/people.ts';
 import { loadRehearsalHistory, type RehearsalHistory } from '../features/reminders/rehearsal-history.ts';
 import { type ReminderDependencies, reserveReminder, sendReminders } from '../features/reminders/send.ts';
 import { createSlack } from '../slack/slack.ts';
@@ -23,36 +23,43 @@ export async function handler(): Promise<void> {
   const env = readEnvironment();
   const ledger = createLedger(env);
   const names = Object.keys(config.applications);
-  const { done: rehearsalHistory, failures } = await settleAll(
+  const { done: rehearsalHistories, failures } = await settleAll(
     names.map((name) => loadRehearsalHistory({ config, ledger }, name, today)),
   );
-  const due = rehearsalHistory.flatMap((history) => findDueReminder(config, history, today) ?? []);
-  if (due.length > 0) {
+  const dueReminders = rehearsalHistories.flatMap((history) => findDueReminder(config, history, today) ?? []);
+  if (dueReminders.length > 0) {
     const slack = createSlack(await readBotToken(env), config.slack.command, { retries: 0 });
     const deps: ReminderDependencies = { config, ledger, slack, today };
     const now = new Date(now_ms).toISOString();
-    const assignments = await assignPeople(deps, takeMostUrgent(due, MAX_REMINDERS_PER_MESSAGE), rehearsalHistory, now);
-    const reserved = await settleAll(
+    const assignments = await assignRemindersToPresentPeople(
+      deps,
+      takeMostUrgentReminders(dueReminders, MAX_REMINDERS_PER_MESSAGE),
+      rehearsalHistories,
+      now,
+    );
+    const reservationResults = await settleAll(
       assignments.flatMap((entry) => {
-        const history = rehearsalHistory.find(({ application }) => application === entry.application);
-        return history === undefined ? [] : [reserveReminder(deps, history, toReminderEntry(entry, history))];
+        const history = rehearsalHistories.find(({ application }) => application === entry.application);
+        return history === undefined ? [] : [reserveReminder(deps, history, toReminderContent(entry, history))];
       }),
     );
-    const ownReminders = reserved.done.filter((reminder) => reminder !== undefined);
-    const sent = await settleAll(
-      ownReminders.length === 0 ? [] : [sendReminders(deps, ownReminders, due.length - assignments.length)],
+    const reservedReminders = reservationResults.done.filter((reminder) => reminder !== undefined);
+    const sendResults = await settleAll(
+      reservedReminders.length === 0
+        ? []
+        : [sendReminders(deps, reservedReminders, dueReminders.length - assignments.length)],
     );
-    failures.push(...reserved.failures, ...sent.failures);
+    failures.push(...reservationResults.failures, ...sendResults.failures);
   }
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 
-const toReminderEntry = (
-  entry: Omit<ReminderContent, 'lastPassedDrill' | 'lastRecovery' | 'openFindings'>,
+const toReminderContent = (
+  entry: Omit<ReminderContent, 'lastPassedDrill' | 'lastRecoveryText' | 'openFindingCount'>,
   rehearsalHistory: RehearsalHistory,
 ): ReminderContent => {
-  const { lastPassedDrill, lastRecovery, openFindings } = rehearsalHistory;
-  return { ...entry, lastPassedDrill, lastRecovery, openFindings };
+  const { lastPassedDrill, lastRecoveryText, openFindingCount } = rehearsalHistory;
+  return { ...entry, lastPassedDrill, lastRecoveryText, openFindingCount };
 };
 
 async function settleAll<T>(

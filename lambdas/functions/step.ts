@@ -53,50 +53,50 @@ import { testRecord } from '../steps/test-record/step.ts';
 import { unfence } from '../steps/unfence/step.ts';
 import { verify } from '../steps/verify/step.ts';
 
-type StepFunction = (input: StepInput, deps: PollDependencies & PagingDependencies) => Promise<StepResult>;
+type StepRunner = (input: StepInput, deps: PollDependencies & PagingDependencies) => Promise<StepResult>;
 
-const toStepFunction =
-  <Observation, Action, Data>(step: Step<Observation, Action, Data>): StepFunction =>
+const toStepRunner =
+  <Observation, Action, Data>(step: Step<Observation, Action, Data>): StepRunner =>
   (input, deps) =>
     pollStep(step, input, deps);
 
-const STEPS: Readonly<Record<StepId, StepFunction>> = {
-  prewarm: toStepFunction(prewarm),
+const STEP_RUNNERS: Readonly<Record<StepId, StepRunner>> = {
+  prewarm: toStepRunner(prewarm),
   'request-approval': requestApproval,
   'read-approval': readApproval,
-  preflight: toStepFunction(preflight),
-  fence: toStepFunction(withInstanceWait(fence)),
-  'snapshot-stale': toStepFunction(snapshotStale),
-  'delete-stale': toStepFunction(deleteStale),
-  'recreate-home': toStepFunction(recreateHome),
-  'rescue-snapshot': toStepFunction(rescueSnapshot),
-  'await-sync': toStepFunction(awaitSync),
-  'lift-fence': toStepFunction(liftFence),
-  'promote-database': toStepFunction(promoteDatabase),
-  'scale-out': toStepFunction(scaleOut),
-  'own-capacity': toStepFunction(createOwnStep(ownCapacity)),
-  'own-ready': toStepFunction(createOwnStep(ownReady)),
-  'own-served': toStepFunction(createOwnStep(ownServed)),
-  'early-traffic': toStepFunction(earlyTraffic),
-  'stop-writes': toStepFunction(stopWrites),
-  'switch-workers': toStepFunction(switchWorkers),
-  'restart-tasks': toStepFunction(restartTasks),
-  'switch-listener': toStepFunction(switchListener),
-  'promote-caches': toStepFunction(promoteCaches),
-  'switch-traffic': toStepFunction(switchTraffic),
-  verify: toStepFunction(verify),
-  isolate: toStepFunction(isolate),
-  'restore-infrastructure-code': toStepFunction(restoreInfrastructureCode),
+  preflight: toStepRunner(preflight),
+  fence: toStepRunner(withInstanceWait(fence)),
+  'snapshot-stale': toStepRunner(snapshotStale),
+  'delete-stale': toStepRunner(deleteStale),
+  'recreate-home': toStepRunner(recreateHome),
+  'rescue-snapshot': toStepRunner(rescueSnapshot),
+  'await-sync': toStepRunner(awaitSync),
+  'lift-fence': toStepRunner(liftFence),
+  'promote-database': toStepRunner(promoteDatabase),
+  'scale-out': toStepRunner(scaleOut),
+  'own-capacity': toStepRunner(createOwnStep(ownCapacity)),
+  'own-ready': toStepRunner(createOwnStep(ownReady)),
+  'own-served': toStepRunner(createOwnStep(ownServed)),
+  'early-traffic': toStepRunner(earlyTraffic),
+  'stop-writes': toStepRunner(stopWrites),
+  'switch-workers': toStepRunner(switchWorkers),
+  'restart-tasks': toStepRunner(restartTasks),
+  'switch-listener': toStepRunner(switchListener),
+  'promote-caches': toStepRunner(promoteCaches),
+  'switch-traffic': toStepRunner(switchTraffic),
+  verify: toStepRunner(verify),
+  isolate: toStepRunner(isolate),
+  'restore-infrastructure-code': toStepRunner(restoreInfrastructureCode),
   report,
   confirm,
   unfence,
-  'test-record': toStepFunction(testRecord),
-  'health-checks': toStepFunction(healthChecks),
-  'smoke-tests': toStepFunction(smokeTests),
-  'check-database': toStepFunction(checkDatabase),
-  'check-tables': toStepFunction(checkTables),
-  'check-buckets': toStepFunction(checkBuckets),
-  'scale-test': toStepFunction(scaleTest),
+  'test-record': toStepRunner(testRecord),
+  'health-checks': toStepRunner(healthChecks),
+  'smoke-tests': toStepRunner(smokeTests),
+  'check-database': toStepRunner(checkDatabase),
+  'check-tables': toStepRunner(checkTables),
+  'check-buckets': toStepRunner(checkBuckets),
+  'scale-test': toStepRunner(scaleTest),
   'clean-up': (input, deps) => cleanUp(input, deps, getDrillOutcome),
   close,
 };
@@ -106,13 +106,14 @@ const STEPS: Readonly<Record<StepId, StepFunction>> = {
  * no other.
  */
 export async function handler(input: StepInput): Promise<StepResult> {
-  const ownStep = process.env['MUSTER_STEP'];
-  if (input.step !== ownStep) throw new Error(`this function is the step ${ownStep}; it was asked for ${input.step}`);
+  const deployedStepId = process.env['MUSTER_STEP'];
+  if (input.step !== deployedStepId)
+    throw new Error(`this function is the step ${deployedStepId}; it was asked for ${input.step}`);
   if (input.warm === true) return DONE;
   setUserAgentTag(input.step);
   setLogContext(input.operation);
   const env = readEnvironment();
-  const result = await STEPS[input.step](input, {
+  const result = await STEP_RUNNERS[input.step](input, {
     config: getOperationConfig(config, input.operation),
     environment: env,
     ledger: createLedger(env),

@@ -42,8 +42,8 @@ export async function handler(record: FailureRecord): Promise<void> {
     // The dialog may be closed by now, so the message in the channel is the one that counts.
     await slack.viewsUpdate(inbound.viewId, view);
   }
-  const posted = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(undelivered));
-  if (!posted.ok) throw new Error(`Slack did not take the message: ${JSON.stringify(posted.failure)}`);
+  const postResult = await slack.postMessage(config.slack.channel, renderUndeliveredMessage(undelivered));
+  if (!postResult.ok) throw new Error(`Slack did not take the message: ${JSON.stringify(postResult.failure)}`);
 }
 
 /**
@@ -52,16 +52,16 @@ export async function handler(record: FailureRecord): Promise<void> {
  */
 function parseUndelivered(record: FailureRecord, signingSecret: string): UndeliveredRequest | undefined {
   const { signed } = record.requestPayload;
-  const sent_s = Number(signed.timestamp);
+  const sentAt_s = Number(signed.timestamp);
   // Verified at the time of sending, because a wait in a queue makes a signature old, but not wrong.
-  if (!isSignatureValid(signed, signingSecret, sent_s)) return undefined;
-  if (Date.parse(record.timestamp) / 1000 - sent_s > MAX_AGE_S) return undefined;
+  if (!isSignatureValid(signed, signingSecret, sentAt_s)) return undefined;
+  if (Date.parse(record.timestamp) / 1000 - sentAt_s > MAX_AGE_S) return undefined;
   const payload = parsePayload(signed.body);
   if (payload === undefined || !matchesConfiguredApp(payload, config.slack)) return undefined;
   return {
     slackUser: payload.user,
     description: describeRequest(payload),
-    at: new Date(sent_s * 1000).toISOString(),
+    at: new Date(sentAt_s * 1000).toISOString(),
     operation: payload.kind === 'command' ? undefined : payload.ids?.operation,
     hasRun: record.requestContext.approximateInvokeCount > 0,
     error: record.responsePayload?.errorMessage ?? '',

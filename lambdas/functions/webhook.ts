@@ -5,7 +5,7 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { readWebhookKeys } from '../base/secrets.ts';
 import { type GetHeader, hasValidSignature, WEBHOOK_SENDERS } from '../features/webhook/senders.ts';
-import { getHeader, textResponse, type UrlEvent, type UrlResponse } from '../slack/receiver/verify.ts';
+import { type FunctionUrlEvent, type FunctionUrlResponse, getHeader, textResponse } from '../slack/receiver/verify.ts';
 
 const MAX_BODY_BYTES = 256 * 1024;
 const MAX_AGE_MS = 300_000;
@@ -18,15 +18,15 @@ const lastAlertTimes = new Map<string, number>();
  * The public URL where incident tools report that an application fails. Its path names the application. A signed, new
  * and recent report goes to the watch, which tells people. This function can do nothing else.
  */
-export async function handler(event: UrlEvent & { readonly rawPath?: string }): Promise<UrlResponse> {
+export async function handler(event: FunctionUrlEvent & { readonly rawPath?: string }): Promise<FunctionUrlResponse> {
   setUserAgentTag('webhook');
   if (event.requestContext?.http?.method !== 'POST') return textResponse(405, 'Only POST.', { allow: 'POST' });
   const header: GetHeader = (name) => getHeader(event, name);
-  const sender = WEBHOOK_SENDERS.find((webhookSender) => header(webhookSender.header) !== '');
+  const sender = WEBHOOK_SENDERS.find((webhookSender) => header(webhookSender.signatureHeader) !== '');
   if (sender === undefined)
     return textResponse(
       401,
-      `Not signed: send one of ${WEBHOOK_SENDERS.map((webhookSender) => webhookSender.header).join(', ')}.`,
+      `Not signed: send one of ${WEBHOOK_SENDERS.map((webhookSender) => webhookSender.signatureHeader).join(', ')}.`,
     );
   const body = Buffer.from(event.body ?? '', event.isBase64Encoded === true ? 'base64' : 'utf8');
   if (body.length > MAX_BODY_BYTES) return textResponse(413, 'The request is too large.');
@@ -38,7 +38,7 @@ export async function handler(event: UrlEvent & { readonly rawPath?: string }): 
   try {
     incident = sender.parse(JSON.parse(body.toString('utf8')), header);
   } catch {
-    return textResponse(400, `This is not what ${sender.by} sends.`);
+    return textResponse(400, `This is not what ${sender.displayName} sends.`);
   }
   const { sentAt_ms, summary } = incident;
   const now_ms = Date.now();
@@ -53,7 +53,12 @@ export async function handler(event: UrlEvent & { readonly rawPath?: string }): 
   }
   if (now_ms - (lastAlertTimes.get(application) ?? 0) < MIN_ALERT_INTERVAL_MS)
     return textResponse(200, `The watch looks at ${application} already.`);
-  const alert: Alert = { application, by: sender.by, says: summary, sentAt: new Date(sentAt_ms).toISOString() };
+  const alert: Alert = {
+    application,
+    by: sender.displayName,
+    says: summary,
+    sentAt: new Date(sentAt_ms).toISOString(),
+  };
   await invokeAsync(env, 'watch', alert);
   lastAlertTimes.set(application, now_ms);
   return textResponse(202, `The watch looks at ${application}, and tells people if they do not know yet.`);

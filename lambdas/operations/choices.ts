@@ -24,17 +24,17 @@ export function planChoices(
   terms: Terms,
   isLiveDrill = false,
 ): Result<PlanChoices, Refusal> {
-  const plan = (choice: MethodChoice): Result<PlanChoice, Refusal> => {
-    const planned = getPlanner(kind).plan(application, app, topology, choice, hashTerms(terms, digest));
-    return toPlanChoice(choice, isLiveDrill ? asLiveDrill(planned) : planned);
+  const planWithMethod = (choice: MethodChoice): Result<PlanChoice, Refusal> => {
+    const planResult = getPlanner(kind).plan(application, app, topology, choice, hashTerms(terms, digest));
+    return toPlanChoice(choice, isLiveDrill ? asLiveDrill(planResult) : planResult);
   };
-  const proposed = plan('proposed');
+  const proposed = planWithMethod('proposed');
   if (!proposed.ok) return proposed;
   const { method } = proposed.value.plan.database;
   if (getMoveRules(proposed.value.plan).call === null) return ok([proposed.value]);
   const alternatives = getPlanner(kind)
     .methods.filter((choice) => choice !== method)
-    .map(plan);
+    .map(planWithMethod);
   return ok([
     proposed.value,
     ...alternatives.flatMap((other) => (!other.ok || other.value.plan.database.method === method ? [] : [other.value])),

@@ -14,13 +14,13 @@ import { isMove } from '../../core/plan/plan.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { tryCall } from '../base/errors.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
-import { getLatestReadiness, readLastRun, readReadinessHistory } from '../engine/readiness-history.ts';
+import { getLatestReadiness, readLastReadinessRun, readReadinessHistory } from '../engine/readiness-history.ts';
 import { INTERACTIVE_LIMITS } from '../plan/limits.ts';
 import { resampleHome } from '../plan/observe.ts';
 import { getPlanner } from '../plan/planners.ts';
 import { type PlanChoices, planChoices } from './choices.ts';
-import { readHistory } from './history.ts';
-import { findLockHolder, refuseAlreadyRunning, reviveHolder, yieldsLock } from './operation-lock.ts';
+import { readPlanningHistory } from './history.ts';
+import { ensureHolderExecution, findLockHolder, refuseAlreadyRunning, shouldYieldLock } from './operation-lock.ts';
 
 export interface PlanInput {
   /** The id of the new operation (`operationId`). */
@@ -54,13 +54,13 @@ export async function planOperation(deps: Dependencies, input: PlanInput): Promi
       }),
     );
   }
-  const planned = await planDraft(deps, input, app);
-  if (planned.ok) return planned;
-  const data = { application, requester, code: planned.failure.code, why: planned.failure.sentence };
+  const draftResult = await planDraft(deps, input, app);
+  if (draftResult.ok) return draftResult;
+  const data = { application, requester, code: draftResult.failure.code, why: draftResult.failure.sentence };
   await deps.ledger.append(deps.ledger.op(id), (records) =>
     records.length > 0 ? undefined : { type: 'operation-refused', by: requester, data },
   );
-  return planned;
+  return draftResult;
 }
 
 async function planDraft(
@@ -71,41 +71,43 @@ async function planDraft(
   const { id, kind, application, isLiveDrill } = input;
   // Runs in parallel with the observation of both regions, which takes longer, so the dialog waits no longer.
   const pendingReadiness = KIND_TRAITS[kind].moves.to === 'standby' ? readReadiness(deps, application) : undefined;
-  const holder = await findLockHolder(deps, application);
-  if (holder !== undefined && !yieldsLock(holder, kind)) {
-    await Promise.all([reviveHolder(deps, holder), pendingReadiness]);
-    return err(refuseAlreadyRunning(deps, holder));
+  const lockHolder = await findLockHolder(deps, application);
+  if (lockHolder !== undefined && !shouldYieldLock(lockHolder, kind)) {
+    await Promise.all([ensureHolderExecution(deps, lockHolder), pendingReadiness]);
+    return err(refuseAlreadyRunning(deps, lockHolder));
   }
   const { observe } = getPlanner(kind);
   const terms = createTerms(deps.config, kind, application);
   let [topology, history, readiness] = await Promise.all([
     observe(application, app, INTERACTIVE_LIMITS),
-    readHistory(deps.ledger, application, app, kind),
+    readPlanningHistory(deps.ledger, application, app, kind),
     pendingReadiness,
   ]);
   const planFrom = (observedTopology: Topology): Result<PlanChoices, Refusal> =>
-    withHolderWarning(
+    withLockHolderWarning(
       planChoices(kind, application, app, { ...observedTopology, ...history }, terms, isLiveDrill),
-      holder,
+      lockHolder,
     );
   const firstChoices = planFrom(topology);
   // One time-out is no reason to refuse a failback.
   const shouldResample =
     !firstChoices.ok && firstChoices.failure.code === 'home-unreachable' && topology.accessError === undefined;
-  if (shouldResample) for await (const later of resampleHome(application, app, topology, observe)) topology = later;
+  if (shouldResample)
+    for await (const resampledTopology of resampleHome(application, app, topology, observe))
+      topology = resampledTopology;
   const choices = shouldResample ? planFrom(topology) : firstChoices;
   if (!choices.ok) return choices;
   const recheck: PlannedDraft['recheck'] = async (onChange) => {
     let [shownChoice] = choices.value;
-    let newest: Result<PlanChoices, Refusal> = choices;
+    let newestChoices: Result<PlanChoices, Refusal> = choices;
     for await (const observedTopology of resampleHome(application, app, topology, observe)) {
-      newest = planFrom({ ...observedTopology, draftLoad: choices.value[0].facts.load ?? NO_GROWTH });
-      const result = await recordRecheck(deps, id, newest);
+      newestChoices = planFrom({ ...observedTopology, draftLoad: choices.value[0].facts.load ?? NO_GROWTH });
+      const result = await recordRecheck(deps, id, newestChoices);
       if (result === 'over') return undefined;
-      if (newest.ok) [shownChoice] = newest.value;
+      if (newestChoices.ok) [shownChoice] = newestChoices.value;
       if (result === 'news') await onChange();
     }
-    return !newest.ok && isAwaitingRecheck(shownChoice) ? newest.failure : undefined;
+    return !newestChoices.ok && isAwaitingRecheck(shownChoice) ? newestChoices.failure : undefined;
   };
   return ok({
     draft: { application, choices: choices.value, terms, ...(readiness === undefined ? {} : { readiness }) },
@@ -136,12 +138,12 @@ export async function recordDraft(
  */
 async function readReadiness({ ledger }: Dependencies, application: string): Promise<ReadinessNotice | undefined> {
   const readResult = await tryCall(
-    Promise.all([readReadinessHistory(ledger, application, 1), readLastRun(ledger, application)]),
+    Promise.all([readReadinessHistory(ledger, application, 1), readLastReadinessRun(ledger, application)]),
   );
   if (!readResult.ok) return undefined;
-  const [states, { at: lookedAt, tables }] = readResult.value;
+  const [readinessHistory, { at: lookedAt, tables }] = readResult.value;
   return {
-    ...toReadinessNotice(getLatestReadiness(states), lookedAt ?? null),
+    ...toReadinessNotice(getLatestReadiness(readinessHistory), lookedAt ?? null),
     ...(tables.length === 0 ? {} : { tables }),
   };
 }
@@ -159,14 +161,20 @@ async function recordRecheck(
   if (!choices.ok) return 'same';
   let result: 'news' | 'same' | 'over' = 'over';
   await deps.ledger.append(deps.ledger.op(id), (records) => {
-    const draft = readDraft(toEvents(records))?.choices;
+    const draftChoices = readDraft(toEvents(records))?.choices;
     result = 'over';
-    if (draft === undefined || records.some(({ event }) => DRAFT_CLOSING_EVENTS.has(event.type))) return undefined;
+    if (draftChoices === undefined || records.some(({ event }) => DRAFT_CLOSING_EVENTS.has(event.type)))
+      return undefined;
     // A plan that takes the place of the waiting dialog replaces nothing that the requester has read.
-    const [wasWaiting, isWaiting] = [isAwaitingRecheck(draft[0]), isAwaitingRecheck(choices.value[0])];
-    const hasChanged = !wasWaiting && (isWaiting || fingerprintChoices(choices.value) !== fingerprintChoices(draft));
-    result = hasChanged || wasWaiting !== isWaiting ? 'news' : 'same';
-    return { type: 'draft-seen-again', by: 'muster', data: { choices: choices.value, isNews: hasChanged } };
+    const [wasAwaitingRecheck, isNowAwaitingRecheck] = [
+      isAwaitingRecheck(draftChoices[0]),
+      isAwaitingRecheck(choices.value[0]),
+    ];
+    const hasShownPlanChanged =
+      !wasAwaitingRecheck &&
+      (isNowAwaitingRecheck || fingerprintChoices(choices.value) !== fingerprintChoices(draftChoices));
+    result = hasShownPlanChanged || wasAwaitingRecheck !== isNowAwaitingRecheck ? 'news' : 'same';
+    return { type: 'draft-seen-again', by: 'muster', data: { choices: choices.value, isNews: hasShownPlanChanged } };
   });
   return result;
 }
@@ -174,18 +182,18 @@ async function recordRecheck(
 const DRAFT_CLOSING_EVENTS: ReadonlySet<EventType> = new Set(['operation-requested', 'operation-ended']);
 
 /** Warns the requester of a move that it ends the running operation. */
-function withHolderWarning(
+function withLockHolderWarning(
   choices: Result<PlanChoices, Refusal>,
-  holder: Operation | undefined,
+  lockHolder: Operation | undefined,
 ): Result<PlanChoices, Refusal> {
-  if (holder === undefined || !choices.ok) return choices;
-  const notice = isMove(holder.plan)
-    ? `This request ends the paused ${holder.plan.kind}. Its changes stay (${holder.id}).`
-    : `This ends the rehearsal that runs now. The move does not wait for its clean-up (${holder.id}).`;
-  const [firstChoices, ...otherChoices] = choices.value.map((choice): PlanChoice => {
+  if (lockHolder === undefined || !choices.ok) return choices;
+  const notice = isMove(lockHolder.plan)
+    ? `This request ends the paused ${lockHolder.plan.kind}. Its changes stay (${lockHolder.id}).`
+    : `This ends the rehearsal that runs now. The move does not wait for its clean-up (${lockHolder.id}).`;
+  const [firstChoice, ...otherChoices] = choices.value.map((choice): PlanChoice => {
     const { facts } = choice;
     const warnings = [notice, ...(facts.warnings ?? [])];
     return { ...choice, facts: { ...facts, notices: [notice, ...facts.notices], warnings } };
   });
-  return firstChoices === undefined ? choices : ok([firstChoices, ...otherChoices]);
+  return firstChoice === undefined ? choices : ok([firstChoice, ...otherChoices]);
 }

@@ -4,31 +4,36 @@ import { known } from '../../core/base/observed.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
-import { isEndpointVerified } from '../../core/steps/verify/endpoint.ts';
+import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
-import { readKnownFaults } from '../engine/known-faults.ts';
+import { readBucketCopyFaults } from '../engine/known-faults.ts';
 import type { Ledger } from '../engine/ledger.ts';
 import { readOutageStart } from '../engine/placement-history.ts';
-import { readLastRun } from '../engine/readiness-history.ts';
+import { readLastReadinessRun } from '../engine/readiness-history.ts';
 import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 import { observeFlag } from '../plan/observe-flag.ts';
 
 /** Returns what a plan needs from the ledger, beside the observation of both regions. */
-export async function readHistory(ledger: Ledger, application: string, app: ApplicationConfig, kind: OperationKind) {
-  const [lastMove, since, knownFaults, lastRun] = await Promise.all([
+export async function readPlanningHistory(
+  ledger: Ledger,
+  application: string,
+  app: ApplicationConfig,
+  kind: OperationKind,
+) {
+  const [lastMove, since, knownFaults, lastReadinessRun] = await Promise.all([
     readLastMove(ledger, application, app, kind),
     readOutageStart(ledger, application, app.home),
-    readKnownFaults(ledger, application, app),
+    readBucketCopyFaults(ledger, application, app),
     // A plan does not fail for its samples: it takes what it has, and says so.
-    tryCall(readLastRun(ledger, application)).then(toObserved),
+    tryCall(readLastReadinessRun(ledger, application)).then(toObserved),
   ]);
-  const loadSamples = lastRun.known ? known(lastRun.value.samples) : lastRun;
+  const loadSamples = lastReadinessRun.known ? known(lastReadinessRun.value.samples) : lastReadinessRun;
   return {
     ...lastMove,
     since,
     knownFaults,
     loadSamples,
-    homeInstance: lastRun.known ? lastRun.value.homeInstance : undefined,
+    homeInstance: lastReadinessRun.known ? lastReadinessRun.value.homeInstance : undefined,
   };
 }
 
@@ -44,11 +49,11 @@ async function readLastMove(
 ): Promise<Pick<Topology, 'lastMove' | 'intendedRegion' | 'flag' | 'isEndpointVerified'>> {
   if (app.database.kind !== 'none' && KIND_TRAITS[kind].moves.to !== 'home') return {};
   const [{ recent }, flag] = await Promise.all([loadOperationsBackTo(ledger, application), observeFlag(app)]);
-  const holder = findIntentHolder(recent);
+  const intentHolder = findIntentHolder(recent);
   return {
     lastMove: findLastMove(recent),
-    intendedRegion: holder && getIntent(holder).users,
+    intendedRegion: intentHolder && getIntent(intentHolder).users,
     flag,
-    isEndpointVerified: isEndpointVerified(recent),
+    isEndpointVerified: isDatabaseEndpointVerified(recent),
   };
 }

@@ -2,7 +2,7 @@ import { KIND_TRAITS, type OperationKind, parseOperationKind } from '../../core/
 import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { getModeRules } from '../../core/plan/live-drill.ts';
+import { getRunModeRules } from '../../core/plan/live-drill.ts';
 import { startExecution } from '../aws/executions.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { loadOperation } from '../engine/ledger.ts';
@@ -26,32 +26,37 @@ export async function findLockHolder(
  * Returns whether the running operation ends for the new one. A rehearsal does, except for another rehearsal. A move
  * that is paused and can no longer be aborted ends for the opposite move, which may be the only way to serve users.
  */
-export function yieldsLock({ noReturn, plan, steps }: Operation, kind: OperationKind | undefined): boolean {
-  if (KIND_TRAITS[plan.kind].changes === 'rolled-back') return kind !== plan.kind;
+export function shouldYieldLock({ noReturn, plan, steps }: Operation, newKind: OperationKind | undefined): boolean {
+  if (KIND_TRAITS[plan.kind].changes === 'rolled-back') return newKind !== plan.kind;
   const isPaused = [...steps.values()].some(({ status }) => status === 'paused');
-  return isPaused && noReturn !== undefined && kind !== undefined && KIND_TRAITS[kind].replaces === plan.kind;
+  return (
+    isPaused && noReturn !== undefined && newKind !== undefined && KIND_TRAITS[newKind].takesLockFrom === plan.kind
+  );
 }
 
 /** Ends the operation for its steps. A rehearsal's clean-up follows (lambdas/steps/close/step.ts). */
-async function endHolder(deps: Dependencies, holder: Operation, operation: string, by: string): Promise<void> {
+async function endHolder(deps: Dependencies, holder: Operation, newOperationId: string, by: string): Promise<void> {
   const data =
     KIND_TRAITS[holder.plan.kind].changes === 'rolled-back'
-      ? ({ outcome: 'aborted', why: `The rehearsal was ended for ${operation}, which does not wait for it` } as const)
+      ? ({
+          outcome: 'aborted',
+          why: `The rehearsal was ended for ${newOperationId}, which does not wait for it`,
+        } as const)
       : ({
           outcome: 'failed',
-          why: `it was paused, and ${operation} was requested in its place`,
-          replacedBy: operation,
+          why: `it was paused, and ${newOperationId} was requested in its place`,
+          replacedBy: newOperationId,
         } as const);
   await deps.ledger.append(deps.ledger.op(holder.id), (records) =>
     records.some(({ event }) => event.type === 'operation-ended') ? undefined : { type: 'operation-ended', by, data },
   );
 }
 
-/** Takes the lock for `operation`, or returns the operation that holds it. A repeated call has the same result. */
+/** Takes the lock for `operationId`, or returns the operation that holds it. A repeated call has the same result. */
 export async function acquireLock(
   deps: Dependencies,
   application: string,
-  operation: string,
+  operationId: string,
   by: string,
 ): Promise<Operation | undefined> {
   let holder: Operation | undefined;
@@ -59,30 +64,30 @@ export async function acquireLock(
     holder = undefined;
     const lastStart = records.findLast((record) => record.event.type === 'operation-started')?.event;
     if (lastStart?.type === 'operation-started') {
-      if (lastStart.data.operation === operation) return undefined;
-      const running = await loadOperation(deps.ledger, lastStart.data.operation);
-      if (running !== undefined && running.ended === undefined) {
-        if (!yieldsLock(running, parseOperationKind(operation))) {
-          holder = running;
+      if (lastStart.data.operation === operationId) return undefined;
+      const lastOperation = await loadOperation(deps.ledger, lastStart.data.operation);
+      if (lastOperation !== undefined && lastOperation.ended === undefined) {
+        if (!shouldYieldLock(lastOperation, parseOperationKind(operationId))) {
+          holder = lastOperation;
           return undefined;
         }
         // This comes before the lock. A crash in between ends an operation for nothing, but two never run
         // at once.
-        await endHolder(deps, running, operation, by);
+        await endHolder(deps, lastOperation, operationId, by);
       }
     }
-    return { type: 'operation-started', by, data: { operation, by } };
+    return { type: 'operation-started', by, data: { operation: operationId, by } };
   });
   return holder;
 }
 
 /** Starts the execution of a lock that has none, after a crash between the two. It gets the same name. */
-export async function reviveHolder(deps: Dependencies, holder: Operation): Promise<void> {
+export async function ensureHolderExecution(deps: Dependencies, holder: Operation): Promise<void> {
   if (holder.request.requestedAt !== undefined) await startExecution(deps.environment, holder.id);
 }
 
 export const refuseAlreadyRunning = (deps: Pick<Dependencies, 'config'>, holder: Operation): Refusal =>
-  refuse(getModeRules(holder.plan).busy, {
+  refuse(getRunModeRules(holder.plan).busy, {
     region: holder.plan.to,
     operation: holder.id,
     application: holder.application,

@@ -7,7 +7,7 @@ export const loadActiveLocks = async (ledger: Ledger, application: string): Prom
   listActiveLocks(toEvents(await ledger.read(ledger.lock(application))));
 
 /** The reason for passing the locks that the requester has read, up to the place `seq` of their stream. */
-export interface OverrideInput {
+export interface LockOverrideInput {
   readonly seq: number;
   readonly reason: string;
 }
@@ -22,11 +22,11 @@ type LockPassResult =
  * Takes an operation past people's locks. Both are events in one stream, so their order decides. An earlier lock needs
  * a reason, and a later one does not stop the operation. A repeated call returns the first result.
  */
-export async function passLocks(
+export async function passPersonLocks(
   ledger: Ledger,
   { id, application }: { readonly id: string; readonly application: string },
   by: string,
-  input: OverrideInput | undefined,
+  input: LockOverrideInput | undefined,
 ): Promise<LockPassResult> {
   let result: LockPassResult = { kind: 'passed', override: null };
   await ledger.append(ledger.lock(application), (records) => {
@@ -44,7 +44,7 @@ export async function passLocks(
   return result;
 }
 
-function checkOverride(locks: readonly PersonLock[], input: OverrideInput | undefined): LockPassResult {
+function checkOverride(locks: readonly PersonLock[], input: LockOverrideInput | undefined): LockPassResult {
   if (locks.length === 0) return { kind: 'passed', override: null };
   if (input === undefined || locks.some(({ seq }) => seq > input.seq)) return { kind: 'unread', locks };
   return input.reason === '' ? { kind: 'no-reason' } : { kind: 'passed', override: { locks, reason: input.reason } };

@@ -16,14 +16,14 @@ import { getRepeatCommand } from '../../core/plan/live-drill.ts';
 import { startExecution } from '../aws/executions.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { acquireLock, refuseAlreadyRunning } from './operation-lock.ts';
-import { loadActiveLocks, type OverrideInput, passLocks } from './person-locks.ts';
+import { type LockOverrideInput, loadActiveLocks, passPersonLocks } from './person-locks.ts';
 
 /** A plan older than this no longer shows the present state. */
 const DRAFT_TTL_S = 15 * 60;
 /** The second check begins 5 s after the first, and gives home 3 s. */
 const SECOND_SAMPLE_WITHIN_S = 20;
 /** The function that checks home has ended by then (core/operations/functions.ts). */
-const CHECKS_TIMEOUT_S = 60;
+const HOME_CHECKS_TIMEOUT_S = 60;
 
 export interface RequestInput {
   /** The caller has proved this identity and its role. */
@@ -35,7 +35,7 @@ export interface RequestInput {
   readonly reason: string;
   /** Left out for Muster's proposal. */
   readonly choice?: string | undefined;
-  readonly override?: OverrideInput | undefined;
+  readonly override?: LockOverrideInput | undefined;
   /** Why the request is not the requester's own vote. */
   readonly notCounted?: string | undefined;
   readonly group?: GroupRequest;
@@ -77,16 +77,18 @@ export async function requestOperation(
   const { ledger } = deps;
   const { id, application, plan, request } = operation;
   const { requester: by, notCounted } = input;
-  const age_s = (now_ms - Date.parse(request.draftedAt)) / 1000;
-  const draftRefusal = checkDraft(deps.config, operation, input, age_s);
+  const draftAge_s = (now_ms - Date.parse(request.draftedAt)) / 1000;
+  const draftRefusal = checkDraft(deps.config, operation, input, draftAge_s);
   if (draftRefusal !== undefined) return draftRefusal;
   if (request.requestedAt === undefined && input.shownRevision !== request.revision) {
     return { kind: 'unread', locks: await loadActiveLocks(ledger, application) };
   }
-  const checkedInput = checkInput(operation, input, age_s);
+  const checkedInput = checkInput(operation, input, draftAge_s);
   if (!checkedInput.ok) return checkedInput.failure;
   const lockPass =
-    KIND_TRAITS[plan.kind].changes === 'none' ? undefined : await passLocks(ledger, operation, by, input.override);
+    KIND_TRAITS[plan.kind].changes === 'none'
+      ? undefined
+      : await passPersonLocks(ledger, operation, by, input.override);
   if (lockPass?.kind === 'unread') return lockPass;
   if (lockPass?.kind === 'no-reason') return reject(refuse('reason-missing'), 'override');
   const holder = await acquireLock(deps, application, id, by);
@@ -100,16 +102,16 @@ export async function requestOperation(
   await ledger.append(ledger.op(id), (records) =>
     records.some((r) => r.event.type === 'operation-requested') ? undefined : { type: 'operation-requested', by, data },
   );
-  const isClosed = (await startExecution(deps.environment, id)) === 'closed';
-  return isClosed ? rejectStaleDraft(operation, 'its operation is already over') : { kind: 'started' };
+  const isExecutionClosed = (await startExecution(deps.environment, id)) === 'closed';
+  return isExecutionClosed ? rejectStaleDraft(operation, 'its operation is already over') : { kind: 'started' };
 }
 
 /** Returns what `requestOperation` would refuse in the draft or the input. It changes nothing. */
 export function checkRequest(config: Config, operation: Operation, input: RequestInput, now_ms: number) {
-  const age_s = (now_ms - Date.parse(operation.request.draftedAt)) / 1000;
-  const draftRefusal = checkDraft(config, operation, input, age_s);
+  const draftAge_s = (now_ms - Date.parse(operation.request.draftedAt)) / 1000;
+  const draftRefusal = checkDraft(config, operation, input, draftAge_s);
   if (draftRefusal !== undefined) return draftRefusal;
-  const checkedInput = checkInput(operation, input, age_s);
+  const checkedInput = checkInput(operation, input, draftAge_s);
   return checkedInput.ok ? undefined : checkedInput.failure;
 }
 
@@ -118,7 +120,7 @@ function checkDraft(
   config: Config,
   operation: Operation,
   input: RequestInput,
-  age_s: number,
+  draftAge_s: number,
 ): RefusedRequest | undefined {
   const { id, application, ended, plan, request } = operation;
   if (request.requester !== input.requester) {
@@ -136,10 +138,11 @@ function checkDraft(
     ) {
       return rejectStaleDraft(operation, 'muster.yaml was changed and deployed since its plan was made');
     }
-    if (age_s > DRAFT_TTL_S) return rejectStaleDraft(operation, `its plan is ${Math.round(age_s / 60)} minutes old`);
+    if (draftAge_s > DRAFT_TTL_S)
+      return rejectStaleDraft(operation, `its plan is ${Math.round(draftAge_s / 60)} minutes old`);
   }
   if (input.shownRevision !== null || !isAwaitingRecheck(operation)) return undefined;
-  return age_s > CHECKS_TIMEOUT_S
+  return draftAge_s > HOME_CHECKS_TIMEOUT_S
     ? rejectStaleDraft(operation, 'its checks of home did not finish')
     : reject(refuse('seen-once'));
 }
@@ -148,13 +151,13 @@ function checkDraft(
 function checkInput(
   operation: Operation,
   input: RequestInput,
-  age_s: number,
+  draftAge_s: number,
 ): Result<EventData['operation-requested'], RefusedRequest> {
   const { plan, facts, request } = operation;
-  const wrongRegion = KIND_TRAITS[plan.kind].needsApproval
+  const regionRefusal = KIND_TRAITS[plan.kind].needsApproval
     ? checkConfirmation(input.region, targetRegionConfirmation(plan))
     : undefined;
-  if (wrongRegion !== undefined) return err(reject(wrongRegion, 'region'));
+  if (regionRefusal !== undefined) return err(reject(regionRefusal, 'region'));
   const reason = input.reason.trim();
   if (reason === '') return err(reject(refuse('reason-missing'), 'reason'));
   const method = input.choice || (facts.stay === undefined ? 'proposed' : STAY_CHOICE);
@@ -164,7 +167,7 @@ function checkInput(
   // A method that gives up data needs a second check of home, which runs while the requester reads. So a fast requester
   // has to submit again. If that check never comes because its function died, the request passes later.
   const hasSingleSample =
-    (chosen.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && age_s <= SECOND_SAMPLE_WITHIN_S;
-  const isEarly = hasSingleSample && request.requestedAt === undefined && losesData(chosen.plan);
-  return isEarly ? err(reject(refuse('seen-once'))) : ok({ reason, choice: chosen.choice });
+    (chosen.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && draftAge_s <= SECOND_SAMPLE_WITHIN_S;
+  const needsSecondSample = hasSingleSample && request.requestedAt === undefined && losesData(chosen.plan);
+  return needsSecondSample ? err(reject(refuse('seen-once'))) : ok({ reason, choice: chosen.choice });
 }

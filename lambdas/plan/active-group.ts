@@ -1,10 +1,10 @@
 import type { ApplicationConfig, ListenerConfig } from '../../core/base/config/schema.ts';
-import { findFullestGroup, observeTargets } from '../aws/targets.ts';
+import { findFullestTargetGroup, observeTargets } from '../aws/targets.ts';
 import type { ClientOptions } from '../base/clients.ts';
 import { getComputeClient } from '../compute/kinds.ts';
 
 /** The target of a listener that sends users to the application. */
-export interface ActiveGroup {
+export interface ActiveTargetGroup {
   /** The target group that holds the tasks. */
   readonly arn: string;
   /** The other groups that ECS's next blue/green deployment needs in the listener, with the weight 0. */
@@ -15,17 +15,17 @@ export interface ActiveGroup {
  * Asks AWS for the target group behind `listener.activeTargetGroupArn`. Each blue/green deployment moves the tasks to
  * the other group of a pair.
  */
-export async function observeActiveGroup(
+export async function observeActiveTargetGroup(
   { services }: Pick<ApplicationConfig, 'services'>,
   { activeTargetGroupArn: configuredArn }: ListenerConfig,
   region: string,
   clientOptions: ClientOptions,
-): Promise<ActiveGroup> {
+): Promise<ActiveTargetGroup> {
   const service = services.find((candidate) => candidate.standby.targetGroupArn === configuredArn);
   const deployments = service && getComputeClient(service, region, 'standby', clientOptions).deployments;
   if (!deployments) return { arn: configuredArn, alternates: [] };
-  const { groups, needsAll } = await deployments.findAlternates(configuredArn);
+  const { groups, needsAllInListener } = await deployments.findAlternateTargetGroups(configuredArn);
   if (groups.length === 1) return { arn: groups[0] ?? configuredArn, alternates: [] };
-  const arn = findFullestGroup(await observeTargets(region, clientOptions, groups)) ?? configuredArn;
-  return { arn, alternates: needsAll ? groups.filter((group) => group !== arn) : [] };
+  const arn = findFullestTargetGroup(await observeTargets(region, clientOptions, groups)) ?? configuredArn;
+  return { arn, alternates: needsAllInListener ? groups.filter((group) => group !== arn) : [] };
 }

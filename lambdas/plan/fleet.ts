@@ -22,8 +22,8 @@ export interface ObservationClients {
  * line does not show: bounds of scaling and load balancers.
  */
 export function createFleetClients(): ObservationClients {
-  const databases = new Map<string, unknown>();
-  const services = new Map<string, ComputeBatches>();
+  const databaseBatches = new Map<string, unknown>();
+  const computeBatches = new Map<string, ComputeBatches>();
   const getOrCreate = <T>(cache: Map<string, T>, key: string, make: () => T): T => {
     const value = cache.get(key) ?? make();
     cache.set(key, value);
@@ -32,9 +32,9 @@ export function createFleetClients(): ObservationClients {
   const batchKey = (region: string, { account, timeout_ms }: ClientOptions): string =>
     `${region} ${account?.id ?? 'own'} ${timeout_ms}`;
   return {
-    database: (app) => getDatabaseClient(app, databases),
+    database: (app) => getDatabaseClient(app, databaseBatches),
     capacity: (region, side, clientOptions) => {
-      const batches = getOrCreate(services, batchKey(region, clientOptions), (): ComputeBatches => new Map());
+      const batches = getOrCreate(computeBatches, batchKey(region, clientOptions), (): ComputeBatches => new Map());
       const observe = (service: ServiceConfig) =>
         getComputeClient(service, region, side, clientOptions).observeInBatch(batches);
       return { listSchedules: () => Promise.resolve([]), observe, observeCount: observe };

@@ -9,7 +9,11 @@ import { getDatabaseClient } from '../data/kinds.ts';
  * Returns whether home has written data since it fell silent. Then it is alive, although Muster cannot reach it. The
  * standby's own metrics show that a minute or two late. Returns false if there is no data.
  */
-export async function hasWrittenSince(silentSince: string, app: ApplicationConfig, now_ms: number): Promise<boolean> {
+export async function hasHomeWrittenSince(
+  silentSince: string,
+  app: ApplicationConfig,
+  now_ms: number,
+): Promise<boolean> {
   const lag = await tryCall(getDatabaseClient(app).observeLag(getClientOptions(app, STANDARD_RETRY), now_ms));
   return lag.ok && hasWriteAfter(silentSince, lag.value, new Date(now_ms).toISOString());
 }

@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { isHeldBySwitch } from '../../core/plan/promoted.ts';
+import { isMoveShownOnlyByRouting } from '../../core/plan/promoted.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { tryCallWithin } from '../base/deadline.ts';
 import { toObserved } from '../base/errors.ts';
@@ -11,7 +11,7 @@ import { STATUS_LIMITS } from './limits.ts';
  * the ledger has an answer, too.
  */
 export async function observeFlag(app: ApplicationConfig): Promise<Topology['flag']> {
-  const { isHeld } = getTrafficReader(app);
-  if (isHeld === null || !isHeldBySwitch(app)) return undefined;
-  return toObserved(await tryCallWithin(STATUS_LIMITS.all_ms, `S3 in ${app.standby}`, isHeld()));
+  const { areUsersHeldInStandby } = getTrafficReader(app);
+  if (areUsersHeldInStandby === null || !isMoveShownOnlyByRouting(app)) return undefined;
+  return toObserved(await tryCallWithin(STATUS_LIMITS.all_ms, `S3 in ${app.standby}`, areUsersHeldInStandby()));
 }

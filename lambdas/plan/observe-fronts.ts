@@ -7,29 +7,32 @@ import { createListenerClient } from '../aws/listener.ts';
 import { findSideByHeader } from '../aws/traffic.ts';
 import { resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort, type ClientOptions } from '../base/clients.ts';
+import { bestEffortRetry, type ClientOptions } from '../base/clients.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
-import { observeActiveGroup } from './active-group.ts';
+import { observeActiveTargetGroup } from './active-group.ts';
 
 /** Observes what answers under the users' name, and at the standby's load balancer. Never rejects. */
-export async function observeFronts(
+export async function observeFrontDoors(
   app: ApplicationConfig,
   timeout_ms: number,
 ): Promise<NonNullable<Topology['fronts']>> {
   const at = new Date().toISOString();
-  const [users, frontDoor, page] = await Promise.all([
+  const [usersAnswer, frontDoor, showsPageResult] = await Promise.all([
     probeHealth(app, undefined, timeout_ms),
     probeHealth(app, 'standby', timeout_ms),
-    app.listener && tryCall(isShowingPage(app, app.listener, getClientOptions(app, bestEffort(timeout_ms)))),
+    app.listener && tryCall(isShowingStaticPage(app, app.listener, getClientOptions(app, bestEffortRetry(timeout_ms)))),
   ]);
   return {
-    users: { ...users, at },
-    standby: { frontDoor: { ...frontDoor, at }, ...(page && { showsPage: { ...toObserved(page), at } }) },
+    users: { ...usersAnswer, at },
+    standby: {
+      frontDoor: { ...frontDoor, at },
+      ...(showsPageResult && { showsPage: { ...toObserved(showsPageResult), at } }),
+    },
   };
 }
 
-async function isShowingPage(
+async function isShowingStaticPage(
   app: ApplicationConfig,
   listener: ListenerConfig,
   clientOptions: ClientOptions,
@@ -37,7 +40,7 @@ async function isShowingPage(
   const { targetGroups = [] } = await createListenerClient(app.standby, clientOptions).observe(listener.arn);
   if (targetGroups.length === 0) return true;
   if (targetGroups.includes(listener.activeTargetGroupArn)) return false;
-  return !targetGroups.includes((await observeActiveGroup(app, listener, app.standby, clientOptions)).arn);
+  return !targetGroups.includes((await observeActiveTargetGroup(app, listener, app.standby, clientOptions)).arn);
 }
 
 /** Asks for the health page at one side's load balancer, or without a side where the users' name leads. */

@@ -4,16 +4,16 @@ import { unknown } from '../../core/base/observed.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { isUnpromotable, NO_GLOBAL_CLUSTER } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
-import type { Placement, RegionPlacement, TimedObservation, Writer } from '../../core/plan/placement.ts';
-import { mapKnown, toRouting, toWriter } from '../../core/plan/to-placement.ts';
+import type { Placement, RegionPlacement, TimedObservation, WriterPlacement } from '../../core/plan/placement.ts';
+import { mapKnownValue, toRouting, toWriterPlacement } from '../../core/plan/to-placement.ts';
 import { observeTraffic } from '../aws/traffic.ts';
 import { createWorkerClient } from '../aws/workers.ts';
-import { assumeRole, getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { createFleetClients, type ObservationClients } from './fleet.ts';
-import { observeFronts, probeHealth } from './observe-fronts.ts';
+import { observeFrontDoors, probeHealth } from './observe-fronts.ts';
 
 /** Either region may be lost, so no call is repeated, and none takes longer. */
 const CALL_TIMEOUT_MS = 3_000;
@@ -33,10 +33,10 @@ export async function observePlacement(
   clients: ObservationClients = { ...createFleetClients(), database: getDatabaseClient },
 ): Promise<Placement> {
   // Late or missing credentials say nothing about a region.
-  const assumed = await tryCall(assumeRole(app));
+  const assumeResult = await tryCall(preloadAccountCredentials(app));
   const at = new Date().toISOString();
   const read: PlacementReader['read'] = async (call) => {
-    if (!assumed.ok) return { ...unknown(assumed.failure.text), at };
+    if (!assumeResult.ok) return { ...unknown(assumeResult.failure.text), at };
     const result = await tryCall(call());
     return {
       ...toObserved(result),
@@ -49,10 +49,10 @@ export async function observePlacement(
   const [writer, traffic, fronts, homeLoadBalancer, home, standby] = await Promise.all([
     observeWriter(observer, clusters),
     observeTraffic(app),
-    observeFronts(app, CALL_TIMEOUT_MS),
+    observeFrontDoors(app, CALL_TIMEOUT_MS),
     probeHealth(app, 'home', CALL_TIMEOUT_MS),
-    observeRunning(observer, 'home', clusters[0]),
-    observeRunning(observer, 'standby', clusters[1]),
+    observeRegionResources(observer, 'home', clusters[0]),
+    observeRegionResources(observer, 'standby', clusters[1]),
   ]);
   return {
     at,
@@ -70,7 +70,7 @@ type PendingCluster = Promise<TimedObservation<ClusterObserved>> | undefined;
 function observeCluster({ app, clients, read }: PlacementReader, side: Side): PendingCluster {
   const part = getDatabaseRules(app).parts.find((resource) => resource.side === side);
   return (
-    part && read(() => clients.database(app).observePart(part, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS))))
+    part && read(() => clients.database(app).observePart(part, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))))
   );
 }
 
@@ -78,37 +78,41 @@ function observeCluster({ app, clients, read }: PlacementReader, side: Side): Pe
 async function observeWriter(
   { app, clients, read }: PlacementReader,
   clusters: readonly PendingCluster[],
-): Promise<TimedObservation<Writer> | undefined> {
+): Promise<TimedObservation<WriterPlacement> | undefined> {
   const { standby } = app;
-  const [global, homeCluster, standbyCluster] = await Promise.all([
-    read(() => clients.database(app).observeMembers(standby, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)))),
+  const [globalCluster, homeCluster, standbyCluster] = await Promise.all([
+    read(() => clients.database(app).observeMembers(standby, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)))),
     ...clusters,
   ]);
   if (standbyCluster === undefined) return undefined;
-  if (!global.known) return global;
-  const member = global.value?.members.find(({ region }) => region === standby);
+  if (!globalCluster.known) return globalCluster;
+  const standbyMember = globalCluster.value?.members.find(({ region }) => region === standby);
   // Only the cluster itself tells whether it was detached, and so is a writer of its own.
-  if (member === undefined && !standbyCluster.known) return { ...standbyCluster, at: global.at };
-  const follower = member?.isWriter === true ? homeCluster : standbyCluster;
+  if (standbyMember === undefined && !standbyCluster.known) return { ...standbyCluster, at: globalCluster.at };
+  const secondaryCluster = standbyMember?.isWriter === true ? homeCluster : standbyCluster;
   const observation = {
     globalCluster: getDatabaseRules(app).name,
-    ...(global.value ?? { status: NO_GLOBAL_CLUSTER, members: [] }),
+    ...(globalCluster.value ?? { status: NO_GLOBAL_CLUSTER, members: [] }),
     standbyCluster,
     homeVersion: unknown('not asked'),
     lag: unknown('not asked'),
   };
   return {
-    ...global,
-    value: toWriter(observation, app, follower?.known === true && follower.value.writeForwarding === 'enabled'),
+    ...globalCluster,
+    value: toWriterPlacement(
+      observation,
+      app,
+      secondaryCluster?.known === true && secondaryCluster.value.writeForwarding === 'enabled',
+    ),
   };
 }
 
-async function observeRunning(
+async function observeRegionResources(
   { app, clients, read }: PlacementReader,
   side: Side,
   clusterRead: PendingCluster,
 ): Promise<Pick<RegionPlacement, 'cluster' | 'services' | 'workers'>> {
-  const clientOptions = getClientOptions(app, bestEffort(CALL_TIMEOUT_MS));
+  const clientOptions = getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS));
   const observeByName = async <Resource extends { readonly name: string }, T>(
     resources: readonly Resource[],
     call: (resource: Resource) => Promise<T>,
@@ -128,7 +132,7 @@ async function observeRunning(
     }),
   ]);
   return {
-    ...(cluster && { cluster: mapKnown(cluster, ({ status }) => ({ status, isDown: isUnpromotable(status) })) }),
+    ...(cluster && { cluster: mapKnownValue(cluster, ({ status }) => ({ status, isDown: isUnpromotable(status) })) }),
     services,
     workers,
   };

@@ -2,15 +2,15 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { isUnanswered, known, unknown } from '../../core/base/observed.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
 import { listStores } from '../../core/data/stores.ts';
-import { fillUnknown, hasUnknown, rebaseLagAge, withEarlierLag } from '../../core/plan/fill-unknown.ts';
+import { fillUnknownFacts, hasUnknownFacts, rebaseLagAge, withEarlierLag } from '../../core/plan/fill-unknown.ts';
 import {
+  describeHomePartChange,
   doSamplesAgree,
   evaluateHomeSamples,
-  findChangedPart,
+  HOME_SAMPLE_INTERVAL_S,
   type HomeObservation,
   MAX_HOME_SAMPLES,
   type Probe,
-  SAMPLE_INTERVAL_S,
 } from '../../core/plan/home.ts';
 import { getLag } from '../../core/plan/loss.ts';
 import type { PlanFacts } from '../../core/plan/plan.ts';
@@ -18,15 +18,15 @@ import type { Topology } from '../../core/plan/topology.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { observeRecordSets } from '../aws/records.ts';
 import { observeTraffic } from '../aws/traffic.ts';
-import { assumeRole, getClientOptions } from '../base/client-options.ts';
-import { bestEffort, STANDARD_RETRY } from '../base/clients.ts';
-import { startDeadline, withDeadline } from '../base/deadline.ts';
+import { getClientOptions, preloadAccountCredentials } from '../base/client-options.ts';
+import { bestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
+import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
 import type { CapacityClient } from '../compute/capacity.ts';
 import { observeStores } from '../data/stores.ts';
 import { type ObservationLimits, PLAN_LIMITS, RECHECK_LIMITS, UNBATCHED_CLIENTS } from './limits.ts';
-import { observeFronts } from './observe-fronts.ts';
+import { observeFrontDoors } from './observe-fronts.ts';
 import {
   markIdleHomeFenced,
   probeHome,
@@ -46,13 +46,13 @@ export async function sampleHome(
   routing?: Topology['traffic'],
 ): Promise<HomeObservation> {
   const at = new Date().toISOString();
-  const assumeResult = needsAwsAccess(app) ? await tryCall(assumeRole(app)) : undefined;
+  const assumeResult = needsAwsAccess(app) ? await tryCall(preloadAccountCredentials(app)) : undefined;
   if (assumeResult?.ok === false)
     return evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, assumeResult.failure.text) }]);
   const homeClient = (limits.clients ?? UNBATCHED_CLIENTS).capacity(
     app.home,
     'home',
-    getClientOptions(app, bestEffort(limits.home_ms)),
+    getClientOptions(app, bestEffortRetry(limits.home_ms)),
   );
   const [probes, services] = await Promise.all([
     probeHome(app, limits),
@@ -75,20 +75,29 @@ export async function* resampleHome(
   observeAll: ObserveTopology = observeTopology,
   limits: ObservationLimits = RECHECK_LIMITS,
 ): AsyncGenerator<Topology> {
-  let current = topology;
-  while (current.home.samples.length < MAX_HOME_SAMPLES && !doSamplesAgree(current.home)) {
-    await new Promise((resolve) => setTimeout(resolve, SAMPLE_INTERVAL_S * 1000));
-    if (current.home.samples.length > 1) {
+  let mergedTopology = topology;
+  while (mergedTopology.home.samples.length < MAX_HOME_SAMPLES && !doSamplesAgree(mergedTopology.home)) {
+    await new Promise((resolve) => setTimeout(resolve, HOME_SAMPLE_INTERVAL_S * 1000));
+    if (mergedTopology.home.samples.length > 1) {
       // From the third check on, home differs from the first one, so everything else is observed again too.
-      const later = await observeAll(name, app, { ...limits, all_ms: PLAN_LIMITS.all_ms });
-      current = { ...withEarlierLag(current, later), home: mergeHomeSamples(current, later.home) };
-    } else if (hasUnknown(current)) {
-      const later = await observeAll(name, app, limits);
-      current = { ...fillUnknown(current, later), home: mergeHomeSamples(current, later.home) };
+      const laterTopology = await observeAll(name, app, { ...limits, all_ms: PLAN_LIMITS.all_ms });
+      mergedTopology = {
+        ...withEarlierLag(mergedTopology, laterTopology),
+        home: mergeHomeSamples(mergedTopology, laterTopology.home),
+      };
+    } else if (hasUnknownFacts(mergedTopology)) {
+      const laterTopology = await observeAll(name, app, limits);
+      mergedTopology = {
+        ...fillUnknownFacts(mergedTopology, laterTopology),
+        home: mergeHomeSamples(mergedTopology, laterTopology.home),
+      };
     } else {
-      current = { ...current, home: mergeHomeSamples(current, await sampleHome(app, limits, current.traffic)) };
+      mergedTopology = {
+        ...mergedTopology,
+        home: mergeHomeSamples(mergedTopology, await sampleHome(app, limits, mergedTopology.traffic)),
+      };
     }
-    yield current;
+    yield mergedTopology;
   }
 }
 
@@ -105,18 +114,19 @@ const mergeHomeSamples = (earlier: Topology, { samples }: HomeObservation): Home
 export async function observeForNewRound(
   name: string,
   app: ApplicationConfig,
-  previous: Pick<PlanFacts, 'verdict'> & Partial<Pick<PlanFacts, 'home'>>,
+  previousFacts: Pick<PlanFacts, 'verdict'> & Partial<Pick<PlanFacts, 'home'>>,
   observeAll: ObserveTopology = observeTopology,
 ): Promise<Topology> {
   let topology = await observeAll(name, app);
   const { home, accessError } = topology;
-  const isUnchanged = home.verdict === previous.verdict && findChangedPart(previous.home, home) === undefined;
+  const isHomeUnchanged =
+    home.verdict === previousFacts.verdict && describeHomePartChange(previousFacts.home, home) === undefined;
   if (accessError !== undefined) return topology;
-  if (isUnchanged) {
-    const isLagLate = topology.database?.known === true && isUnanswered(getLag(topology.database));
-    return isLagLate ? fillUnknown(topology, await observeAll(name, app, RECHECK_LIMITS)) : topology;
+  if (isHomeUnchanged) {
+    const isLagUnanswered = topology.database?.known === true && isUnanswered(getLag(topology.database));
+    return isLagUnanswered ? fillUnknownFacts(topology, await observeAll(name, app, RECHECK_LIMITS)) : topology;
   }
-  for await (const later of resampleHome(name, app, topology, observeAll)) topology = later;
+  for await (const laterTopology of resampleHome(name, app, topology, observeAll)) topology = laterTopology;
   return topology;
 }
 
@@ -126,53 +136,57 @@ export async function observeTopology(
   app: ApplicationConfig,
   limits: ObservationLimits = PLAN_LIMITS,
 ): Promise<Topology> {
-  const deadline = startDeadline(limits.all_ms);
+  const deadline = startWaitBudget(limits.all_ms);
   const timeoutText = formatNoAnswer(limits.all_ms);
-  const beforeDeadline = <T>(promise: Promise<T>, fallback: T): Promise<T> => withDeadline(deadline, promise, fallback);
+  const beforeDeadline = <T>(promise: Promise<T>, fallback: T): Promise<T> =>
+    withWaitBudget(deadline, promise, fallback);
   // Gets the credentials before home's time limit starts, because late credentials must not look like a silent home.
-  const assumed = needsAwsAccess(app)
-    ? await beforeDeadline(tryCall(assumeRole(app)), { ok: false, failure: { kind: 'silent', text: timeoutText } })
+  const assumeResult = needsAwsAccess(app)
+    ? await beforeDeadline(tryCall(preloadAccountCredentials(app)), {
+        ok: false,
+        failure: { kind: 'silent', text: timeoutText },
+      })
     : undefined;
   const now_ms = Date.now();
   const stopwatch = startStopwatch();
   const observeRouting = (): Promise<Topology['traffic']> =>
     beforeDeadline(observeTraffic(app), unknown(`the resolvers gave ${timeoutText}`));
-  if (assumed?.ok === false)
-    return { ...createNoAccessTopology(name, app, assumed.failure.text, now_ms), traffic: await observeRouting() };
+  if (assumeResult?.ok === false)
+    return { ...createNoAccessTopology(name, app, assumeResult.failure.text, now_ms), traffic: await observeRouting() };
   const { capacity } = limits.clients ?? UNBATCHED_CLIENTS;
-  const homeClient = capacity(app.home, 'home', getClientOptions(app, bestEffort(limits.home_ms)));
+  const homeClient = capacity(app.home, 'home', getClientOptions(app, bestEffortRetry(limits.home_ms)));
   const standbyClient = capacity(app.standby, 'standby', getClientOptions(app, limits.standby));
-  const timedOut = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
+  const timeoutResult = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const observeServicesWith = (observe: CapacityClient['observe']): Promise<readonly ServiceReadResult[]> =>
     Promise.all(
       app.services.map(async (service) =>
-        toServiceReadResult(await beforeDeadline(tryCall(observe(service)), timedOut)),
+        toServiceReadResult(await beforeDeadline(tryCall(observe(service)), timeoutResult)),
       ),
     );
-  const [probes, database, stores, standbyServices, homeServices, routing, fronts, schedules, records] =
+  const [probes, database, stores, standbyServices, homeServices, routing, fronts, schedules, recordSets] =
     await Promise.all([
       probeHome(app, limits),
       beforeDeadline(observeAppDatabase(app, now_ms, limits), unknown(`RDS in ${app.standby} gave ${timeoutText}`)),
       observeStores(listStores(app), app, { from: app.home, to: app.standby }, now_ms, {
-        source_ms: limits.home_ms,
+        sourceTimeout_ms: limits.home_ms,
         targetRetry: limits.standby,
-        until_ms: now_ms + deadline.left_ms(),
+        deadline_ms: now_ms + deadline.left_ms(),
       }),
       observeServicesWith(standbyClient.observeCount),
       observeServicesWith(homeClient.observe),
       observeRouting(),
-      beforeDeadline(observeFronts(app, limits.home_ms), undefined),
+      beforeDeadline(observeFrontDoors(app, limits.home_ms), undefined),
       beforeDeadline(
         tryCall(Promise.all(app.services.map((service) => standbyClient.listSchedules(service)))),
-        timedOut,
+        timeoutResult,
       ),
       limits.records === 'every' || (limits.records === 'moved' && getTrafficRules(app.traffic).routesHome !== null)
-        ? beforeDeadline(tryCall(observeRecordSets(app, bestEffort(limits.home_ms))), timedOut)
+        ? beforeDeadline(tryCall(observeRecordSets(app, bestEffortRetry(limits.home_ms))), timeoutResult)
         : undefined,
     ]);
   const homeProbes = [...markIdleHomeFenced(probes, homeServices, routing), ...toServiceProbes(app, homeServices)];
   // On a slow CPU the requests left later, and home may have written until then.
-  const at = new Date(now_ms + stopwatch.own_ms()).toISOString();
+  const at = new Date(now_ms + stopwatch.cpu_ms()).toISOString();
   return {
     application: name,
     at,
@@ -184,7 +198,7 @@ export async function observeTopology(
     traffic: routing,
     ...(fronts && { fronts }),
     standbySchedules: schedules.ok ? known(schedules.value.flat()) : unknown(schedules.failure.text),
-    ...(records === undefined ? {} : { recordSets: toObserved(records) }),
+    ...(recordSets === undefined ? {} : { recordSets: toObserved(recordSets) }),
   };
 }
 
@@ -224,11 +238,11 @@ export function observeAppDatabase(
   now_ms: number | undefined,
   limits?: Pick<ObservationLimits, 'home_ms' | 'standby' | 'clients'>,
 ): Promise<Topology['database']> {
-  const home = limits && getClientOptions(app, bestEffort(limits.home_ms));
+  const homeClientOptions = limits && getClientOptions(app, bestEffortRetry(limits.home_ms));
   const client = (limits?.clients ?? UNBATCHED_CLIENTS).database(app);
   return client.observe(getClientOptions(app, limits?.standby ?? STANDARD_RETRY), {
     now_ms,
-    home,
-    lagWithin_ms: limits?.home_ms,
+    home: homeClientOptions,
+    lagTimeout_ms: limits?.home_ms,
   });
 }

@@ -18,7 +18,7 @@ export interface Planner {
     app: ApplicationConfig,
     topology: Topology,
     choice: MethodChoice,
-    terms: string | undefined,
+    termsHash: string | undefined,
   ) => PlanResult;
   /** The methods that a person may choose instead of Muster's proposal. */
   readonly methods: readonly Exclude<MethodChoice, 'proposed'>[];
@@ -33,20 +33,20 @@ const PLANNERS: Readonly<Record<OperationKind, Planner>> = {
   // A failback gives up no data, and has only one method. It needs home for its plan, so home gets its full time.
   failback: {
     observe: (name, app) => observeFailback(name, app),
-    plan: (name, app, topology, _, terms) => planFailback(name, app, topology, terms),
+    plan: (name, app, topology, _, termsHash) => planFailback(name, app, topology, termsHash),
     methods: [],
   },
   // The self-test plans nothing, and has no second round of approval.
   'self-test': { observe: (name, app) => observeTopology(name, app), plan: planPromote, methods: [] },
   unfence: {
     observe: (name, app) => observeTopology(name, app),
-    plan: (name, app, topology, _, terms) => planUnfence(name, app, topology, terms),
+    plan: (name, app, topology, _, termsHash) => planUnfence(name, app, topology, termsHash),
     methods: [],
   },
   drill: {
     // A drill only checks whether the standby is ready, and the requester has to see the dialog within 3 s.
     observe: (name, app, limits) => observeTopology(name, app, limits === RECHECK_LIMITS ? limits : STATUS_LIMITS),
-    plan: (name, app, topology, _, terms) => planDrill(name, app, topology, terms),
+    plan: (name, app, topology, _, termsHash) => planDrill(name, app, topology, termsHash),
     methods: [],
   },
 };

@@ -12,17 +12,17 @@ import type { Topology } from '../../core/plan/topology.ts';
 import { findSideByHeader } from '../aws/traffic.ts';
 import { type ProbeResponse, resolveFirstAddress, sendHttpsRequest } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
-import { startDeadline, withDeadline } from '../base/deadline.ts';
-import { type Failure, formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
+import { bestEffortRetry } from '../base/clients.ts';
+import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
+import { type AwsCallFailure, formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { startStopwatch } from '../base/stopwatch.ts';
 import { FENCE_MARKER } from '../compute/block-rule.ts';
 import { type ObservationLimits, UNBATCHED_CLIENTS } from './limits.ts';
 
 /** An observed service. If it is unknown, `failure` says how AWS failed to answer. */
-export type ServiceReadResult = Observed<ServiceObserved> & { readonly failure?: Failure };
+export type ServiceReadResult = Observed<ServiceObserved> & { readonly failure?: AwsCallFailure };
 
-export function toServiceReadResult(result: Result<ServiceObserved, Failure>): ServiceReadResult {
+export function toServiceReadResult(result: Result<ServiceObserved, AwsCallFailure>): ServiceReadResult {
   return result.ok ? known(result.value) : { ...toObserved(result), failure: result.failure };
 }
 
@@ -52,30 +52,30 @@ export function markIdleHomeFenced(
 /** Returns for each service whether its APIs answer, and how much of it runs. */
 export function toServiceProbes(app: ApplicationConfig, services: readonly ServiceReadResult[]): Probe[] {
   return app.services.flatMap((service, index): Probe[] => {
-    const [{ name }, value] = [service, services[index]];
-    if (value === undefined) return [];
+    const [{ name }, readResult] = [service, services[index]];
+    if (readResult === undefined) return [];
     const what = `${getComputeRules(service).title} (${name}) in ${app.home}`;
     const part = 'controlPlane';
-    if (!value.known) {
+    if (!readResult.known) {
       const unknownCapacity: Probe = {
         part: 'capacity',
         what: `service ${name}`,
         result: 'untold',
         detail: 'its API did not say',
       };
-      return [{ part, what, result: value.failure?.kind ?? 'failing', detail: value.why }, unknownCapacity];
+      return [{ part, what, result: readResult.failure?.kind ?? 'failing', detail: readResult.why }, unknownCapacity];
     }
-    return [{ part, what, result: 'ok', detail: 'answers' }, toCapacityProbe(app, value.value)];
+    return [{ part, what, result: 'ok', detail: 'answers' }, toCapacityProbe(app, readResult.value)];
   });
 }
 
 function toCapacityProbe(app: ApplicationConfig, { name, running, desired, healthy }: ServiceObserved): Probe {
   const upCount = healthy ?? running;
-  const isEnough = upCount >= getMinimumHealthy(desired, app.enough_percent);
+  const hasEnoughCapacity = upCount >= getMinimumHealthy(desired, app.enough_percent);
   return {
     part: 'capacity',
     what: `service ${name}`,
-    result: isEnough ? 'ok' : upCount === 0 ? 'stopped' : 'failing',
+    result: hasEnoughCapacity ? 'ok' : upCount === 0 ? 'stopped' : 'failing',
     detail: `${running} of ${desired} running${healthy === undefined ? '' : `, ${healthy} healthy`}`,
   };
 }
@@ -98,13 +98,16 @@ const MAX_ATTEMPTS = 3;
  */
 async function retryServerErrors<T>(
   within_ms: number,
-  call: () => Promise<Result<T, Failure>>,
-): Promise<Result<T, Failure>> {
-  const deadline = startDeadline(within_ms);
-  let lastResult: Result<T, Failure> = { ok: false, failure: { kind: 'silent', text: formatNoAnswer(within_ms) } };
+  call: () => Promise<Result<T, AwsCallFailure>>,
+): Promise<Result<T, AwsCallFailure>> {
+  const deadline = startWaitBudget(within_ms);
+  let lastResult: Result<T, AwsCallFailure> = {
+    ok: false,
+    failure: { kind: 'silent', text: formatNoAnswer(within_ms) },
+  };
   for (let attemptNumber = 1; attemptNumber <= MAX_ATTEMPTS; attemptNumber += 1) {
     // A failure with an answer says more than a later try without one.
-    lastResult = await withDeadline(deadline, call(), lastResult);
+    lastResult = await withWaitBudget(deadline, call(), lastResult);
     if (lastResult.ok || lastResult.failure.kind !== 'failing' || deadline.left_ms() === 0) break;
   }
   return lastResult;
@@ -113,7 +116,7 @@ async function retryServerErrors<T>(
 /** Checks RDS and the database. Only RDS can report the database's own state. */
 async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits: ObservationLimits): Promise<Probe[]> {
   const { clients = UNBATCHED_CLIENTS, home_ms } = limits;
-  const clientOptions = getClientOptions(app, bestEffort(home_ms));
+  const clientOptions = getClientOptions(app, bestEffortRetry(home_ms));
   const result = await retryServerErrors(home_ms, () =>
     tryCall(clients.database(app).observePart(part, clientOptions)),
   );
@@ -128,11 +131,11 @@ async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits:
     ];
   }
   const { kind, text } = result.failure;
-  const answer: Probe = { ...api, result: kind, detail: text };
+  const apiProbe: Probe = { ...api, result: kind, detail: text };
   // If RDS throttles, it still accepts calls, such as a switchover.
   return kind === 'throttled'
-    ? [answer, { ...databaseProbe, result: 'throttled', detail: 'RDS was too busy to say' }]
-    : [answer, { ...databaseProbe, result: 'untold', detail: 'only RDS there knows its status, and did not say' }];
+    ? [apiProbe, { ...databaseProbe, result: 'throttled', detail: 'RDS was too busy to say' }]
+    : [apiProbe, { ...databaseProbe, result: 'untold', detail: 'only RDS there knows its status, and did not say' }];
 }
 
 export async function probeApplication(app: ApplicationConfig, home_ms: number): Promise<Probe> {

@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import {
   findInstance,
   findPlannedInstance,
-  formatFailoverCommand,
+  formatClusterFailoverCommand,
   INSTANCE_OVERDUE_S,
   isInstanceStarting,
 } from '../../core/data/added-instance.ts';
@@ -12,18 +12,18 @@ import { findIntentHolder } from '../../core/engine/intent.ts';
 import type { Note } from '../../core/engine/notes.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
-import { isWorkDue } from '../../core/engine/work-due.ts';
+import { isAdjustmentDue } from '../../core/engine/work-due.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
-import { isRetryable } from '../base/retryable.ts';
+import { isRetryableRefusal } from '../base/retryable.ts';
 import { getAddedInstanceClient } from '../data/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
-import { INSTANCE_DEFERRED } from '../steps/rollback.ts';
+import { INSTANCE_DELETION_DEFERRED } from '../steps/rollback.ts';
 import { recordNoteOnce } from './rollback-log.ts';
 
-const NAME_TAKEN = { code: 'DBInstanceAlreadyExists', says: 'an instance of another cluster has this name' };
+const NAME_TAKEN_CAUSE = { code: 'DBInstanceAlreadyExists', says: 'an instance of another cluster has this name' };
 
 const getClient = (app: ApplicationConfig) => getAddedInstanceClient(app, getClientOptions(app, STANDARD_RETRY));
 
@@ -34,36 +34,42 @@ export async function addInstanceAfterMove(
   guard: Guard,
 ): Promise<void> {
   const operation = findIntentHolder(history.recent);
-  const instance = operation && findPlannedInstance(operation.plan, 'after-move');
+  const plannedInstance = operation && findPlannedInstance(operation.plan, 'after-move');
   const verifiedAt = operation?.steps.get('verify')?.endedAt;
-  if (operation === undefined || instance === undefined || verifiedAt === undefined) return;
+  if (operation === undefined || plannedInstance === undefined || verifiedAt === undefined) return;
   const hasNote = (kind: Note['kind']): boolean => operation.notes.some(({ note }) => note.kind === kind);
-  if (hasNote('instance-ready') || hasNote('instance-lost') || !isWorkDue(Date.parse(verifiedAt), undefined, now_ms))
+  if (
+    hasNote('instance-ready') ||
+    hasNote('instance-lost') ||
+    !isAdjustmentDue(Date.parse(verifiedAt), undefined, now_ms)
+  )
     return;
   const client = getClient(getApprovedAppOr(history.app, operation));
   const cluster = client && (await tryCall(client.observeCluster()));
   if (client === null || cluster?.ok !== true) return;
-  const { id } = instance;
+  const { id } = plannedInstance;
   const region = operation.plan.to;
   const record = (note: Note): Promise<void> => recordNoteOnce(ledger, operation.id, 'promote-database', note);
-  const found = findInstance(cluster.value, id);
-  if (found !== undefined && isInstanceServing(found)) {
-    const commands = found.isWriter === true ? [] : [formatFailoverCommand(region, instance)];
+  const observedInstance = findInstance(cluster.value, id);
+  if (observedInstance !== undefined && isInstanceServing(observedInstance)) {
+    const commands = observedInstance.isWriter === true ? [] : [formatClusterFailoverCommand(region, plannedInstance)];
     return record({ kind: 'instance-ready', instance: id, commands });
   }
-  if (found !== undefined) {
+  if (observedInstance !== undefined) {
     // It failed, or people delete it. Muster does not create it again.
-    const isLost = !isInstanceStarting(found.status) && hasNote('instance-requested');
-    return isLost ? record({ kind: 'instance-lost', instance: id, status: found.status }) : undefined;
+    const isInstanceLost = !isInstanceStarting(observedInstance.status) && hasNote('instance-requested');
+    return isInstanceLost
+      ? record({ kind: 'instance-lost', instance: id, status: observedInstance.status })
+      : undefined;
   }
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
-  await record({ kind: 'instance-requested', instance: id, class: instance.class });
-  const result = await tryCall(client.create(instance, cluster.value, operation.id));
+  await record({ kind: 'instance-requested', instance: id, class: plannedInstance.class });
+  const result = await tryCall(client.create(plannedInstance, cluster.value, operation.id));
   if (result.ok && result.value) return;
-  const isFinal = !result.ok && result.failure.kind === 'refused' && !isRetryable(result.failure);
+  const isPermanentRefusal = !result.ok && result.failure.kind === 'refused' && !isRetryableRefusal(result.failure);
   const isOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_S;
-  const cause = result.ok ? NAME_TAKEN : toFailureCause(result.failure);
-  if (isFinal || (isOverdue && !hasNote('instance-refused')))
+  const cause = result.ok ? NAME_TAKEN_CAUSE : toFailureCause(result.failure);
+  if (isPermanentRefusal || (isOverdue && !hasNote('instance-refused')))
     await record({ kind: 'instance-refused', instance: id, ...cause });
 }
 
@@ -73,11 +79,11 @@ export async function deleteAddedInstance(
   id: string,
 ): Promise<FailedAdjustment['why'] | undefined> {
   const client = getClient(app);
-  const found = client === null ? undefined : findInstance(await client.observeCluster(), id);
-  if (found === undefined || found.status === 'deleting') return undefined;
-  if (found.createdBy === undefined) return { code: 'failing', says: 'Muster did not create it' };
+  const observedInstance = client === null ? undefined : findInstance(await client.observeCluster(), id);
+  if (observedInstance === undefined || observedInstance.status === 'deleting') return undefined;
+  if (observedInstance.createdBy === undefined) return { code: 'failing', says: 'Muster did not create it' };
   // RDS may refuse to delete it until then.
-  if (found.status === 'creating') return INSTANCE_DEFERRED;
+  if (observedInstance.status === 'creating') return INSTANCE_DELETION_DEFERRED;
   await client?.delete(id);
   return undefined;
 }

@@ -9,7 +9,7 @@ import { findDueHomeRestore, findDueRollback, findDueScaleIn } from '../../core/
 import { planScaleIn } from '../../core/slack/bake.ts';
 import { isRefusedByGuard } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { toFailureCause, toObserved, tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import {
@@ -19,7 +19,7 @@ import {
 } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { applySettings, type DeleteInstance } from '../steps/rollback.ts';
-import { isRecorded, recordRollback } from './rollback-log.ts';
+import { areFailuresRecorded, recordRollback } from './rollback-log.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
 const by = 'muster:reconciler';
@@ -28,7 +28,7 @@ const by = 'muster:reconciler';
  * Rolls back an operation that ended without a move. This includes the pre-warm of an expired request when its time is
  * over, and what `close` could not or must not roll back.
  */
-export async function rollBackEnded(
+export async function rollBackEndedOperation(
   history: ApplicationHistory,
   deps: ReconcilerDependencies,
   guard: Guard,
@@ -39,8 +39,8 @@ export async function rollBackEnded(
   const app = getApprovedAppOr(history.app, operation);
   const { undone } = operation;
   const settings = listPendingSettings(planRollback(operation, app), undone);
-  const current = await applySettings(settings, app, guard, deps.now_ms, deleteInstance);
-  const data = mergeProgress(undone, current);
+  const adjustments = await applySettings(settings, app, guard, deps.now_ms, deleteInstance);
+  const data = mergeProgress(undone, adjustments);
   if (data !== undefined) await recordRollback(deps.ledger, operation.id, data);
 }
 
@@ -64,9 +64,9 @@ export async function restoreHomeAfter(
   const { ledger } = deps;
   const app = getApprovedAppOr(history.app, operation);
   // If operations adopted one another's work, the oldest of them found home in its normal state.
-  const isLast = (entry: Operation): boolean =>
+  const isEarlierWithHomeNormal = (entry: Operation): boolean =>
     entry.request.draftedAt < operation.request.draftedAt && isHomeBackToNormal(entry);
-  const { recent } = await loadOperationsBackTo(ledger, history.name, isLast);
+  const { recent } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
   const operationsSince = recent.slice(recent.findIndex(({ id }) => id === operation.id));
   const { restored } = operation.home;
   const { done, left } = await applySettings(
@@ -76,10 +76,11 @@ export async function restoreHomeAfter(
     deps.now_ms,
   );
   // A worker that the standby has taken over stays there.
-  const current = { done, left: left.filter(({ why }) => why.code !== 'runs-elsewhere') };
+  const adjustments = { done, left: left.filter(({ why }) => why.code !== 'runs-elsewhere') };
   // If people have pressed Retry meanwhile, the step waits for this record before it fences home again.
   const data =
-    mergeProgress(restored, current) ?? (restored === undefined && operation.ended === undefined ? current : undefined);
+    mergeProgress(restored, adjustments) ??
+    (restored === undefined && operation.ended === undefined ? adjustments : undefined);
   if (data !== undefined) await ledger.append(ledger.op(operation.id), () => ({ type: 'home-restored', by, data }));
 }
 
@@ -91,7 +92,11 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
   const { ledger } = deps;
   const { scaledIn } = operation.home;
   const region = operation.plan.from;
-  const client = createCapacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
+  const client = createCapacityClient(
+    region,
+    getSide(app, region),
+    getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
+  );
   const results = await Promise.all(app.services.map((service) => tryCall(client.observe(service))));
   const pageSettings = region === app.standby ? await findStandbyPageSetting(history, deps, guard) : [];
   const settings = listPendingSettings(
@@ -99,11 +104,11 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
     scaledIn,
   );
   const { done, left } = await applySettings(settings, app, guard, deps.now_ms);
-  const unobserved = app.services.flatMap(({ kind, name }, index): FailedAdjustment[] => {
+  const observationFailures = app.services.flatMap(({ kind, name }, index): FailedAdjustment[] => {
     const result = results[index];
     return result?.ok === false ? [{ resource: { kind, name }, region, why: toFailureCause(result.failure) }] : [];
   });
-  const data = mergeProgress(scaledIn, { done, left: [...left, ...unobserved] });
+  const data = mergeProgress(scaledIn, { done, left: [...left, ...observationFailures] });
   if (data === undefined) return;
   await ledger.append(ledger.op(operation.id), () => ({ type: 'side-scaled-in', by, data: { region, ...data } }));
 }
@@ -117,9 +122,13 @@ async function findStandbyPageSetting(
   if (app.listener === undefined) return [];
   const { showsPage } = getRegionPlacement(await guard.observe(), app.standby);
   if (showsPage?.known === true && showsPage.value) return [];
-  const getChange = ({ steps }: Operation) => steps.get('switch-listener')?.acts[0]?.change;
-  const { recent } = await loadOperationsBackTo(ledger, name, (operation) => getChange(operation) !== undefined);
-  const change = recent.map(getChange).find((entry) => entry !== undefined);
+  const getListenerChange = ({ steps }: Operation) => steps.get('switch-listener')?.acts[0]?.change;
+  const { recent } = await loadOperationsBackTo(
+    ledger,
+    name,
+    (operation) => getListenerChange(operation) !== undefined,
+  );
+  const change = recent.map(getListenerChange).find((entry) => entry !== undefined);
   return change?.resource.name === app.listener.arn ? [{ kind: 'page', role: 'idle', side: 'standby', change }] : [];
 }
 
@@ -133,24 +142,24 @@ const listPendingSettings = (
   );
 
 /** A refusal of the guard stands while Muster cannot observe the resource. */
-function preserveGuardRefusal(current: FailedAdjustment, recorded: Adjustments | undefined): FailedAdjustment {
-  const isUnobserved = current.value === undefined || current.why.code === 'unobserved';
+function preserveGuardRefusal(newFailure: FailedAdjustment, recorded: Adjustments | undefined): FailedAdjustment {
+  const isUnobserved = newFailure.value === undefined || newFailure.why.code === 'unobserved';
   const earlierRefusal = recorded?.left.find(
-    (entry) => getResourceKey(entry) === getResourceKey(current) && isRefusedByGuard(entry),
+    (entry) => getResourceKey(entry) === getResourceKey(newFailure) && isRefusedByGuard(entry),
   );
-  return isUnobserved && earlierRefusal !== undefined ? earlierRefusal : current;
+  return isUnobserved && earlierRefusal !== undefined ? earlierRefusal : newFailure;
 }
 
 /** Returns all that is done and left, or undefined if that is no news. To wait for a newer operation is none. */
 function mergeProgress(
   recorded: Adjustments | undefined,
-  { done, left: current }: Adjustments,
+  { done, left: newFailures }: Adjustments,
 ): Adjustments | undefined {
-  const left = current.map((entry) => preserveGuardRefusal(entry, recorded));
-  const isWaiting = left.some(({ why }) => why.code === 'in-use');
-  const isUnchanged =
+  const left = newFailures.map((entry) => preserveGuardRefusal(entry, recorded));
+  const isWaitingForNewerOperation = left.some(({ why }) => why.code === 'in-use');
+  const areFailuresUnchanged =
     recorded?.left.length === left.length &&
-    left.every((entry) => recorded.left.some((old) => isRecorded([old], [entry])));
-  if (done.length === 0 && (isWaiting || isUnchanged)) return undefined;
+    left.every((entry) => recorded.left.some((old) => areFailuresRecorded([old], [entry])));
+  if (done.length === 0 && (isWaitingForNewerOperation || areFailuresUnchanged)) return undefined;
   return { done: [...(recorded?.done ?? []), ...done], left };
 }

@@ -1,14 +1,14 @@
-import { getHeartbeat_s } from '../../core/engine/folds/interruption.ts';
+import { getHeartbeatInterval_s } from '../../core/engine/folds/interruption.ts';
 import { findIntentHolder } from '../../core/engine/intent.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
 import type { Placement } from '../../core/plan/placement.ts';
-import { findSignOfHome } from '../../core/reconciler/sign-of-home.ts';
+import { findSignOfReturnHome } from '../../core/reconciler/sign-of-home.ts';
 import { canUndoMoveHome, findInterruption } from '../../core/steps/interruption.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
-import { doBothClaimWriter } from './disputed-writer.ts';
+import { doBothRegionsClaimWriter } from './disputed-writer.ts';
 
 const by = 'muster:reconciler';
 
@@ -27,23 +27,23 @@ export async function checkInterruption(
     if (operation === undefined || !canUndoMoveHome(operation, now)) continue;
     const interruption = findInterruption(operation, now);
     if (interruption?.sign !== undefined) continue;
-    const check = interruption && (await observeInterrupted(operation, history, guard));
-    const isSilent = secondsSince(operation.activity?.lastEventAt, now_ms) >= getHeartbeat_s(operation);
-    const event = check ?? (isSilent ? ({ type: 'reconciler-ran', by, data: {} } as const) : undefined);
+    const checkEvent = interruption && (await observeAfterInterruption(operation, history, guard));
+    const isHeartbeatDue = secondsSince(operation.activity?.lastEventAt, now_ms) >= getHeartbeatInterval_s(operation);
+    const event = checkEvent ?? (isHeartbeatDue ? ({ type: 'reconciler-ran', by, data: {} } as const) : undefined);
     if (event !== undefined) await ledger.append(ledger.op(operation.id), () => event);
   }
 }
 
 /** Returns undefined unless two observations agree. */
-async function observeInterrupted(
+async function observeAfterInterruption(
   operation: Operation,
   { app }: ApplicationHistory,
   guard: Guard,
 ): Promise<NewEvent | undefined> {
   const findSign = async (placement: Placement) =>
-    findSignOfHome(operation, placement, await doBothClaimWriter(app, placement));
-  const first = await guard.observe();
-  const sign = await findSign(first);
+    findSignOfReturnHome(operation, placement, await doBothRegionsClaimWriter(app, placement));
+  const firstPlacement = await guard.observe();
+  const sign = await findSign(firstPlacement);
   if (sign === undefined || sign !== (await findSign(await guard.observeAgain()))) return undefined;
-  return { type: 'interruption-checked', by, data: { observedAt: first.at, sign } };
+  return { type: 'interruption-checked', by, data: { observedAt: firstPlacement.at, sign } };
 }

@@ -1,5 +1,5 @@
 import { KIND_TRAITS } from '../../core/base/kinds.ts';
-import { hasMoved, mayHaveMovedApplication } from '../../core/engine/intent.ts';
+import { isSuccessfulMove, mayHaveMovedApplication } from '../../core/engine/intent.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -23,10 +23,10 @@ export async function cleanUpDrills(
     if (deps.now_ms - Date.parse(drill.ended.at) < 60_000) continue;
     const newerOperations = history.recent.slice(0, index);
     // Users are served in the standby now, so its capacity stays.
-    const app = newerOperations.some((operation) => hasMoved(operation) || mayHaveMovedApplication(operation))
+    const app = newerOperations.some((operation) => isSuccessfulMove(operation) || mayHaveMovedApplication(operation))
       ? { ...getApprovedAppOr(history.app, drill), services: [] }
       : getApprovedAppOr(history.app, drill);
-    const data = await removeDrillResources(drill, app, findBlockingOperation(newerOperations), guard, deps.now_ms);
+    const data = await removeDrillResources(drill, app, findBlockingOperationId(newerOperations), guard, deps.now_ms);
     if (data !== undefined) await recordRollback(deps.ledger, drill.id, data);
   }
 }
@@ -35,5 +35,5 @@ export async function cleanUpDrills(
  * Returns a newer operation that still runs, or that has not restored its own capacity yet. The oldest state must be
  * restored last.
  */
-const findBlockingOperation = (newer: readonly Operation[]): string | undefined =>
-  newer.find(({ ended, undone }) => ended === undefined || (undone?.left.length ?? 0) > 0)?.id;
+const findBlockingOperationId = (newerOperations: readonly Operation[]): string | undefined =>
+  newerOperations.find(({ ended, undone }) => ended === undefined || (undone?.left.length ?? 0) > 0)?.id;

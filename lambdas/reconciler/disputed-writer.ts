@@ -2,26 +2,26 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { getWriterRegion } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 
 /** Returns whether users are home, and each region names itself as the writer. */
 export const isWriterDisputed = async (app: ApplicationConfig, placement: Placement): Promise<boolean> =>
-  listUserRegions(placement).join() === app.home && doBothClaimWriter(app, placement);
+  listUserRegions(placement).join() === app.home && doBothRegionsClaimWriter(app, placement);
 
 /**
  * Returns whether each region names itself as the writer. A standby that wakes up after `force-home.sh` may do so for a
  * while. A home that was left by force does too, but the standby then knows that it is not in sync.
  */
-export async function doBothClaimWriter(app: ApplicationConfig, placement: Placement): Promise<boolean> {
+export async function doBothRegionsClaimWriter(app: ApplicationConfig, placement: Placement): Promise<boolean> {
   const { home, standby } = app;
   if (getWriterRegion(placement) !== standby) return false;
   const observeHomeFrom = async (region: string) => {
     const view = await tryCall(
-      getDatabaseClient(app).observeMembers(region, getClientOptions(app, bestEffort(CALL_MS))),
+      getDatabaseClient(app).observeMembers(region, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))),
     );
     return view.ok ? view.value?.members.find((member) => member.region === home) : undefined;
   };

@@ -1,6 +1,6 @@
 import type { Operation } from '../../core/engine/operation.ts';
 import { getInFlightUpdate } from '../../core/engine/pace.ts';
-import type { MinuteDependencies, RecentOperations } from '../engine/recent-operations.ts';
+import type { MinutelyRunDependencies, RecentOperations } from '../engine/recent-operations.ts';
 
 /** Returns whether an operation is requested and still runs. Then it calls AWS about what it waits for. Pure. */
 export const isInFlight = (newest: Operation | undefined): newest is Operation =>
@@ -10,9 +10,9 @@ export const isInFlight = (newest: Operation | undefined): newest is Operation =
  * Operations share the API rates of one account. So the reconciler tells each how many there are, whenever that number
  * changes.
  */
-export async function recordInFlight(
+export async function recordInFlightCount(
   { recent }: RecentOperations,
-  { ledger, inFlight }: MinuteDependencies,
+  { ledger, inFlight }: MinutelyRunDependencies,
 ): Promise<void> {
   const [newest] = recent;
   if (!isInFlight(newest)) return;

@@ -1,6 +1,6 @@
 import { isSameAct } from '../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { isSameData } from '../../core/base/same.ts';
+import { isSameIgnoringSays } from '../../core/base/same.ts';
 import {
   ALL_FENCE_PARTS,
   decideFence,
@@ -8,21 +8,25 @@ import {
   type FenceDecision,
   type FenceScope,
 } from '../../core/engine/fence/decide.ts';
-import { createLiftByTraffic, type FenceLift, findLiftByWriter } from '../../core/engine/fence/lift.ts';
+import { createFenceLiftByTraffic, type FenceLift, findFenceLiftByWriter } from '../../core/engine/fence/lift.ts';
 import type { FenceState } from '../../core/engine/fence/observation.ts';
-import { findFenceHolder, isFenceLifted, isHomeNeeded, isReplacingWriter } from '../../core/engine/intent.ts';
+import { findFenceHolder, isFenceLifted, isHomeNeeded, isReplacingOldWriter } from '../../core/engine/intent.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
 import { type FenceVerdict, getLatestFenceVerdict } from '../../core/steps/fence/verdict.ts';
-import { canRouteAutomatically, type GuardRefusal, getWriterRegion } from '../../core/steps/guard.ts';
+import { type GuardRefusal, getWriterRegion, mayUsersHaveDrifted } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import { loadOperation } from '../engine/ledger.ts';
-import { type ApplicationHistory, isStillNewest, type ReconcilerDependencies } from '../engine/recent-operations.ts';
+import {
+  type ApplicationHistory,
+  isOperationStillNewest,
+  type ReconcilerDependencies,
+} from '../engine/recent-operations.ts';
 import { applyFenceAction, observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
 import { restoreHome, restoreHomeAfter } from './adjust.ts';
@@ -42,32 +46,32 @@ export async function enforceFence(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<void> {
-  const holder = findFenceHolder(history.recent);
+  const fenceHolder = findFenceHolder(history.recent);
   const [newest] = history.recent;
-  const isNeeded = newest !== undefined && newest.home.fenceLifted === undefined && isHomeNeeded(newest);
-  const operation = isNeeded ? newest : holder;
+  const doesNewestNeedHome = newest !== undefined && newest.home.fenceLifted === undefined && isHomeNeeded(newest);
+  const operation = doesNewestNeedHome ? newest : fenceHolder;
   if (operation === undefined) return;
   // After the operation has ended, today's muster.yaml describes what runs at home.
   const app = operation.ended === undefined ? getApprovedAppOr(history.app, operation) : history.app;
   const scope: FenceScope = { plan: operation.plan, app, parts: ALL_FENCE_PARTS };
   const decision = decideFence(await observeFence(scope, deps.config, HOME_TIMEOUT_MS), scope);
   // Muster's own forced move may still run against the old writer.
-  const canEnd = operation.ended !== undefined || isNeeded;
-  const fenceLift = canEnd ? await findLift(operation, app, decision.fence, guard) : undefined;
+  const canLiftFence = operation.ended !== undefined || doesNewestNeedHome;
+  const fenceLift = canLiftFence ? await findFenceLift(operation, app, decision.fence, guard) : undefined;
   if (fenceLift !== undefined) return recordLiftAndRestore(fenceLift, operation, history, deps, guard);
   // An operation holds a fence only while its call that moves the application stands.
-  if (operation !== holder) return;
-  const mayBeMovedBack = canEnd || !isReplacingWriter(operation, new Date(deps.now_ms).toISOString());
+  if (operation !== fenceHolder) return;
+  const mayBeMovedBack = canLiftFence || !isReplacingOldWriter(operation, new Date(deps.now_ms).toISOString());
   if (mayBeMovedBack && decision.changes.length > 0 && (await isWriterDisputed(app, await guard.observe()))) return;
-  const check = () => guard.check({ kind: 'fence', region: operation.plan.from, holder });
-  const refusal = await applyFenceChanges(decision.changes, operation, scope, check, deps);
+  const checkGuard = () => guard.check({ kind: 'fence', region: operation.plan.from, holder: fenceHolder });
+  const refusal = await applyFenceChanges(decision.changes, operation, scope, checkGuard, deps);
   if (refusal === undefined) await recordFenceState(operation, decision, deps);
   else if ('says' in refusal)
     await recordFenceState(operation, { fence: 'unknown', detail: refusal.says, atWork: [refusal.code] }, deps);
 }
 
 /** Returns why the fence ends, or undefined if it stands. Two observations must agree. */
-async function findLift(
+async function findFenceLift(
   operation: Operation,
   app: ApplicationConfig,
   fence: FenceState,
@@ -79,18 +83,18 @@ async function findLift(
   const placement = await guard.observe();
   if (placement.writer === undefined) {
     const areUsersAtHome = (candidate: Placement): boolean =>
-      listUserRegions(candidate).join() === plan.from && !canRouteAutomatically(operation, app, candidate);
+      listUserRegions(candidate).join() === plan.from && !mayUsersHaveDrifted(operation, app, candidate);
     return areUsersAtHome(placement) && areUsersAtHome(await guard.observeAgain())
-      ? createLiftByTraffic(plan)
+      ? createFenceLiftByTraffic(plan)
       : undefined;
   }
-  const writer = getWriterRegion(placement);
+  const writerRegion = getWriterRegion(placement);
   const isFenced = fence === 'fenced';
-  if (writer !== plan.from && !(writer === plan.to && isFenced)) return undefined;
+  if (writerRegion !== plan.from && !(writerRegion === plan.to && isFenced)) return undefined;
   const writerRegionView = await tryCall(
-    getDatabaseClient(app).observeMembers(writer, getClientOptions(app, bestEffort(HOME_TIMEOUT_MS))),
+    getDatabaseClient(app).observeMembers(writerRegion, getClientOptions(app, bestEffortRetry(HOME_TIMEOUT_MS))),
   );
-  return findLiftByWriter(plan, writer, writerRegionView.ok ? writerRegionView.value : undefined, isFenced);
+  return findFenceLiftByWriter(plan, writerRegion, writerRegionView.ok ? writerRegionView.value : undefined, isFenced);
 }
 
 /**
@@ -104,13 +108,13 @@ async function recordLiftAndRestore(
   guard: Guard,
 ): Promise<void> {
   const { ledger } = deps;
-  if (!(await isStillNewest(ledger, history))) return;
+  if (!(await isOperationStillNewest(ledger, history))) return;
   const { appended } = await ledger.append(ledger.op(operation.id), (records) => {
     // Votes and aborts are in streams of their own. A step does not act on a decision before it is in this stream.
     const events = toEvents(records);
     const current = foldOperation(operation.id, events, [], []);
-    const isNoLongerNeeded = operation.ended === undefined && (current === undefined || !isHomeNeeded(current));
-    return isNoLongerNeeded || isFenceLifted(events, operation)
+    const isHomeNoLongerNeeded = operation.ended === undefined && (current === undefined || !isHomeNeeded(current));
+    return isHomeNoLongerNeeded || isFenceLifted(events, operation)
       ? undefined
       : { type: 'fence-lifted', by: 'muster:reconciler', data: { cause, why, restores } };
   });
@@ -131,10 +135,10 @@ export async function applyFenceChanges(
   changes: readonly (FenceChange & { readonly runsTwice?: true })[],
   operation: Operation,
   scope: FenceScope,
-  check: () => Promise<GuardRefusal | undefined>,
+  checkGuard: () => Promise<GuardRefusal | undefined>,
   { config, ledger, now_ms }: ReconcilerDependencies,
 ): Promise<GuardRefusal | undefined> {
-  const refusal = changes.length === 0 ? undefined : await check();
+  const refusal = changes.length === 0 ? undefined : await checkGuard();
   if (changes.length === 0 || refusal !== undefined) return refusal;
   for (const { action: _, ...data } of changes) {
     // The act is recorded before the change, with the old state. A second try of the same change needs no second entry.
@@ -142,7 +146,7 @@ export async function applyFenceChanges(
     await ledger.append(ledger.op(operation.id), () => ({ type: 'fence-acting', by: 'muster:reconciler', data }));
   }
   // A request may have taken the lock while that was written.
-  const lateRefusal = await check();
+  const lateRefusal = await checkGuard();
   if (lateRefusal !== undefined) return lateRefusal;
   await Promise.all(
     changes.map(({ action }) => tryCall(applyFenceAction(action, scope, config, HOME_TIMEOUT_MS, now_ms))),
@@ -171,5 +175,5 @@ function isFenceStateRecorded(
 ): boolean {
   // The reported loss relies on this verdict, so a result of a step does not count as a check by the reconciler.
   if (previous?.fence !== fence || !previous.isFromReconciler) return false;
-  return fence === 'fenced' || fence === 'unreachable' || isSameData(previous.atWork ?? [], atWork);
+  return fence === 'fenced' || fence === 'unreachable' || isSameIgnoringSays(previous.atWork ?? [], atWork);
 }

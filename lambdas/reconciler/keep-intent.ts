@@ -1,6 +1,6 @@
 import { isSameAct } from '../../core/aws/acts.ts';
 import { decideFence, type FenceScope } from '../../core/engine/fence/decide.ts';
-import { findFenceHolder, findIntentHolder, getIntent, isMoving } from '../../core/engine/intent.ts';
+import { findFenceHolder, findIntentHolder, getIntent, isMoveUnderWay } from '../../core/engine/intent.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { listUserRegions, type Placement } from '../../core/plan/placement.ts';
@@ -9,9 +9,9 @@ import {
   describeExternalMove,
   describeGuardRefusal,
   findWorkersToStop,
-  mayMoveGoOn,
+  mayExternalMoveContinue,
 } from '../../core/reconciler/divergence.ts';
-import { checkChange, type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
+import { checkGuardedChange, type GuardFacts, getWriterRegion } from '../../core/steps/guard.ts';
 import { loadOperation } from '../engine/ledger.ts';
 import { readCurrentPlacement } from '../engine/placement-history.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -35,49 +35,57 @@ export async function reconcileIntent(
 ): Promise<void> {
   const { app, name, recent } = history;
   const { ledger } = deps;
-  const holder = findIntentHolder(recent);
-  const running = recent.find(({ ended }) => ended === undefined);
+  const intentHolder = findIntentHolder(recent);
+  const otherRunningOperation = recent.find(({ ended }) => ended === undefined);
   // The one whose thread gets the news.
-  const operation =
-    running !== undefined && isMoving(running) ? running : (holder ?? recent.find(({ plan }) => isMove(plan)));
-  if (operation === undefined) return;
-  const lastPlacement = await (guard.peek() ??
+  const operationToNotify =
+    otherRunningOperation !== undefined && isMoveUnderWay(otherRunningOperation)
+      ? otherRunningOperation
+      : (intentHolder ?? recent.find(({ plan }) => isMove(plan)));
+  if (operationToNotify === undefined) return;
+  const lastPlacement = await (guard.peekPlacement() ??
     readCurrentPlacement(ledger, name).then((candidate) => candidate?.placement));
   if (lastPlacement === undefined) return;
   const record = async ({ id }: Operation, event: NewEvent | undefined): Promise<void> => {
     if (event !== undefined) await ledger.append(ledger.op(id), () => event);
   };
-  const toGuardFacts = (placement: Placement): GuardFacts => ({ app, placement, holder, running });
+  const toGuardFacts = (placement: Placement): GuardFacts => ({ app, placement, intentHolder, otherRunningOperation });
   if (
     findWorkersToStop(toGuardFacts(lastPlacement)) !== undefined ||
     findEventToRecord(name, toGuardFacts(lastPlacement)) !== undefined
   ) {
     const facts = toGuardFacts(await guard.observeAgain());
     if (await isWriterDisputed(app, facts.placement)) return;
-    const stopped = await stopWorkers(facts, operation, history, deps, guard);
-    if (stopped !== 'stopping' && !mayMoveGoOn(facts, await readCurrentPlacement(ledger, name), deps.now_ms))
-      await record(operation, findEventToRecord(name, facts, stopped));
+    const stoppedWorkers = await stopWorkers(facts, operationToNotify, history, deps, guard);
+    if (
+      stoppedWorkers !== 'stopping' &&
+      !mayExternalMoveContinue(facts, await readCurrentPlacement(ledger, name), deps.now_ms)
+    )
+      await record(operationToNotify, findEventToRecord(name, facts, stoppedWorkers));
   }
   // Only a duty that has just tried again knows that the guard still refuses.
   const describeRefusal = (candidate: Operation) =>
     describeGuardRefusal(candidate, toGuardFacts(lastPlacement), deps.now_ms);
-  const blockedOperation = running === undefined && guard.peek() ? recent.find(describeRefusal) : undefined;
-  const reloaded = blockedOperation && (await loadOperation(ledger, blockedOperation.id));
-  const data = reloaded && describeRefusal(reloaded);
-  if (reloaded !== undefined && data !== undefined) await record(reloaded, { type: 'intent-blocked', by, data });
+  const blockedOperation =
+    otherRunningOperation === undefined && guard.peekPlacement() ? recent.find(describeRefusal) : undefined;
+  const reloadedOperation = blockedOperation && (await loadOperation(ledger, blockedOperation.id));
+  const data = reloadedOperation && describeRefusal(reloadedOperation);
+  if (reloadedOperation !== undefined && data !== undefined)
+    await record(reloadedOperation, { type: 'intent-blocked', by, data });
 }
 
 /** People who have asked for an operation read in its plan where the application is. */
-function findEventToRecord(name: string, facts: GuardFacts, stopped?: WorkersToStop): NewEvent | undefined {
-  const { holder, placement, running } = facts;
-  if (holder === undefined || running !== undefined) return undefined;
-  const { blocked } = holder.home;
-  const data = describeExternalMove(name, facts, stopped);
-  if (data !== undefined) return data.command === blocked?.command ? undefined : { type: 'intent-blocked', by, data };
-  const { users, writer } = getIntent(holder);
-  const isMet =
+function findEventToRecord(name: string, facts: GuardFacts, stoppedWorkers?: WorkersToStop): NewEvent | undefined {
+  const { intentHolder, placement, otherRunningOperation } = facts;
+  if (intentHolder === undefined || otherRunningOperation !== undefined) return undefined;
+  const { intentBlocked } = intentHolder.home;
+  const data = describeExternalMove(name, facts, stoppedWorkers);
+  if (data !== undefined)
+    return data.command === intentBlocked?.command ? undefined : { type: 'intent-blocked', by, data };
+  const { users, writer } = getIntent(intentHolder);
+  const isIntentMet =
     listUserRegions(placement).join() === users && (writer === null || getWriterRegion(placement) === writer);
-  return blocked?.cause === 'moved' && isMet ? { type: 'intent-met', by, data: {} } : undefined;
+  return intentBlocked?.cause === 'moved' && isIntentMet ? { type: 'intent-met', by, data: {} } : undefined;
 }
 
 type WorkersToStop = ReturnType<typeof findWorkersToStop>;
@@ -90,21 +98,26 @@ async function stopWorkers(
   deps: ReconcilerDependencies,
   guard: Guard,
 ): Promise<WorkersToStop | 'stopping'> {
-  const toStop = findWorkersToStop(facts);
-  if (toStop === undefined) return undefined;
-  const { region, ...workers } = toStop;
-  const holder = findFenceHolder(history.recent);
+  const workersToStop = findWorkersToStop(facts);
+  if (workersToStop === undefined) return undefined;
+  const { region, ...workers } = workersToStop;
+  const fenceHolder = findFenceHolder(history.recent);
   // A fence stops them itself.
-  if (holder?.plan.from === region && checkChange({ kind: 'fence', region, holder }, facts) === undefined)
+  if (
+    fenceHolder?.plan.from === region &&
+    checkGuardedChange({ kind: 'fence', region, holder: fenceHolder }, facts) === undefined
+  )
     return undefined;
   const plan = { ...operation.plan, from: region };
   const scope: FenceScope = { plan, app: { ...history.app, ...workers }, parts: ['services', 'workers'] };
   const { changes } = decideFence(await observeFence(scope, deps.config, CALL_TIMEOUT_MS), scope);
-  const duplicateChanges = changes.map((change) => ({ ...change, runsTwice: true }) as const);
-  await applyFenceChanges(duplicateChanges, operation, scope, () => guard.check({ kind: 'stop-worker', region }), deps);
-  const left = findWorkersToStop({ ...facts, placement: await guard.observe() });
-  if (left === undefined) return toStop;
+  const stopChanges = changes.map((change) => ({ ...change, runsTwice: true }) as const);
+  await applyFenceChanges(stopChanges, operation, scope, () => guard.check({ kind: 'stop-worker', region }), deps);
+  const stillRunningWorkers = findWorkersToStop({ ...facts, placement: await guard.observe() });
+  if (stillRunningWorkers === undefined) return workersToStop;
   // Lambda needs some seconds to disable a mapping.
   const isFirstTry = changes.some(({ act }) => !operation.home.fenceActs.some((done) => isSameAct(done.act, act)));
-  return isFirstTry && left.workers.some(({ kind }) => kind === 'event-source-mapping') ? 'stopping' : undefined;
+  return isFirstTry && stillRunningWorkers.workers.some(({ kind }) => kind === 'event-source-mapping')
+    ? 'stopping'
+    : undefined;
 }

@@ -1,14 +1,14 @@
-import { getRescueState, type RescueSnapshotState, rescueCopyName } from '../../core/aws/snapshots.ts';
+import { getRescueCopyName, getRescueState, type RescueSnapshotState } from '../../core/aws/snapshots.ts';
 import { formatCount } from '../../core/base/units.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { digest } from '../base/digest.ts';
-import { type Failure, tryCall } from '../base/errors.ts';
-import { isRetryable } from '../base/retryable.ts';
+import { type AwsCallFailure, tryCall } from '../base/errors.ts';
+import { isRetryableRefusal } from '../base/retryable.ts';
 import { getRebuildClient } from '../data/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 
@@ -30,7 +30,7 @@ export async function preserveRescueSnapshot(
   const operation = findOperationAwaitingRescue(recent);
   if (operation === undefined || !isPollDue(deps.now_ms)) return;
   const { from } = operation.plan;
-  const client = getRebuildClient(app, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)))?.rescue?.(
+  const client = getRebuildClient(app, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)))?.getRescueClient?.(
     from === app.home ? 'home' : 'standby',
   );
   if (client === undefined) return;
@@ -48,11 +48,11 @@ export async function preserveRescueSnapshot(
   // The next check shows the result. Muster starts the copy again until it exists.
   const copyResult =
     rescue.state === 'to-copy'
-      ? await tryCall(client.keep(rescue.id, rescueCopyName(rescue.id, digest), operation.id))
+      ? await tryCall(client.copySnapshot(rescue.id, getRescueCopyName(rescue.id, digest), operation.id))
       : undefined;
   const refusalText = copyResult !== undefined && !copyResult.ok ? findPermanentRefusal(copyResult.failure) : undefined;
   if (rescue.state === 'to-copy' && refusalText !== undefined) {
-    const says = `AWS refuses to copy Aurora’s snapshot ${rescue.id}, which expires: ${refusalText}. Remove the cause. Muster tries again every ${POLL_INTERVAL_MINUTES} minutes. Or: aws rds copy-db-cluster-snapshot --region ${from} --source-db-cluster-snapshot-identifier ${rescue.id} --target-db-cluster-snapshot-identifier ${rescueCopyName(rescue.id, digest)}`;
+    const says = `AWS refuses to copy Aurora’s snapshot ${rescue.id}, which expires: ${refusalText}. Remove the cause. Muster tries again every ${POLL_INTERVAL_MINUTES} minutes. Or: aws rds copy-db-cluster-snapshot --region ${from} --source-db-cluster-snapshot-identifier ${rescue.id} --target-db-cluster-snapshot-identifier ${getRescueCopyName(rescue.id, digest)}`;
     if (operation.home.rescue?.state !== 'refused')
       await recordRescue(deps, operation.id, { state: 'refused', snapshot: rescue.id, says });
     return;
@@ -62,12 +62,14 @@ export async function preserveRescueSnapshot(
   if (event !== undefined) await recordRescue(deps, operation.id, event);
 }
 
-const recordRescue = ({ ledger }: ReconcilerDependencies, operation: string, data: RescueEvent) =>
-  ledger.append(ledger.op(operation), () => ({ type: 'rescue-observed', by: 'muster:reconciler', data }));
+const recordRescue = ({ ledger }: ReconcilerDependencies, operationId: string, data: RescueEvent) =>
+  ledger.append(ledger.op(operationId), () => ({ type: 'rescue-observed', by: 'muster:reconciler', data }));
 
 /** Returns why waiting does not help, or undefined if it may. */
-const findPermanentRefusal = (failure: Failure): string | undefined =>
-  failure.kind === 'refused' && !isRetryable(failure) && !failure.code.startsWith('DBClusterSnapshotAlreadyExists')
+const findPermanentRefusal = (failure: AwsCallFailure): string | undefined =>
+  failure.kind === 'refused' &&
+  !isRetryableRefusal(failure) &&
+  !failure.code.startsWith('DBClusterSnapshotAlreadyExists')
     ? failure.text
     : undefined;
 
@@ -103,12 +105,12 @@ function toRescueEvent(
         ? { state: 'failed', snapshot: rescue.id, says: `the copy ${rescue.id} in ${from} failed: make one by hand` }
         : undefined;
     case 'to-copy': {
-      const says = `Aurora’s snapshot ${rescue.id} is copied to ${rescueCopyName(rescue.id, digest)} in ${from}`;
+      const says = `Aurora’s snapshot ${rescue.id} is copied to ${getRescueCopyName(rescue.id, digest)} in ${from}`;
       return operation.home.rescue?.state !== 'copying' ? { state: 'copying', snapshot: rescue.id, says } : undefined;
     }
     case 'unfinished':
     case 'none': {
-      const since_ms = homeReachableSince_ms(operation);
+      const since_ms = getHomeReachableSince_ms(operation);
       if (since_ms === undefined || now_ms - since_ms < within_days * 24 * 3_600_000) return undefined;
       const outcomeText =
         rescue.state === 'none' ? 'has taken no snapshot' : `left the snapshot ${rescue.id} ${rescue.status}`;
@@ -122,7 +124,7 @@ function toRescueEvent(
  * Returns since when home answers, in Unix milliseconds, but no earlier than the end of the move. Undefined if it does
  * not answer.
  */
-function homeReachableSince_ms({
+function getHomeReachableSince_ms({
   ended,
   home: { fence, fenceLifted, answeredAt: homeAnsweredAt },
 }: Operation): number | undefined {

@@ -12,7 +12,7 @@ import type { RecentOperations, ReconcilerDependencies } from '../engine/recent-
  * The lock, the request and the execution follow within milliseconds. After this time, the function that should have
  * started them has died.
  */
-const DEAD_AFTER_S = 120;
+const STARTER_DEAD_AFTER_S = 120;
 /** An operation must not start long after its request. */
 const MAX_REVIVE_AGE_S = 15 * 60;
 
@@ -33,7 +33,7 @@ export async function reconcileLock(history: RecentOperations, deps: ReconcilerD
   if (holder === undefined || holder.ended !== undefined) return;
   const age_s =
     (deps.now_ms - Date.parse(holder.request.requestedAt ?? history.lockedAt ?? holder.request.draftedAt)) / 1000;
-  if (age_s <= DEAD_AFTER_S) return;
+  if (age_s <= STARTER_DEAD_AFTER_S) return;
   const execution =
     holder.request.requestedAt === undefined ? undefined : await describeExecution(deps.environment, holder.id);
   const decision = decideLockAction(holder, execution, age_s);
@@ -49,7 +49,7 @@ export async function reconcileLock(history: RecentOperations, deps: ReconcilerD
       });
       return;
     case 'end':
-      await endOperation(deps, holder.id, decision.why);
+      await endOperationAsFailed(deps, holder.id, decision.why);
       return;
     default:
       assertNever(decision);
@@ -62,7 +62,7 @@ export function decideLockAction(
   execution: ExecutionObservation | undefined,
   age_s: number,
 ): LockDecision {
-  if (holder.ended !== undefined || age_s <= DEAD_AFTER_S) return NO_ACTION;
+  if (holder.ended !== undefined || age_s <= STARTER_DEAD_AFTER_S) return NO_ACTION;
   if (holder.request.requestedAt === undefined) {
     return { do: 'end', why: 'it was never requested: the command died before it could start anything' };
   }
@@ -90,7 +90,7 @@ export function formatDeadExecution(operation: Operation, status: string, cause:
 }
 
 /** The end, once: it releases the lock, and an alarm rings. */
-export async function endOperation(deps: ReconcilerDependencies, id: string, why: string): Promise<void> {
+export async function endOperationAsFailed(deps: ReconcilerDependencies, id: string, why: string): Promise<void> {
   const { appended } = await deps.ledger.append(deps.ledger.op(id), (records) =>
     records.length === 0 || records.some((record) => record.event.type === 'operation-ended')
       ? undefined

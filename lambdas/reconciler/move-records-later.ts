@@ -1,6 +1,6 @@
 import { isSameAct } from '../../core/aws/acts.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
-import { hasRecordsLeft, RECORDS_MOVED_NOTE } from '../../core/steps/switch-traffic/moved.ts';
+import { hasRecordSetsLeadingHome, RECORDS_MOVED_NOTE } from '../../core/steps/switch-traffic/moved.ts';
 import { tryCall } from '../base/errors.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
@@ -18,14 +18,14 @@ export async function retryRecordMove(
   guard: Guard,
 ): Promise<void> {
   const operation = findIntentHolder(history.recent);
-  const { observeLeft } = getTrafficClient(history.app);
-  if (operation === undefined || observeLeft === null || !hasRecordsLeft(operation)) return;
-  const pendingChanges = await observeLeft();
+  const { observeDeferredChanges } = getTrafficClient(history.app);
+  if (operation === undefined || observeDeferredChanges === null || !hasRecordSetsLeadingHome(operation)) return;
+  const pendingChanges = await observeDeferredChanges();
   if (pendingChanges === undefined) return;
   const { ledger } = deps;
-  const [next] = pendingChanges;
-  if (next === undefined) return recordNoteOnce(ledger, operation.id, 'switch-traffic', RECORDS_MOVED_NOTE);
-  const { act, change } = next;
+  const [nextChange] = pendingChanges;
+  if (nextChange === undefined) return recordNoteOnce(ledger, operation.id, 'switch-traffic', RECORDS_MOVED_NOTE);
+  const { act, change } = nextChange;
   const isAllowed = async (): Promise<boolean> =>
     (await guard.check({ kind: 'route-users', region: getIntent(operation).users })) === undefined;
   if (!(await isAllowed())) return;
@@ -37,5 +37,5 @@ export async function retryRecordMove(
       data: { act, change },
     }));
   }
-  if (await isAllowed()) await tryCall(next.apply());
+  if (await isAllowed()) await tryCall(nextChange.apply());
 }

@@ -1,6 +1,10 @@
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import { listUserRegions } from '../../core/plan/placement.ts';
-import { isUnpinned, PINNED_NOTE, wereUsersRoutedAway } from '../../core/steps/switch-traffic/moved.ts';
+import {
+  HEALTH_CHECK_PINNED_NOTE,
+  lacksConfirmedPin,
+  wereUsersRoutedAway,
+} from '../../core/steps/switch-traffic/moved.ts';
 import { tryCall } from '../base/errors.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
@@ -15,16 +19,16 @@ import { recordNoteOnce } from './rollback-log.ts';
 export async function retryPin(history: ApplicationHistory, deps: ReconcilerDependencies, guard: Guard): Promise<void> {
   const operation = findIntentHolder(history.recent);
   const { pin } = getTrafficClient(history.app);
-  if (operation === undefined || pin === null || !isUnpinned(operation)) return;
+  if (operation === undefined || pin === null || !lacksConfirmedPin(operation)) return;
   const region = getIntent(operation).users;
   // The step did not see users arrive. In that case the pin itself would move them.
   if (!wereUsersRoutedAway(operation) && listUserRegions(await guard.observe()).join() !== region) return;
-  const pinned = await tryCall(pin.isSet());
-  if (!pinned.ok) return;
-  if (!pinned.value) {
+  const isSetResult = await tryCall(pin.isSet());
+  if (!isSetResult.ok) return;
+  if (!isSetResult.value) {
     // The next run, a minute later, checks whether the pin holds.
     if ((await guard.check({ kind: 'route-users', region })) === undefined) await tryCall(pin.set());
     return;
   }
-  await recordNoteOnce(deps.ledger, operation.id, 'switch-traffic', PINNED_NOTE);
+  await recordNoteOnce(deps.ledger, operation.id, 'switch-traffic', HEALTH_CHECK_PINNED_NOTE);
 }

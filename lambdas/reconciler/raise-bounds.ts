@@ -1,5 +1,5 @@
-import { planRaise } from '../../core/aws/capacity.ts';
-import { isSameData } from '../../core/base/same.ts';
+import { planCapacityRaise } from '../../core/aws/capacity.ts';
+import { isSameIgnoringSays } from '../../core/base/same.ts';
 import { getSide } from '../../core/base/side.ts';
 import { getComputeRules } from '../../core/compute/kinds.ts';
 import { type HeldMinimum, listHeldMinimums } from '../../core/engine/held-minimums.ts';
@@ -8,14 +8,14 @@ import type { Note } from '../../core/engine/notes.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
-import { isWorker } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { applyPlanToApp } from '../../core/plan/targets.ts';
 import { scaleOut } from '../../core/steps/scale-out/definition.ts';
 import { verify } from '../../core/steps/verify/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
-import { isRetryable } from '../base/retryable.ts';
+import { isRetryableRefusal } from '../base/retryable.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
@@ -34,22 +34,22 @@ export async function retryScalingBounds(
   guard: Guard,
 ): Promise<void> {
   const operation = findIntentHolder(history.recent);
-  if (operation?.ended === undefined || !lacksBounds(operation)) return;
+  if (operation?.ended === undefined || !lacksScalingBounds(operation)) return;
   const { plan } = operation;
-  const configured = getApprovedAppOr(history.app, operation);
-  const app = applyPlanToApp(plan, configured);
-  const client = createCapacityClient(plan.to, 'standby', getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
+  const configuredApp = getApprovedAppOr(history.app, operation);
+  const app = applyPlanToApp(plan, configuredApp);
+  const client = createCapacityClient(plan.to, 'standby', getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)));
   const services = app.services.filter(
-    (service) => getComputeRules(service).hasSeparateBounds && plan.without?.includes(service.name) !== true,
+    (service) => getComputeRules(service).hasSeparateBoundsApi && plan.without?.includes(service.name) !== true,
   );
   const observations = await Promise.all(
     services.map(async (service) => ({ service, seen: await tryCall(client.observe(service)) })),
   );
   const raises = observations.flatMap(({ service, seen }) => {
     // Not the plan's minimum: the time to give that back may be over.
-    const { min } = (configured.services.find(({ name }) => name === service.name) ?? service).active;
+    const { min } = (configuredApp.services.find(({ name }) => name === service.name) ?? service).active;
     // The count as well: the old bounds may have held it down.
-    const capacity = seen.ok ? planRaise(seen.value, { ...service.active, min }) : undefined;
+    const capacity = seen.ok ? planCapacityRaise(seen.value, { ...service.active, min }) : undefined;
     return capacity === undefined ? [] : [{ service, capacity }];
   });
   if (raises.length === 0) {
@@ -58,12 +58,12 @@ export async function retryScalingBounds(
     return;
   }
   for (const { service, capacity } of raises) {
-    const change = isWorker(service)
+    const change = isWorkerService(service)
       ? ({ kind: 'start-worker', target: 'services', name: service.name } as const)
       : ({ kind: 'keep-capacity' } as const);
     if ((await guard.check({ ...change, region: plan.to })) !== undefined) continue;
     const result = await tryCall(client.set(service, capacity));
-    if (!result.ok && result.failure.kind === 'refused' && !isRetryable(result.failure))
+    if (!result.ok && result.failure.kind === 'refused' && !isRetryableRefusal(result.failure))
       await recordNoteOnce(deps.ledger, operation.id, 'scale-out', {
         kind: 'scaling-bounds-refused',
         service: service.name,
@@ -73,7 +73,7 @@ export async function retryScalingBounds(
 }
 
 /** Gives back the minimum that a move held at the count. One that people have changed meanwhile stays. */
-export async function releaseMinimums(
+export async function releaseHeldMinimums(
   history: ApplicationHistory,
   deps: ReconcilerDependencies,
   guard: Guard,
@@ -84,11 +84,15 @@ export async function releaseMinimums(
   const { app } = history;
   const { region } = getIntent(operation).capacity;
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
-  const client = createCapacityClient(region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
-  const release = async ({ service: name, held, min }: HeldMinimum): Promise<void> => {
+  const client = createCapacityClient(
+    region,
+    getSide(app, region),
+    getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
+  );
+  const release = async ({ service: name, heldMin, min }: HeldMinimum): Promise<void> => {
     const service = app.services.find((candidate) => candidate.name === name);
     const observation = service && (await client.observe(service));
-    if (service !== undefined && observation?.min === held)
+    if (service !== undefined && observation?.min === heldMin)
       await client.setBounds(service, { min, max: observation.max });
   };
   const results = await Promise.all(heldMinimums.map((minimum) => tryCall(release(minimum))));
@@ -96,8 +100,7 @@ export async function releaseMinimums(
     await recordNoteOnce(deps.ledger, operation.id, 'scale-out', { kind: 'minimum-released' });
 }
 
-/** Pure. */
-function lacksBounds(operation: Operation): boolean {
+function lacksScalingBounds(operation: Operation): boolean {
   const { bounds } = getStepData(operation, verify) ?? getStepData(operation, scaleOut) ?? { bounds: [] };
-  return bounds.length > 0 && !operation.notes.some(({ note }) => isSameData(note, BOUNDS_SET_NOTE));
+  return bounds.length > 0 && !operation.notes.some(({ note }) => isSameIgnoringSays(note, BOUNDS_SET_NOTE));
 }

@@ -12,10 +12,13 @@ export async function recheckReadiness(
   { recent }: ApplicationHistory,
   { environment, now_ms }: ReconcilerDependencies,
 ): Promise<void> {
-  const move = recent.find(findApprovedRound);
-  const isInLastMinute = (at: string | undefined): boolean =>
+  const approvedOperation = recent.find(findApprovedRound);
+  const isInPreviousMinute = (at: string | undefined): boolean =>
     at !== undefined && Math.floor(Date.parse(at) / MINUTE_MS) + 1 === Math.floor(now_ms / MINUTE_MS);
-  if (move?.ended !== undefined && [move.ended.at, move.home.fenceLifted?.at].some(isInLastMinute)) {
+  if (
+    approvedOperation?.ended !== undefined &&
+    [approvedOperation.ended.at, approvedOperation.home.fenceLifted?.at].some(isInPreviousMinute)
+  ) {
     await invokeAsync(environment, 'readiness', {});
   }
 }

@@ -1,12 +1,12 @@
-import { canonicalJson } from '../../core/base/canonical.ts';
+import { toCanonicalJson } from '../../core/base/canonical.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { getRebuildClient } from '../data/kinds.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { isInFlight } from './in-flight.ts';
 
 /** Once an hour, away from the full hour, when many other schedules run. */
-const AT_MINUTE = 55;
+const DUE_MINUTE_OF_HOUR = 55;
 const HOME_TIMEOUT_MS = 3_000;
 
 /**
@@ -17,17 +17,17 @@ export async function recordDatabaseShape(
   { name, app, recent }: ApplicationHistory,
   { ledger, now_ms }: ReconcilerDependencies,
 ): Promise<void> {
-  const isDue = new Date(now_ms).getUTCMinutes() === AT_MINUTE;
+  const isDue = new Date(now_ms).getUTCMinutes() === DUE_MINUTE_OF_HOUR;
   if (!isDue || isInFlight(recent[0])) return;
-  const client = getRebuildClient(app, getClientOptions(app, bestEffort(HOME_TIMEOUT_MS)));
+  const client = getRebuildClient(app, getClientOptions(app, bestEffortRetry(HOME_TIMEOUT_MS)));
   const cluster = await client?.observeHome().catch(() => undefined);
   // A cluster that is being created or deleted does not have home's normal setup.
   if (cluster?.status !== 'available' || cluster.instances.length === 0) return;
   const { shape } = cluster;
   await ledger.append(ledger.shape(name), (records) => {
     const lastEvent = records.at(-1)?.event;
-    const isSame =
-      lastEvent?.type === 'database-shaped' && canonicalJson(lastEvent.data.shape) === canonicalJson(shape);
-    return isSame ? undefined : { type: 'database-shaped', by: 'muster:reconciler', data: { shape } };
+    const isShapeUnchanged =
+      lastEvent?.type === 'database-shaped' && toCanonicalJson(lastEvent.data.shape) === toCanonicalJson(shape);
+    return isShapeUnchanged ? undefined : { type: 'database-shaped', by: 'muster:reconciler', data: { shape } };
   });
 }

@@ -1,14 +1,14 @@
-import { canonicalJson } from '../../core/base/canonical.ts';
+import { toCanonicalJson } from '../../core/base/canonical.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
-import { getCurrentUsers } from '../../core/engine/users.ts';
-import { evaluateHomeProbes, type HomeVerdict, SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
+import { getCurrentUsersObserved } from '../../core/engine/users.ts';
+import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S, type HomeVerdict } from '../../core/plan/home.ts';
 import { isRegionLost, type Placement, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
-import { isOutage, listProbes, summarizeUsers } from '../../core/plan/users.ts';
-import { isEndpointVerified } from '../../core/steps/verify/endpoint.ts';
+import { isOutage, listRegionProbes, summarizeUsers } from '../../core/plan/users.ts';
+import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
 import { sleep } from '../aws/web.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observePlacement } from '../plan/observe-placement.ts';
@@ -19,18 +19,19 @@ import { observePlacement } from '../plan/observe-placement.ts';
  * that was interrupted between two checks. The steps of a planned move react when home is lost
  * (lambdas/engine/runner/lost-region.ts). Muster runs in the standby, so it never observes that region's loss.
  */
-export async function recordUsers(
+export async function recordPlacementChanges(
   { app, recent }: ApplicationHistory,
   { ledger }: ReconcilerDependencies,
 ): Promise<void> {
   const [operation] = recent;
   if (operation === undefined || operation.ended !== undefined || !isMove(operation.plan)) return;
   const approvedApp = getApprovedAppOr(app, operation);
-  const observe = async () => withEndpointVerified(await observePlacement(approvedApp), isEndpointVerified(recent));
+  const observe = async () =>
+    withEndpointVerified(await observePlacement(approvedApp), isDatabaseEndpointVerified(recent));
   let changes = listPlacementEvents(operation, approvedApp, await observe());
   // A failure of some seconds is no news.
-  if (changes.some((change) => isFailure(change, operation))) {
-    await sleep(SAMPLE_INTERVAL_S * 1000);
+  if (changes.some((change) => needsSecondObservation(change, operation))) {
+    await sleep(HOME_SAMPLE_INTERVAL_S * 1000);
     changes = listPlacementEvents(operation, approvedApp, await observe());
   }
   for (const change of changes) {
@@ -40,9 +41,9 @@ export async function recordUsers(
   }
 }
 
-const isFailure = (event: NewEvent, operation: Operation): boolean =>
+const needsSecondObservation = (event: NewEvent, operation: Operation): boolean =>
   event.type === 'users-observed'
-    ? isOutage(event.data) && getCurrentUsers(operation)?.canWrite === 'all'
+    ? isOutage(event.data) && getCurrentUsersObserved(operation)?.canWrite === 'all'
     : event.type === 'region-observed' || (event.type === 'home-observed' && event.data.verdict === 'lost');
 
 /** Returns the events for what differs from the operation's last observation. Pure. */
@@ -54,15 +55,16 @@ export function listPlacementEvents(
   const by = 'muster:reconciler';
   const users = summarizeUsers(placement);
   const areUsersUnchanged =
-    canonicalJson({ ...getCurrentUsers(operation), at: '' }) === canonicalJson({ ...users, at: '' });
-  const probes = listProbes(placement, app, app.home).filter(({ result }) => result !== 'untold');
-  const verdict = operation.plan.forced && probes.length > 0 ? evaluateHomeProbes(probes) : getLastVerdict(operation);
+    toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...users, at: '' });
+  const probes = listRegionProbes(placement, app, app.home).filter(({ result }) => result !== 'untold');
+  const verdict =
+    operation.plan.forced && probes.length > 0 ? evaluateHomeProbes(probes) : getLastHomeVerdict(operation);
   const summary = probes.map(({ what, result, detail }) => `${what}: ${result} (${detail})`).join('; ');
   const home = { region: app.home, isLost: isRegionLost(placement, app.home) };
-  const isRegionRecorded = operation.plan.forced || home.isLost === (operation.lostRegion !== undefined);
+  const isRegionLossUpToDate = operation.plan.forced || home.isLost === (operation.lostRegion !== undefined);
   return [
-    ...(isRegionRecorded ? [] : [{ type: 'region-observed', by, data: home } as const]),
-    ...(verdict === getLastVerdict(operation)
+    ...(isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: home } as const]),
+    ...(verdict === getLastHomeVerdict(operation)
       ? []
       : [{ type: 'home-observed', by, data: { verdict, says: summary } } as const]),
     ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: users } as const]),
@@ -70,5 +72,5 @@ export function listPlacementEvents(
 }
 
 /** Returns what people were last told of home. The facts of a later round replace an earlier check. */
-const getLastVerdict = ({ home: { observed }, facts }: Operation): HomeVerdict =>
-  observed !== undefined && observed.at > facts.observedAt ? observed.verdict : facts.verdict;
+const getLastHomeVerdict = ({ home: { lastObservation }, facts }: Operation): HomeVerdict =>
+  lastObservation !== undefined && lastObservation.at > facts.observedAt ? lastObservation.verdict : facts.verdict;

@@ -18,56 +18,65 @@ export async function redrawStaleMessages(history: RecentOperations, deps: Recon
     if (operation.request.requestedAt === undefined || isTooOldToRedraw(operation, deps.now_ms)) continue;
     const { ledger } = deps;
     const { id } = operation;
-    const [op = [], votes = [], view = []] = await ledger.readAll([ledger.op(id), ledger.vote(id), ledger.view(id)]);
+    const [operationRecords = [], votes = [], viewStreamRecords = []] = await ledger.readAll([
+      ledger.op(id),
+      ledger.vote(id),
+      ledger.view(id),
+    ]);
     if (
-      isUnposted(operation, view, deps.now_ms) ||
-      isMessageStale(op, votes, view, deps.now_ms) ||
-      lacksReport(operation, view, deps.now_ms)
+      isFirstPostOverdue(operation, viewStreamRecords, deps.now_ms) ||
+      isMessageStale(operationRecords, votes, viewStreamRecords, deps.now_ms) ||
+      areReportFilesOverdue(operation, viewStreamRecords, deps.now_ms)
     )
       await invokeRedraw(deps.environment, operation.id);
   }
 }
 
 /** Returns whether an operation ended so long ago that its message no longer matters. Pure. */
-function isTooOldToRedraw({ ended, home: { blocked, fence }, undone }: Operation, now_ms: number): boolean {
+function isTooOldToRedraw({ ended, home: { intentBlocked, fence }, undone }: Operation, now_ms: number): boolean {
   if (ended === undefined) return false;
-  const last_ms = Math.max(
-    ...[ended.at, blocked?.at, fence?.at, undone?.at].map((at) => (at === undefined ? 0 : Date.parse(at))),
+  const lastNewsAt_ms = Math.max(
+    ...[ended.at, intentBlocked?.at, fence?.at, undone?.at].map((at) => (at === undefined ? 0 : Date.parse(at))),
   );
-  return now_ms - last_ms > MAX_REDRAW_AGE_MS;
+  return now_ms - lastNewsAt_ms > MAX_REDRAW_AGE_MS;
 }
 
 /**
  * Returns whether the operation has no message yet. `notify` leaves the first post to the request for approval, which
  * has not come. Pure.
  */
-const isUnposted = (
+const isFirstPostOverdue = (
   { request: { requestedAt = '' } }: Operation,
-  view: readonly LedgerRecord[],
+  viewStreamRecords: readonly LedgerRecord[],
   now_ms: number,
-): boolean => !view.some(({ event }) => event.type === 'message-posted') && now_ms - Date.parse(requestedAt) > 45_000;
+): boolean =>
+  !viewStreamRecords.some(({ event }) => event.type === 'message-posted') && now_ms - Date.parse(requestedAt) > 45_000;
 
 /** Returns whether the report's files are missing. The thread may already have its summary. Pure. */
-const lacksReport = (operation: Operation, view: readonly LedgerRecord[], now_ms: number): boolean =>
+const areReportFilesOverdue = (
+  operation: Operation,
+  viewStreamRecords: readonly LedgerRecord[],
+  now_ms: number,
+): boolean =>
   hasReport(operation) &&
-  (operation.request.group === undefined || findRootMessage(view) !== undefined) &&
-  !view.some(({ event }) => event.type === 'report-attached') &&
+  (operation.request.group === undefined || findRootMessage(viewStreamRecords) !== undefined) &&
+  !viewStreamRecords.some(({ event }) => event.type === 'report-attached') &&
   now_ms - Date.parse(operation.ended?.at ?? '') > STALE_AFTER_MS;
 
 /** Returns whether the ledger has had news for people for a while that the channel does not show. Pure. */
 export function isMessageStale(
-  op: readonly LedgerRecord[],
+  operationRecords: readonly LedgerRecord[],
   votes: readonly LedgerRecord[],
-  view: readonly LedgerRecord[],
+  viewStreamRecords: readonly LedgerRecord[],
   now_ms: number,
 ): boolean {
-  const cursor = view.findLast((record) => record.event.type === 'thread-told')?.event;
+  const cursor = viewStreamRecords.findLast((record) => record.event.type === 'thread-told')?.event;
   const { opSeq, voteSeq } = cursor?.type === 'thread-told' ? cursor.data : { opSeq: 0, voteSeq: 0 };
-  const unposted = [
-    ...op.filter((record) => record.event.seq > opSeq),
+  const unpostedRecords = [
+    ...operationRecords.filter((record) => record.event.seq > opSeq),
     ...votes.filter((record) => record.event.seq > voteSeq),
   ];
-  const since_ms = Math.min(...unposted.map((record) => Date.parse(record.event.at)));
-  const age_ms = now_ms - since_ms;
+  const oldestUnpostedAt_ms = Math.min(...unpostedRecords.map((record) => Date.parse(record.event.at)));
+  const age_ms = now_ms - oldestUnpostedAt_ms;
   return age_ms > STALE_AFTER_MS && age_ms < MAX_REDRAW_AGE_MS;
 }

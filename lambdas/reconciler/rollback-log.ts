@@ -1,5 +1,5 @@
 import type { FailedAdjustment } from '../../core/aws/changes.ts';
-import { isSameData } from '../../core/base/same.ts';
+import { isSameIgnoringSays } from '../../core/base/same.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import type { Note } from '../../core/engine/notes.ts';
 import type { StepId } from '../../core/engine/steps.ts';
@@ -9,10 +9,10 @@ import type { Ledger } from '../engine/ledger.ts';
  * Returns whether the ledger already has these failures with the same causes. It ignores the text of a failure, because
  * details such as a timeout's length change each time.
  */
-export const isRecorded = (
+export const areFailuresRecorded = (
   recorded: readonly FailedAdjustment[] | undefined,
   failures: readonly FailedAdjustment[],
-): boolean => recorded !== undefined && isSameData(recorded.map(toFailureKey), failures.map(toFailureKey));
+): boolean => recorded !== undefined && isSameIgnoringSays(recorded.map(toFailureKey), failures.map(toFailureKey));
 
 const toFailureKey = ({ resource, region, why }: FailedAdjustment): unknown => ({ resource, region, why });
 
@@ -22,8 +22,8 @@ const toFailureKey = ({ resource, region, why }: FailedAdjustment): unknown => (
  */
 export async function recordRollback(ledger: Ledger, id: string, data: EventData['operation-undone']): Promise<void> {
   await ledger.append(ledger.op(id), (records) => {
-    const undone = records.flatMap(({ event }) => (event.type === 'operation-undone' ? [event.data] : []));
-    return isRecorded(undone.at(-1)?.left, data.left)
+    const recordedRollbacks = records.flatMap(({ event }) => (event.type === 'operation-undone' ? [event.data] : []));
+    return areFailuresRecorded(recordedRollbacks.at(-1)?.left, data.left)
       ? undefined
       : { type: 'operation-undone', by: 'muster:reconciler', data };
   });
@@ -32,7 +32,7 @@ export async function recordRollback(ledger: Ledger, id: string, data: EventData
 /** Records a remark on a step's late work, unless the ledger has it already. */
 export async function recordNoteOnce(ledger: Ledger, id: string, step: StepId, note: Note): Promise<void> {
   await ledger.append(ledger.op(id), (records) =>
-    records.some(({ event }) => event.type === 'step-noted' && isSameData(event.data.note, note))
+    records.some(({ event }) => event.type === 'step-noted' && isSameIgnoringSays(event.data.note, note))
       ? undefined
       : { type: 'step-noted', by: 'muster:reconciler', data: { step, note } },
   );

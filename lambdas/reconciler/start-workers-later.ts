@@ -1,12 +1,12 @@
-import { planRaise } from '../../core/aws/capacity.ts';
+import { planCapacityRaise } from '../../core/aws/capacity.ts';
 import { getSide } from '../../core/base/side.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
-import { isWorker } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
 import { hasUnstartedWorkers } from '../../core/reconciler/due.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
@@ -28,25 +28,29 @@ export async function retryWorkerStart(
   if (operation === undefined || !hasUnstartedWorkers(operation, deps.now_ms)) return;
   const region = getIntent(operation).workers;
   const regionPlacement = getRegionPlacement(await guard.observe(), region);
-  const clientArguments = [region, getSide(app, region), getClientOptions(app, bestEffort(CALL_TIMEOUT_MS))] as const;
-  const workers = app.workers.filter(({ name }) => {
+  const clientArguments = [
+    region,
+    getSide(app, region),
+    getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
+  ] as const;
+  const unstartedWorkers = app.workers.filter(({ name }) => {
     const observation = regionPlacement.workers[name];
     return observation?.known !== true || !observation.value.isEnabled;
   });
-  const services = app.services.filter((service) => {
+  const unstartedServices = app.services.filter((service) => {
     const observation = regionPlacement.services[service.name];
-    return isWorker(service) && (observation?.known !== true || observation.value.desired === 0);
+    return isWorkerService(service) && (observation?.known !== true || observation.value.desired === 0);
   });
-  if (workers.length + services.length === 0) {
+  if (unstartedWorkers.length + unstartedServices.length === 0) {
     return recordNoteOnce(deps.ledger, operation.id, 'switch-workers', { kind: 'workers-started' });
   }
   const canStart = async (section: 'services' | 'workers', name: string): Promise<boolean> =>
     (await guard.check({ kind: 'start-worker', region, target: section, name })) === undefined;
-  for (const worker of workers) {
+  for (const worker of unstartedWorkers) {
     if (await canStart('workers', worker.name))
-      await tryCall(createWorkerClient(...clientArguments).set(worker, true, deps.now_ms));
+      await tryCall(createWorkerClient(...clientArguments).setEnabled(worker, true, deps.now_ms));
   }
-  for (const service of services) {
+  for (const service of unstartedServices) {
     const observation = await tryCall(createCapacityClient(...clientArguments).observeCount(service));
     // The count may have followed the load. No one would give back a minimum that is raised now.
     const desired =
@@ -55,7 +59,7 @@ export async function retryWorkerStart(
       ...service.active,
       desired: Math.min(service.active.max, Math.max(service.active.desired, desired)),
     };
-    const capacity = observation.ok ? planRaise(observation.value, targetCapacity) : undefined;
+    const capacity = observation.ok ? planCapacityRaise(observation.value, targetCapacity) : undefined;
     if (capacity !== undefined && (await canStart('services', service.name)))
       await tryCall(createCapacityClient(...clientArguments).set(service, capacity));
   }

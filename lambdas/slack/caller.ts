@@ -12,10 +12,10 @@ import { Sha256 } from '../base/sha256.ts';
  */
 const REQUEST_HASH_HEADER = 'x-muster-request';
 const GET_CALLER_IDENTITY = 'Action=GetCallerIdentity&Version=2011-06-15';
-const ALGORITHM = 'AWS4-HMAC-SHA256 ';
-const TIMEOUT_MS = 3_000;
+const SIGV4_PREFIX = 'AWS4-HMAC-SHA256 ';
+const STS_TIMEOUT_MS = 3_000;
 /** Same limit as for Slack's requests. */
-const MAX_AGE_S = 5 * 60;
+const MAX_SIGNATURE_AGE_S = 5 * 60;
 
 interface Credentials {
   readonly accessKeyId: string;
@@ -26,7 +26,7 @@ interface Credentials {
 const stsHost = (region: string): string => `sts.${region}.amazonaws.com`;
 
 /** Returns a time in SigV4's format: `20261120T030000Z`. */
-const amzDate = (at_s: number): string => new Date(at_s * 1000).toISOString().replace(/[-:]|\.\d+/g, '');
+const formatAmzDate = (at_s: number): string => new Date(at_s * 1000).toISOString().replace(/[-:]|\.\d+/g, '');
 
 const createHeaders = (region: string, body: string): Record<string, string> => ({
   host: stsHost(region),
@@ -56,21 +56,21 @@ export async function signAsCaller(
   };
 }
 
-export const isSignedByAws = ({ signature }: SignedRequest): boolean => signature.startsWith(ALGORITHM);
+export const isSignedByAws = ({ signature }: SignedRequest): boolean => signature.startsWith(SIGV4_PREFIX);
 
 /** Returns the ARN of the principal that signed this request, according to AWS. Throws if AWS does not confirm it. */
-export async function verifyCaller(signed: SignedRequest, region: string, now_s: number): Promise<string> {
-  const { body, timestamp, signature, sessionToken } = signed;
-  const names = /SignedHeaders=([^,\s]+)/.exec(signature)?.[1]?.split(';') ?? [];
-  if (!names.includes(REQUEST_HASH_HEADER))
+export async function verifyCaller(signedRequest: SignedRequest, region: string, now_s: number): Promise<string> {
+  const { body, timestamp, signature, sessionToken } = signedRequest;
+  const signedHeaderNames = /SignedHeaders=([^,\s]+)/.exec(signature)?.[1]?.split(';') ?? [];
+  if (!signedHeaderNames.includes(REQUEST_HASH_HEADER))
     throw new Error('the signature does not cover the request: nothing was done');
-  if (!/^\d{1,12}$/.test(timestamp) || Math.abs(now_s - Number(timestamp)) > MAX_AGE_S) {
+  if (!/^\d{1,12}$/.test(timestamp) || Math.abs(now_s - Number(timestamp)) > MAX_SIGNATURE_AGE_S) {
     throw new Error('the request was signed more than 5 minutes ago: nothing was done');
   }
   const headers = {
     ...createHeaders(region, body),
     authorization: signature,
-    'x-amz-date': amzDate(Number(timestamp)),
+    'x-amz-date': formatAmzDate(Number(timestamp)),
     ...(sessionToken === undefined ? {} : { 'x-amz-security-token': sessionToken }),
   };
   // Reading has no effect, so a failed call is repeated once.
@@ -82,7 +82,7 @@ export async function verifyCaller(signed: SignedRequest, region: string, now_s:
 
 async function callSts(region: string, headers: Record<string, string>): Promise<string> {
   const controller = new AbortController();
-  const timer = setTimeout(() => controller.abort(), TIMEOUT_MS);
+  const timer = setTimeout(() => controller.abort(), STS_TIMEOUT_MS);
   try {
     const { signal } = controller;
     const answer = await fetchAndClose(`https://${stsHost(region)}/`, {

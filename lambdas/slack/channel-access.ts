@@ -8,7 +8,7 @@ const RESTRICTED_FIX = `its posting permissions exclude Muster: ask a Slack admi
 const NO_THREADS_FIX = `it takes no replies in threads: ask a Slack administrator to allow them, or ${OTHER_CHANNEL_FIX}`;
 
 /** The fix for each known refusal of chat.postMessage and chat.update: https://docs.slack.dev/reference/methods */
-const FIXES: Readonly<Record<string, string>> = {
+const FIX_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   is_archived: ARCHIVED_FIX,
   is_inactive: ARCHIVED_FIX,
   not_in_channel: 'Muster is no member of it: type `/invite @Muster` there',
@@ -37,7 +37,10 @@ const MESSAGE_ERROR_PATTERN =
  */
 export function findChannelProblem(failure: SlackFailure): string | undefined {
   if (failure.kind !== 'rejected' || MESSAGE_ERROR_PATTERN.test(failure.code)) return undefined;
-  return FIXES[failure.code] ?? `Slack answers \`${failure.code}\`: ask a Slack administrator, or ${OTHER_CHANNEL_FIX}`;
+  return (
+    FIX_BY_ERROR_CODE[failure.code] ??
+    `Slack answers \`${failure.code}\`: ask a Slack administrator, or ${OTHER_CHANNEL_FIX}`
+  );
 }
 
 /**

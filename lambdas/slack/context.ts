@@ -1,5 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { checkSlackAccount, findIdentity, type Identity, type Role, requireRole } from '../../core/base/people.ts';
+import { checkRole, checkSlackAccount, findIdentity, type Identity, type Role } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err, type Result } from '../../core/base/result.ts';
 import type { SignedRequest } from '../../core/slack/inbound.ts';
@@ -36,22 +36,22 @@ export interface VerifiedRequest {
 export async function verifyRequest(
   config: Config,
   environment: Environment,
-  signed: SignedRequest,
+  signedRequest: SignedRequest,
   now_ms: number,
 ): Promise<VerifiedRequest> {
   const now_s = Math.floor(now_ms / 1000);
-  if (isSignedByAws(signed)) return verifyCliRequest(config, environment, signed, now_s);
+  if (isSignedByAws(signedRequest)) return verifyCliRequest(config, environment, signedRequest, now_s);
   // Without the token, Muster cannot ask Slack about people, so approvals are refused. A stop needs no such check, and
   // still counts.
-  const [key, token] = await Promise.all([
+  const [signingSecret, token] = await Promise.all([
     readSigningSecret(environment),
     readBotToken(environment).catch(handleMissingToken),
   ]);
-  const isFromSlack = isSignatureValid(signed, key, now_s);
-  if (!isFromSlack && !isSignatureValid(signed, await readSelfTestKey(environment), now_s)) {
+  const isFromSlack = isSignatureValid(signedRequest, signingSecret, now_s);
+  if (!isFromSlack && !isSignatureValid(signedRequest, await readSelfTestKey(environment), now_s)) {
     throw new Error('the signature is not Slack’s, or too old: nothing was done');
   }
-  const payload = parsePayload(signed.body);
+  const payload = parsePayload(signedRequest.body);
   if (payload === undefined) throw new Error('a signed request of a form that Muster does not know: nothing was done');
   if (!matchesConfiguredApp(payload, config.slack))
     throw new Error(`a signed request of another app or team (${payload.appId}, ${payload.team})`);
@@ -66,14 +66,14 @@ export async function verifyRequest(
 async function verifyCliRequest(
   config: Config,
   environment: Environment,
-  signed: SignedRequest,
+  signedRequest: SignedRequest,
   now_s: number,
 ): Promise<VerifiedRequest> {
   const [principal, token] = await Promise.all([
-    verifyCaller(signed, environment.region, now_s),
+    verifyCaller(signedRequest, environment.region, now_s),
     readBotToken(environment).catch(handleMissingToken),
   ]);
-  const payload = parsePayload(signed.body);
+  const payload = parsePayload(signedRequest.body);
   if (payload === undefined) throw new Error('a request of a form that Muster does not know: nothing was done');
   const terminal = new CliResponder(createSlack(token, config.slack.command), config, findIdentity(config, principal));
   const { app_id: appId, team_id: team } = config.slack;
@@ -93,12 +93,12 @@ function handleMissingToken(error: unknown): string {
 function toSelfTestRequest(payload: SlackPayload): SelfTestRequest | undefined {
   switch (payload.kind) {
     case 'command':
-      return parseSelfTestRequest(payload.user, { typed: payload.text, triggerId: payload.triggerId });
+      return parseSelfTestRequest(payload.user, { commandText: payload.text, triggerId: payload.triggerId });
     case 'action':
       return undefined;
     case 'submission':
       return parseSelfTestRequest(payload.user, {
-        submitted: payload.callbackId,
+        callbackId: payload.callbackId,
         choice: payload.ids?.kind ?? '',
         operation: payload.ids?.operation ?? '',
       });
@@ -116,7 +116,7 @@ export async function identifyPerson(
 ): Promise<Result<Identity, Refusal>> {
   const { config } = context;
   // Check the list first, so that unlisted people cost no lookup at Slack.
-  const person = requireRole(config, role, findIdentity(config, user));
+  const person = checkRole(config, role, findIdentity(config, user));
   const refusal = person.ok ? await checkAccountWithSlack(context, user) : undefined;
   return refusal === undefined ? person : err(refusal);
 }
@@ -126,16 +126,16 @@ export async function identifyPerson(
  * matter most.
  */
 const CACHE_TTL_MS = 60_000;
-const verifiedUntil = new Map<string, number>();
+const verifiedUntilByUser_ms = new Map<string, number>();
 const groupMembersCache = new Map<string, { readonly users: readonly string[]; readonly until_ms: number }>();
 
 /** Returns why Slack does not confirm this account, or undefined if it did within the last minute. Fails closed. */
 export async function checkAccountWithSlack(context: RequestContext, user: string): Promise<Refusal | undefined> {
-  if ((verifiedUntil.get(user) ?? 0) > Date.now()) return undefined;
+  if ((verifiedUntilByUser_ms.get(user) ?? 0) > Date.now()) return undefined;
   const account = await context.slack.usersInfo(user);
   if (!account.ok) return refuseFailedLookup(account.failure);
   const refusal = checkSlackAccount(context.config, account.value);
-  if (refusal === undefined) verifiedUntil.set(user, Date.now() + CACHE_TTL_MS);
+  if (refusal === undefined) verifiedUntilByUser_ms.set(user, Date.now() + CACHE_TTL_MS);
   return refusal;
 }
 

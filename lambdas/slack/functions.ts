@@ -12,9 +12,9 @@ const CLI_RETRY: RetryPolicy = { timeout_ms: 62_000, attempts: 1, bestEffort: fa
 export const invokeApprove = (
   environment: Environment,
   inbound: InboundRequest,
-  type: 'Event' | 'RequestResponse',
+  invocationType: 'Event' | 'RequestResponse',
 ): Promise<SubmissionResponse> =>
-  invokeFunction<SubmissionResponse>(environment, 'approve', inbound, type, MODAL_RETRY);
+  invokeFunction<SubmissionResponse>(environment, 'approve', inbound, invocationType, MODAL_RETRY);
 
 /** Passes on a request from the command line, and waits for everything that it shows. */
 export const invokeForCli = (

@@ -3,7 +3,7 @@ import { logError } from '../base/log.ts';
 import type { Ledger } from '../engine/ledger.ts';
 
 /** People who type several commands in a row do not need one event each. */
-const MIN_INTERVAL_MS = 5 * 60_000;
+const MIN_RECORD_INTERVAL_MS = 5 * 60_000;
 
 /**
  * Records that a slash command arrived. Slack gives a command to the app that was installed last, and the self-test
@@ -12,7 +12,7 @@ const MIN_INTERVAL_MS = 5 * 60_000;
 export async function recordCommandArrival(ledger: Ledger, now_ms: number): Promise<void> {
   try {
     const lastCommandAt = await readLastCommandTime(ledger);
-    if (lastCommandAt !== null && now_ms - Date.parse(lastCommandAt) < MIN_INTERVAL_MS) return;
+    if (lastCommandAt !== null && now_ms - Date.parse(lastCommandAt) < MIN_RECORD_INTERVAL_MS) return;
     await ledger.append(ledger.drill(SELF_TEST), () => ({ type: 'command-arrived', by: 'muster', data: {} }));
   } catch (error) {
     logError('the ledger did not take the note that a command came', { why: String(error) });

@@ -34,7 +34,7 @@ export interface ActionPayload extends Sender {
   readonly channel: string;
   readonly triggerId: string;
   /** Unique to one click of one person: the dedupe key. */
-  readonly click: string;
+  readonly clickDedupeKey: string;
   readonly responseUrl: string | undefined;
 }
 
@@ -108,12 +108,12 @@ function parseActionPayload(data: JsonObject): ActionPayload | undefined {
     kind: 'action',
     ...sender,
     actionId: asString(action['action_id']),
-    ids: parseIds(asString(action['value'])),
-    reminder: parseReminder(asString(action['value'])),
+    ids: parsePayloadIds(asString(action['value'])),
+    reminder: parseReminderIds(asString(action['value'])),
     application: parseApplication(asString(action['value'])),
     channel: asString(container?.['channel_id']) || asString(asObject(data['channel'])?.['id']),
     triggerId: asString(data['trigger_id']),
-    click: [
+    clickDedupeKey: [
       asString(container?.['message_ts']),
       sender.user,
       asString(action['action_id']),
@@ -132,8 +132,8 @@ function parseSubmissionPayload(data: JsonObject): SubmissionPayload | undefined
     ...parseSender(data),
     callbackId: asString(view['callback_id']),
     viewId: asString(view['id']),
-    ids: parseIds(asString(view['private_metadata'])),
-    reminder: parseReminder(asString(view['private_metadata'])),
+    ids: parsePayloadIds(asString(view['private_metadata'])),
+    reminder: parseReminderIds(asString(view['private_metadata'])),
     ...(view['callback_id'] === PICKER_MODAL && {
       typed: asString(parseJsonObject(asString(view['private_metadata']))?.['typed']),
     }),
@@ -159,7 +159,7 @@ const VOTE_KINDS = ['approve', 'approve-alone', 'decline', 'abort', 'retry', 'sk
 const NONCE_PATTERN = /^[a-f0-9-]{36}$/;
 
 /** Reads the JSON from a button or a dialog. Returns undefined if it does not exactly have Muster's format. */
-export function parseIds(json: string): PayloadIds | undefined {
+export function parsePayloadIds(json: string): PayloadIds | undefined {
   const data = parseJsonObject(json);
   const operation = asString(data?.['operation']);
   if (data === undefined || !isOperationId(operation)) return undefined;
@@ -171,10 +171,10 @@ export function parseIds(json: string): PayloadIds | undefined {
   const nonce = NONCE_PATTERN.test(rawNonce) ? rawNonce : undefined;
   const finding = asString(data['finding']);
   if (data['finding'] !== undefined && !isOperationId(finding)) return undefined;
-  const isCount = (value: unknown): boolean =>
+  const isCountOrAbsent = (value: unknown): boolean =>
     value === undefined || (Number.isSafeInteger(value) && Number(value) >= 0);
-  if (!isCount(round) || !isCount(shown)) return undefined;
-  if (rounds !== undefined && !(Array.isArray(rounds) && rounds.every(isCount))) return undefined;
+  if (!isCountOrAbsent(round) || !isCountOrAbsent(shown)) return undefined;
+  if (rounds !== undefined && !(Array.isArray(rounds) && rounds.every(isCountOrAbsent))) return undefined;
   if (data['nonce'] !== undefined && nonce === undefined) return undefined;
   if ((data['kind'] !== undefined && kind === undefined) || (data['step'] !== undefined && step === undefined)) {
     return undefined;
@@ -199,7 +199,7 @@ function parseApplication(json: string): string | undefined {
 }
 
 /** Reads the ids of an application's reminder, and of the last rehearsal that had passed when it was sent. */
-function parseReminder(json: string): ReminderIds | undefined {
+function parseReminderIds(json: string): ReminderIds | undefined {
   const data = parseJsonObject(json);
   const reminder = asString(data?.['reminder']);
   const after = data?.['after'] ?? null;
@@ -217,7 +217,7 @@ function unescapeCommandText(input: string): string {
     .replaceAll('\ufeff', '')
     .replace(
       /<((?:https?:\/\/|mailto:|tel:)[^|>]*)(?:\|([^>]*))?>/g,
-      (_, link: string, shown?: string) => shown || link,
+      (_, link: string, label?: string) => label || link,
     )
     .replace(
       /<([@#])([A-Z0-9]+)(?:\|([^>]*))?>/g,

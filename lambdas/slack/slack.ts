@@ -7,7 +7,7 @@ import { formatMilliseconds } from '../../core/base/units.ts';
 import type { Message, ModalView } from '../../core/engine/format/block-kit.ts';
 import { findChannelRefusal } from '../../core/slack/channel-state.ts';
 import type { SignedRequest } from '../../core/slack/inbound.ts';
-import { isPlatformError } from '../../core/slack/platform-errors.ts';
+import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
 import { fetchAndClose } from '../base/connections.ts';
 
 /** Why a call to Slack failed. A closed list. */
@@ -34,7 +34,7 @@ export interface PostOptions {
   /** The message above: this one is a reply to it. */
   readonly thread?: string | undefined;
   /** The channel shows the reply and notifies of it, too. */
-  readonly isLoud?: boolean;
+  readonly isBroadcast?: boolean;
   /** Names what the message tells, so that it is there once, however often it is sent. */
   readonly dedupeKey?: string;
 }
@@ -91,18 +91,18 @@ export function createSlack(
   const call = (method: string, body: Readonly<Record<string, unknown>>): Promise<SlackResult<JsonObject>> =>
     toSlackResult(client.apiCall(method, withSlashCommand({ ...body }, command)));
   return {
-    postMessage: async (channel, message, { thread, isLoud = false, dedupeKey } = {}) => {
+    postMessage: async (channel, message, { thread, isBroadcast = false, dedupeKey } = {}) => {
       const body = {
         channel,
         ...toMessageBody(thread === undefined ? message : addChannelHint(message)),
         ...(thread === undefined ? {} : { thread_ts: thread }),
-        ...(isLoud ? { reply_broadcast: true } : {}),
+        ...(isBroadcast ? { reply_broadcast: true } : {}),
         unfurl_links: false,
         unfurl_media: false,
       };
       const client_msg_id = dedupeKey === undefined ? randomUUID() : createStableUuid(`${channel}/${dedupeKey}`);
       const firstResult = await call('chat.postMessage', { ...body, client_msg_id });
-      const posted = isDeletedSince(firstResult) ? await call('chat.postMessage', body) : firstResult;
+      const posted = isDuplicateOfDeletedMessage(firstResult) ? await call('chat.postMessage', body) : firstResult;
       return mapResult(posted, (data) => ({
         channel: asString(data['channel']) || channel,
         ts: asString(data['ts']),
@@ -168,7 +168,7 @@ function createStableUuid(seed: string): string {
  * Slack knows the message by its `client_msg_id`, but shows it no longer. The documentation has the id in the errors of
  * chat.postMessage only (https://docs.slack.dev/reference/methods/chat.postMessage).
  */
-const isDeletedSince = (result: SlackResult<JsonObject>): boolean =>
+const isDuplicateOfDeletedMessage = (result: SlackResult<JsonObject>): boolean =>
   !result.ok && result.failure.kind === 'rejected' && /^duplicate_.*_not_found$/.test(result.failure.code);
 
 type CallSlackApi = (method: string, body: Readonly<Record<string, unknown>>) => Promise<SlackResult<JsonObject>>;
@@ -244,7 +244,7 @@ export function toSlackFailure(error: unknown): SlackFailure {
   if (errorCode === 'ratelimited' || errorCode === 'rate_limited')
     return createRateLimitFailure(metadata['retryAfter']);
   // An answer that is no JSON, such as a proxy's error page, arrives in `error` too. Real codes are single words.
-  if (isPlatformError(errorCode) || !/^[a-z0-9_.:-]{1,80}$/i.test(errorCode))
+  if (isTransientSlackError(errorCode) || !/^[a-z0-9_.:-]{1,80}$/i.test(errorCode))
     return { kind: 'slack-down', why: errorCode.slice(0, 200) };
   const details = Array.isArray(metadata['messages']) ? metadata['messages'].join('; ') : '';
   return { kind: 'rejected', code: errorCode, why: details || errorCode };

@@ -4,7 +4,7 @@ import { formatMilliseconds } from '../../core/base/units.ts';
 import type { ModalView } from '../../core/engine/format/block-kit.ts';
 import type { CliResponse, SubmissionResponse } from '../../core/slack/inbound.ts';
 import type { QueryResult } from '../../core/slack/query-result.ts';
-import { startDeadline, withDeadline } from '../base/deadline.ts';
+import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import type { Responder, SlackFailure, SlackResult } from './slack.ts';
 
 /** Slack may hang, and AWS has said already who it is. */
@@ -86,10 +86,10 @@ export class CliResponder implements Responder {
   }
 }
 
-const TIMED_OUT: { readonly ok: false; readonly failure: SlackFailure } = {
+const TIMEOUT_RESULT: { readonly ok: false; readonly failure: SlackFailure } = {
   ok: false,
   failure: { kind: 'slack-down', why: `no answer within ${formatMilliseconds(SLACK_TIMEOUT_MS)}` },
 };
 
-const withSlackTimeout = <T>(asked: Promise<SlackResult<T>>): Promise<SlackResult<T>> =>
-  withDeadline(startDeadline(SLACK_TIMEOUT_MS), asked, TIMED_OUT);
+const withSlackTimeout = <T>(slackCall: Promise<SlackResult<T>>): Promise<SlackResult<T>> =>
+  withWaitBudget(startWaitBudget(SLACK_TIMEOUT_MS), slackCall, TIMEOUT_RESULT);

@@ -5,7 +5,7 @@ import { STANDARD_RETRY } from '../base/clients.ts';
 import { getAddedInstanceClient } from '../data/kinds.ts';
 import type { StepChange, StepContext } from '../engine/runner/step.ts';
 
-export interface InstanceAction {
+export interface CreateInstanceAction {
   readonly instance: AddedInstance;
   readonly cluster: ClusterObserved;
 }
@@ -14,15 +14,15 @@ export const createInstanceChange = (
   instance: AddedInstance,
   cluster: ClusterObserved,
   region: string,
-): StepChange<InstanceAction> => ({
+): StepChange<CreateInstanceAction> => ({
   action: { instance, cluster },
   act: { kind: 'create-instance', instance: instance.id, cluster: instance.cluster },
   change: { resource: { kind: 'db-instance', name: instance.id }, region, before: 'absent', after: instance.class },
 });
 
-export const getInstanceClient = ({ configured }: Pick<StepContext, 'configured'>) =>
-  getAddedInstanceClient(configured, getClientOptions(configured, STANDARD_RETRY));
+export const getInstanceClient = ({ configuredApp }: Pick<StepContext, 'configuredApp'>) =>
+  getAddedInstanceClient(configuredApp, getClientOptions(configuredApp, STANDARD_RETRY));
 
-export async function createInstance({ instance, cluster }: InstanceAction, context: StepContext): Promise<void> {
+export async function createInstance({ instance, cluster }: CreateInstanceAction, context: StepContext): Promise<void> {
   await getInstanceClient(context)?.create(instance, cluster, context.operation.id);
 }

@@ -1,4 +1,4 @@
-import { isAtHome, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import { isTargetAtHome, type RecordSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import { getMoveRules, needsWritesStopped } from '../../core/data/kinds.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { getTrafficMove } from '../../core/traffic/kinds.ts';
@@ -7,23 +7,23 @@ import { readHealthCheck } from '../aws/health-check.ts';
 import { getRoute53Retry, readRecordSets } from '../aws/records.ts';
 import { resolveFirstAddress } from '../aws/web.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort } from '../base/clients.ts';
+import { bestEffortRetry } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { getDatabaseClient } from '../data/kinds.ts';
 import type { Decision, PauseOptions, StepContext } from '../engine/runner/step.ts';
 import { getSwitchCheck, getTrafficClient } from '../traffic/kinds.ts';
 import { createRoute53Client } from '../traffic/stop/pin.ts';
-import { findLongDrain } from './stop-writes/drains.ts';
-import { listTableBlockers, observeTables } from './stop-writes/tables.ts';
+import { findLongDrainProblem } from './stop-writes/drains.ts';
+import { listTableBlockers, observeOneRegionTables } from './stop-writes/tables.ts';
 import { getUserMove } from './switch-traffic/move.ts';
 
 /** Why a later step would keep users waiting. `isTransient`: it may end without people. */
-export interface Blocker {
+export interface MoveBlocker {
   readonly why: string;
   readonly isTransient?: true;
 }
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 /** Below the limit of `preflight`. */
 const TRANSIENT_WAIT_S = 180;
 
@@ -31,15 +31,19 @@ const TRANSIENT_WAIT_S = 180;
  * Returns what would stop a planned move after its point of no return, as far as AWS tells it beforehand. Users are still
  * served then. A forced move is never held up: its users wait already.
  */
-export async function findBlocker(context: StepContext): Promise<Blocker | undefined> {
+export async function findPlannedMoveBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { noReturn, plan, steps } = context.operation;
-  const isAccepted = steps.get('preflight')?.outcome === 'skipped';
-  if (plan.forced || !isMove(plan) || noReturn !== undefined || isAccepted) return undefined;
+  const isPreflightSkipped = steps.get('preflight')?.outcome === 'skipped';
+  if (plan.forced || !isMove(plan) || noReturn !== undefined || isPreflightSkipped) return undefined;
   const blockers = await Promise.all([
     findTrafficBlocker(context),
     findTableBlocker(context),
     ...(isInPreflight(context)
-      ? [findSwitchBlocker(context), findCopyBlocker(context), findLongDrain(context).then(toBlocker)]
+      ? [
+          findTrafficSwitchBlocker(context),
+          findDatabaseCopyBlocker(context),
+          findLongDrainProblem(context).then(toBlocker),
+        ]
       : []),
   ]);
   return blockers.find((blocker) => blocker !== undefined);
@@ -48,26 +52,35 @@ export async function findBlocker(context: StepContext): Promise<Blocker | undef
 /** What seldom changes is read once, so that the step that moves the writer needs no right to it. */
 const isInPreflight = ({ operation }: StepContext): boolean => operation.steps.get('preflight')?.status !== 'done';
 
-const toBlocker = (why: string | undefined): Blocker | undefined => (why === undefined ? undefined : { why });
+const toBlocker = (why: string | undefined): MoveBlocker | undefined => (why === undefined ? undefined : { why });
 
-async function findSwitchBlocker(context: StepContext): Promise<Blocker | undefined> {
+async function findTrafficSwitchBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const blocker = await getSwitchCheck(context.app)(getUserMove(context));
   return blocker && { ...blocker, why: `Users could not follow the move. ${blocker.why}` };
 }
 
 /** A move that stops the old region first would leave its users waiting for a copy that does not advance. */
-async function findCopyBlocker({ app, operation: { plan }, now_ms }: StepContext): Promise<Blocker | undefined> {
+async function findDatabaseCopyBlocker({
+  app,
+  operation: { plan },
+  now_ms,
+}: StepContext): Promise<MoveBlocker | undefined> {
   if (!needsWritesStopped(plan)) return undefined;
-  const database = await getDatabaseClient(app).observe(getClientOptions(app, bestEffort(CALL_MS)));
+  const database = await getDatabaseClient(app).observe(getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)));
   if (database?.known !== true) return undefined;
   const obstacle = getMoveRules(plan).findCallObstacle?.(database.value, new Date(now_ms).toISOString());
-  return obstacle?.isKnownAhead && { why: `Users would wait for the database: ${obstacle.why}`, isTransient: true };
+  return (
+    obstacle?.isKnownBeforeStop && { why: `Users would wait for the database: ${obstacle.why}`, isTransient: true }
+  );
 }
 
 /** Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. */
-async function findDeletedHealthCheck({ app }: StepContext, sets: readonly RecordSet[]): Promise<string | undefined> {
+async function findDeletedHealthCheckProblem(
+  { app }: StepContext,
+  sets: readonly RecordSet[],
+): Promise<string | undefined> {
   for (const id of listHealthCheckIds(sets.map(summarizeRecordSet))) {
-    const check = await tryCall(readHealthCheck(createRoute53Client(app, CALL_MS), id));
+    const check = await tryCall(readHealthCheck(createRoute53Client(app, CALL_TIMEOUT_MS), id));
     if (!check.ok && check.failure.kind === 'refused' && check.failure.code === 'NoSuchHealthCheck')
       return `Users could not follow the move. The health check ${id} does not exist. Correct its record set in Route 53`;
   }
@@ -76,13 +89,13 @@ async function findDeletedHealthCheck({ app }: StepContext, sets: readonly Recor
 
 /** Waits a while for a blocker that may pass, and then asks people. */
 export const decideBlocked = (
-  { why, isTransient }: Blocker,
+  { why, isTransient }: MoveBlocker,
   elapsed_s: number,
   options: PauseOptions = {},
 ): Decision<never, never> =>
   isTransient === true && elapsed_s < TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why, options };
 
-async function findTrafficBlocker(context: StepContext): Promise<Blocker | undefined> {
+async function findTrafficBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { app, operation } = context;
   const { from, oneRegion } = operation.plan;
   const sets = await tryCall(readRecordSets(app, getRoute53Retry(from)));
@@ -104,23 +117,25 @@ async function findTrafficBlocker(context: StepContext): Promise<Blocker | undef
     };
   }
   const targets = candidateSets.map((set) => summarizeRecordSet(set).target);
-  for (const target of new Set(targets.filter((candidate) => isAtHome(candidate, { home: app.traffic.standby })))) {
-    const address = await tryCall(resolveFirstAddress(app.verify.resolvers, target, CALL_MS));
+  for (const target of new Set(
+    targets.filter((candidate) => isTargetAtHome(candidate, { home: app.traffic.standby })),
+  )) {
+    const address = await tryCall(resolveFirstAddress(app.verify.resolvers, target, CALL_TIMEOUT_MS));
     if (address.ok && address.value === undefined) {
       return { why: `Users would be sent to ${target}, which does not exist. Correct Route 53 or muster.yaml` };
     }
   }
-  return isInPreflight(context) ? toBlocker(await findDeletedHealthCheck(context, candidateSets)) : undefined;
+  return isInPreflight(context) ? toBlocker(await findDeletedHealthCheckProblem(context, candidateSets)) : undefined;
 }
 
 /** Without a switchover, users are served while `stop-writes` waits for the tables. */
-async function findTableBlocker(context: StepContext): Promise<Blocker | undefined> {
+async function findTableBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { plan } = context.operation;
   if (plan.oneRegion === undefined || plan.database.method !== 'switchover') return undefined;
-  const laggingTables = listTableBlockers(await observeTables(context), plan);
-  if (laggingTables.length === 0) return undefined;
+  const tableBlockers = listTableBlockers(await observeOneRegionTables(context), plan);
+  if (tableBlockers.length === 0) return undefined;
   return {
-    why: `Users would wait for a table after the writer has moved. ${laggingTables.join('; ')}`,
+    why: `Users would wait for a table after the writer has moved. ${tableBlockers.join('; ')}`,
     isTransient: true,
   };
 }

@@ -1,5 +1,11 @@
 import { isSameAct, toCapacityBounds } from '../../core/aws/acts.ts';
-import { type Capacity, isServiceUp, planRaise, toCapacity, withHeldMinimum } from '../../core/aws/capacity.ts';
+import {
+  type Capacity,
+  isServiceUp,
+  planCapacityRaise,
+  toCapacity,
+  withMinimumAtDesired,
+} from '../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../core/aws/topology.ts';
 import type { CapacityConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import type { StepState } from '../../core/engine/folds/steps.ts';
@@ -17,7 +23,7 @@ export interface CapacityGap {
   /** Why its scaling bounds are not set. Left out if they are. No user waits for them. */
   readonly boundsProblem?: string;
   /** The bounds were tried in vain, so the old ones may hold the count down: users get the tasks that run. */
-  readonly isHeld?: true;
+  readonly mayBeCappedByBounds?: true;
 }
 
 /**
@@ -31,26 +37,31 @@ export function findCapacityGap(
   state: StepState | undefined,
   revertedBy?: string,
 ): CapacityGap {
-  const next = planRaise(observation, withHeldMinimum(required));
+  const raisedCapacity = planCapacityRaise(observation, withMinimumAtDesired(required));
   const boundsProblem = observation.unreadParts?.bounds;
-  if (next === undefined)
+  if (raisedCapacity === undefined)
     return boundsProblem === undefined ? {} : { boundsProblem: `${service.name} (${boundsProblem})` };
-  const change = createCapacityChange(service, observation, next, revertedBy);
+  const change = createCapacityChange(service, observation, raisedCapacity, revertedBy);
   if (state?.acts.some(({ act }) => isSameAct(act, change.act)) !== true) return { change };
-  const areBoundsPending = next.min !== observation.min || next.max !== observation.max || next.suspended !== undefined;
+  const areBoundsPending =
+    raisedCapacity.min !== observation.min ||
+    raisedCapacity.max !== observation.max ||
+    raisedCapacity.suspended !== undefined;
   if (boundsProblem === undefined && !areBoundsPending) return { change };
-  const bounds = `${service.name} (${boundsProblem ?? 'AWS has not taken them'})`;
-  const isUpToScaling = next.desired === observation.desired;
+  const boundsProblemText = `${service.name} (${boundsProblem ?? 'AWS has not taken them'})`;
+  const isDesiredCountSet = raisedCapacity.desired === observation.desired;
   return {
-    ...(isUpToScaling ? {} : { change }),
-    boundsProblem: bounds,
-    ...(isServiceUp(observation, 1) ? { isHeld: true } : {}),
+    ...(isDesiredCountSet ? {} : { change }),
+    boundsProblem: boundsProblemText,
+    ...(isServiceUp(observation, 1) ? { mayBeCappedByBounds: true } : {}),
   };
 }
 
 /** What people read of them behind a step's result. */
-export const formatUnsetBounds = (bounds: readonly string[]): string =>
-  bounds.length === 0 ? '' : `; NOT SET yet: the scaling bounds of ${bounds.join(', ')}. Muster goes on trying`;
+export const formatUnsetBounds = (boundsProblems: readonly string[]): string =>
+  boundsProblems.length === 0
+    ? ''
+    : `; NOT SET yet: the scaling bounds of ${boundsProblems.join(', ')}. Muster goes on trying`;
 
 export function createCapacityChange(
   service: ServiceConfig,

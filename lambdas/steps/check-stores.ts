@@ -8,7 +8,7 @@ import {
   unmeasuredCheck,
 } from '../../core/base/check-results.ts';
 import type { StoreConfig } from '../../core/base/config/data.ts';
-import { storeName } from '../../core/base/config/data-rules.ts';
+import { getStoreName } from '../../core/base/config/data-rules.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { evaluateStoreReplication } from '../../core/data/evaluate.ts';
 import type { ReplicationDirection } from '../../core/data/store.ts';
@@ -39,9 +39,9 @@ export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'
     atLimit: 'go-on',
     observe: ({ app, now_ms }) =>
       observeStores(listStoresOfKind(app, kind), app, { from: app.home, to: app.standby }, now_ms, {
-        source_ms: HOME_TIMEOUT_MS,
+        sourceTimeout_ms: HOME_TIMEOUT_MS,
         targetRetry: STANDARD_RETRY,
-        until_ms: now_ms + TIMEOUT_MS,
+        deadline_ms: now_ms + TIMEOUT_MS,
       }),
     decide: (observation, { app }) => {
       const checks = listStoresOfKind(app, kind).map((store, index) =>
@@ -59,7 +59,7 @@ export function checkStore(
   observation: Observed<StoreObserved> | undefined,
   direction: ReplicationDirection,
 ): StepCheck {
-  const name = `copy of ${formatStoreName({ kind: store.kind, name: storeName(store) })}`;
+  const name = `copy of ${formatStoreName({ kind: store.kind, name: getStoreName(store) })}`;
   if (observation?.known !== true) return unmeasuredCheck(name, observation?.why ?? 'Muster did not read it');
   const { follows, says } = evaluateStoreReplication(observation.value, direction);
   return follows === 'yes'

@@ -6,7 +6,7 @@ import type { Guard } from './guard.ts';
 import { applySettings } from './rollback.ts';
 
 /**
- * Removes the resources that a rehearsal created, and checks that they are gone. `findBlockingOperation` is another operation that
+ * Removes the resources that a rehearsal created, and checks that they are gone. `findBlockingOperationId` is another operation that
  * works in the standby. While there is one, the rehearsal's capacity stays as it is.
  */
 export async function removeDrillResources(
@@ -19,13 +19,13 @@ export async function removeDrillResources(
   const settings = planRollback(drill, app);
   if (settings.length === 0) return undefined;
   const canRollBack = (kind: string): boolean => kind === 'record' || blockingOperation === undefined;
-  const data = await applySettings(
+  const adjustments = await applySettings(
     settings.filter(({ kind }) => canRollBack(kind)),
     app,
     guard,
     now_ms,
   );
-  if (blockingOperation === undefined) return data;
+  if (blockingOperation === undefined) return adjustments;
   const deferred = settings
     .filter(({ kind }) => !canRollBack(kind))
     .map(({ change: { resource, region, before } }) => ({
@@ -34,5 +34,5 @@ export async function removeDrillResources(
       value: before,
       why: { code: 'in-use', operation: blockingOperation } as const,
     }));
-  return { done: data.done, left: [...data.left, ...deferred] };
+  return { done: adjustments.done, left: [...adjustments.left, ...deferred] };
 }

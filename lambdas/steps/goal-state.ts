@@ -1,10 +1,10 @@
 import { listRecordNames } from '../../core/aws/alias.ts';
-import { planRaise, withHeldMinimum } from '../../core/aws/capacity.ts';
+import { planCapacityRaise, withMinimumAtDesired } from '../../core/aws/capacity.ts';
 import type { DatabaseObserved, ServiceObserved } from '../../core/aws/topology.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { findWriterMismatch, hasReachedGoal } from '../../core/engine/goal-state.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
-import { getStartingStep } from '../../core/plan/capacity-calls.ts';
+import { findServiceStartStep } from '../../core/plan/capacity-calls.ts';
 import { switchTraffic } from '../../core/steps/switch-traffic/definition.ts';
 import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
 import { createListenerClient } from '../aws/listener.ts';
@@ -14,12 +14,12 @@ import { STANDARD_RETRY } from '../base/clients.ts';
 import { tryCall } from '../base/errors.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
 import type { StepContext } from '../engine/runner/step.ts';
-import { observeActiveGroup } from '../plan/active-group.ts';
+import { observeActiveTargetGroup } from '../plan/active-group.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
 import { getTrafficClient } from '../traffic/kinds.ts';
 import { observeStandbyServices } from './prewarm/step.ts';
 import { getUserMove } from './switch-traffic/move.ts';
-import { observeUsers } from './users.ts';
+import { observeUserRouting } from './users.ts';
 
 /**
  * State of the plan's goal, read again after the last step. Another tool may have reverted a finished step meanwhile.
@@ -31,11 +31,11 @@ export interface GoalObservation {
   /** The standby's services in the configured order. Undefined where this operation did not start the service. */
   readonly capacity: readonly (Observed<ServiceObserved> | undefined)[];
   /** By service: the activity that took its capacity away, in AWS's words. */
-  readonly loweredBy: Readonly<Record<string, string>>;
+  readonly scaleInCauses: Readonly<Record<string, string>>;
   /** Other parts that fell back, one sentence each. Muster cannot tell why. */
   readonly regressions: readonly string[];
   /** Parts that Muster could not check, each with the reason. */
-  readonly unobserved: readonly string[];
+  readonly unobservedNotes: readonly string[];
 }
 
 /** Resolves to the fault that a check found, or undefined if it found none. */
@@ -50,9 +50,9 @@ export async function observeGoal(context: StepContext): Promise<GoalObservation
     ...(hasReachedGoal(context.operation, 'switch-listener')
       ? [['the listener', checkListener(context)] as const]
       : []),
-    ...checkWorkers(context),
-    ...checkSwitch(context),
-    ...checkNames(context),
+    ...startWorkerChecks(context),
+    ...startTrafficSwitchChecks(context),
+    ...startDnsNameChecks(context),
   ];
   const [capacity, results] = await Promise.all([
     observeStartedServices(context),
@@ -61,18 +61,22 @@ export async function observeGoal(context: StepContext): Promise<GoalObservation
   return {
     ...(database === undefined ? {} : { database: await database }),
     capacity,
-    loweredBy: await findScaleInCauses(context, capacity),
+    scaleInCauses: await findScaleInCauses(context, capacity),
     regressions: results.flatMap(({ result }) => (result.ok && result.value !== undefined ? [result.value] : [])),
-    unobserved: results.flatMap(({ what, result }) => (result.ok ? [] : [`${what} (${result.failure.text})`])),
+    unobservedNotes: results.flatMap(({ what, result }) => (result.ok ? [] : [`${what} (${result.failure.text})`])),
   };
 }
 
 async function observeStartedServices(context: StepContext): Promise<GoalObservation['capacity']> {
   const { app, operation } = context;
-  const started = app.services.map((service) => hasReachedGoal(operation, getStartingStep(service, operation.plan)));
-  if (!started.includes(true)) return [];
+  const wasStartedByIndex = app.services.map((service) =>
+    hasReachedGoal(operation, findServiceStartStep(service, operation.plan)),
+  );
+  if (!wasStartedByIndex.includes(true)) return [];
   const observation = await observeStandbyServices(context);
-  return observation.map((serviceObservation, index) => (started[index] === true ? serviceObservation : undefined));
+  return observation.map((serviceObservation, index) =>
+    wasStartedByIndex[index] === true ? serviceObservation : undefined,
+  );
 }
 
 /** Asks AWS only about services that lost capacity. Usually there are none. */
@@ -88,11 +92,11 @@ async function findScaleInCauses(
       const serviceObservation = capacity[index];
       if (
         serviceObservation?.known !== true ||
-        planRaise(serviceObservation.value, withHeldMinimum(service.active)) === undefined
+        planCapacityRaise(serviceObservation.value, withMinimumAtDesired(service.active)) === undefined
       )
         return [];
-      const said = await tryCall(client.findLastActivity(service, since_ms));
-      return said.ok && said.value !== undefined ? [[service.name, said.value] as const] : [];
+      const lastActivity = await tryCall(client.findLastScalingCause(service, since_ms));
+      return lastActivity.ok && lastActivity.value !== undefined ? [[service.name, lastActivity.value] as const] : [];
     }),
   );
   return Object.fromEntries(results.flat());
@@ -114,19 +118,19 @@ async function checkListener({ app, operation }: StepContext): GoalCheck {
   const clientOptions = getClientOptions(app, STANDARD_RETRY);
   const [{ leads, targetGroupArn }, group] = await Promise.all([
     createListenerClient(to, clientOptions).observe(arn),
-    observeActiveGroup(app, app.listener, to, clientOptions),
+    observeActiveTargetGroup(app, app.listener, to, clientOptions),
   ]);
   return targetGroupArn === group.arn ? undefined : `listener ${arn} leads to ${leads} again`;
 }
 
 /** Checks the workers that the step has seen working. */
-function checkWorkers({ app, operation }: StepContext): readonly (readonly [string, GoalCheck])[] {
-  const idle = getStepData(operation, switchWorkers)?.idle;
-  if (idle === undefined) return [];
+function startWorkerChecks({ app, operation }: StepContext): readonly (readonly [string, GoalCheck])[] {
+  const idleWorkers = getStepData(operation, switchWorkers)?.idle;
+  if (idleWorkers === undefined) return [];
   const { to } = operation.plan;
   const client = createWorkerClient(to, 'standby', getClientOptions(app, STANDARD_RETRY));
   return app.workers
-    .filter(({ name }) => !idle.some(({ worker }) => worker === name))
+    .filter(({ name }) => !idleWorkers.some(({ worker }) => worker === name))
     .map((worker) => {
       const check = client
         .observe(worker)
@@ -138,7 +142,7 @@ function checkWorkers({ app, operation }: StepContext): readonly (readonly [stri
 }
 
 /** A pin keeps users where they are without their switch. */
-function checkSwitch(context: StepContext): readonly (readonly [string, GoalCheck])[] {
+function startTrafficSwitchChecks(context: StepContext): readonly (readonly [string, GoalCheck])[] {
   const { reversal } = getTrafficClient(context.app);
   const data = getStepData(context.operation, switchTraffic);
   if (reversal === null || data === undefined || data.pinned) return [];
@@ -149,16 +153,23 @@ function checkSwitch(context: StepContext): readonly (readonly [string, GoalChec
  * Checks where users of all names are sent. The health checks cover only the first name, and no other check covers the
  * rest.
  */
-function checkNames({ app, operation }: StepContext): readonly (readonly [string, GoalCheck])[] {
+function startDnsNameChecks({ app, operation }: StepContext): readonly (readonly [string, GoalCheck])[] {
   if (app.traffic.names.length === 0 || !hasReachedGoal(operation, 'switch-traffic')) return [];
   if (getStepData(operation, switchTraffic)?.isShared === true) return [];
-  const said = listRecordNames(app.traffic).join(', ');
-  const check = observeUsers({ app, operation }).then((observation) => {
+  const recordNamesText = listRecordNames(app.traffic).join(', ');
+  const check = observeUserRouting({ app, operation }).then((observation) => {
     if (!observation.known) throw new Error(observation.why);
     const { answer, addresses } = observation.value;
-    return answer === 'standby' ? undefined : `${said} answer ${answer} (${addresses.join(', ')}), not the standby`;
+    return answer === 'standby'
+      ? undefined
+      : `${recordNamesText} answer ${answer} (${addresses.join(', ')}), not the standby`;
   });
-  return [[`the names ${said}`, check]];
+  return [[`the names ${recordNamesText}`, check]];
 }
 
-export const EMPTY_GOAL_OBSERVATION: GoalObservation = { capacity: [], loweredBy: {}, regressions: [], unobserved: [] };
+export const EMPTY_GOAL_OBSERVATION: GoalObservation = {
+  capacity: [],
+  scaleInCauses: {},
+  regressions: [],
+  unobservedNotes: [],
+};

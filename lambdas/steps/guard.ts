@@ -1,7 +1,7 @@
 import { findIntentHolder } from '../../core/engine/intent.ts';
-import { SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
+import { HOME_SAMPLE_INTERVAL_S } from '../../core/plan/home.ts';
 import type { Placement } from '../../core/plan/placement.ts';
-import { checkChange, type GuardedChange, type GuardRefusal } from '../../core/steps/guard.ts';
+import { checkGuardedChange, type GuardedChange, type GuardRefusal } from '../../core/steps/guard.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { loadOperation } from '../engine/ledger.ts';
 import { AWS_OBSERVER } from '../engine/observer.ts';
@@ -17,7 +17,7 @@ export interface Guard {
   /** Waits some seconds and observes again, because one answer of a resolver or of RDS may be stale. */
   observeAgain(): Promise<Placement>;
   /** Returns the newest placement, or undefined if no one has asked for one. */
-  peek(): Promise<Placement> | undefined;
+  peekPlacement(): Promise<Placement> | undefined;
   /** Call it right before the change. Returns why it must not be made, or undefined if it may. */
   check(change: GuardedChange): Promise<GuardRefusal | undefined>;
 }
@@ -39,7 +39,7 @@ export function createGuard(
     return latestPlacement;
   };
   const observeAgain = async (): Promise<Placement> => {
-    await observer.sleep(SAMPLE_INTERVAL_S * 1000);
+    await observer.sleep(HOME_SAMPLE_INTERVAL_S * 1000);
     freshUntil_ms = 0;
     return observe();
   };
@@ -47,20 +47,23 @@ export function createGuard(
     const placement = await observe();
     // A request takes the lock first and acts afterwards. So whichever of the two comes second sees the other.
     const [newestOperation] = recent;
-    const id = await readNewestOperationId(ledger, name);
-    if (id !== undefined && id !== newestOperation?.id) return { code: 'in-use', operation: id };
-    const isRunning =
+    const lockHolderId = await readNewestOperationId(ledger, name);
+    if (lockHolderId !== undefined && lockHolderId !== newestOperation?.id)
+      return { code: 'in-use', operation: lockHolderId };
+    const isOtherOperationRunning =
       newestOperation !== undefined && newestOperation.ended === undefined && newestOperation.id !== ownOperationId;
-    const reloaded = isRunning ? await loadOperation(ledger, newestOperation.id) : undefined;
+    const reloadedOperation = isOtherOperationRunning ? await loadOperation(ledger, newestOperation.id) : undefined;
     // The same worker may start in the other region next.
     if (change.kind === 'stop-worker') freshUntil_ms = 0;
-    const holder = findIntentHolder(reloaded === undefined ? recent : [reloaded, ...recent.slice(1)]);
-    return checkChange(change, {
+    const intentHolder = findIntentHolder(
+      reloadedOperation === undefined ? recent : [reloadedOperation, ...recent.slice(1)],
+    );
+    return checkGuardedChange(change, {
       app,
       placement,
-      holder,
-      running: reloaded?.ended === undefined ? reloaded : undefined,
+      intentHolder,
+      otherRunningOperation: reloadedOperation?.ended === undefined ? reloadedOperation : undefined,
     });
   };
-  return { observe, observeAgain, peek: () => latestPlacement, check };
+  return { observe, observeAgain, peekPlacement: () => latestPlacement, check };
 }

@@ -1,13 +1,13 @@
-import { findWriterRegion, getMovement } from '../../core/data/database-state.ts';
+import { findWriterRegion, getWriterMovement } from '../../core/data/database-state.ts';
 import type { NewEvent } from '../../core/engine/ledger.ts';
 import { formatReverseCommand } from '../../core/plan/requests.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import type { GoalObservation } from './goal-state.ts';
-import { databaseEvents } from './promote-database/step.ts';
+import { listDatabaseEvents } from './promote-database/step.ts';
 import { secondsSince } from './promote-database/stuck.ts';
 
 /** One check may show an old state: reads of RDS lag behind its writes. */
-const CERTAIN_AFTER_S = 30;
+const WRITER_BACK_CERTAIN_AFTER_S = 30;
 
 type Context = Pick<StepContext, 'operation' | 'now_ms'>;
 type Goal = Pick<GoalObservation, 'database'>;
@@ -21,20 +21,30 @@ function isWriterBack({ database }: Goal, { operation: { plan } }: Pick<Context,
  * Returns the event that tells where the writer is now, if a person or another tool moved it since. Headlines, the report and aborts
  * go by it.
  */
-export function writerEvents(goal: Goal, context: Context): readonly NewEvent[] {
-  const isAway = context.operation.database?.writer === context.operation.plan.from;
-  return isAway || isWriterBack(goal, context) ? databaseEvents(goal.database, context, 'verify') : [];
+export function listWriterMovedEvents(goal: Goal, context: Context): readonly NewEvent[] {
+  const wasWriterRecordedBack = context.operation.database?.writer === context.operation.plan.from;
+  return wasWriterRecordedBack || isWriterBack(goal, context)
+    ? listDatabaseEvents(goal.database, context, 'verify')
+    : [];
 }
 
 /**
  * Asks people at once if the region that was left has the writer again. Waiting does not bring it back, and Muster does not move it
  * without an approval. An abort is possible from then on.
  */
-export function decideIfMovedBack(goal: Goal, context: Context): Extract<Decision<never>, { do: 'pause' }> | undefined {
+export function decideIfWriterMovedBack(
+  goal: Goal,
+  context: Context,
+): Extract<Decision<never>, { do: 'pause' }> | undefined {
   const { openNoReturns, database, plan } = context.operation;
-  if (!isWriterBack(goal, context) || goal.database?.known !== true || getMovement(goal.database.value) !== 'settled')
+  if (
+    !isWriterBack(goal, context) ||
+    goal.database?.known !== true ||
+    getWriterMovement(goal.database.value) !== 'settled'
+  )
     return;
-  if (database?.writer !== plan.from || secondsSince(database.at, context) < CERTAIN_AFTER_S) return undefined;
+  if (database?.writer !== plan.from || secondsSince(database.at, context) < WRITER_BACK_CERTAIN_AFTER_S)
+    return undefined;
   const calledAct = openNoReturns.find(({ how }) => how === 'called')?.act;
   return {
     do: 'pause',

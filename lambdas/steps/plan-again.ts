@@ -4,7 +4,7 @@ import type { ApprovalRound } from '../../core/engine/folds/rounds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { findApprovalInvalidation } from '../../core/plan/approval.ts';
 import { getTargetDatabase } from '../../core/plan/direction.ts';
-import { findChangedPart } from '../../core/plan/home.ts';
+import { describeHomePartChange } from '../../core/plan/home.ts';
 import { asLiveDrill, getRunMode } from '../../core/plan/live-drill.ts';
 import { NO_GROWTH } from '../../core/plan/load.ts';
 import type { HomeResponse } from '../../core/plan/loss.ts';
@@ -21,11 +21,11 @@ export function planAgain(
 ): PlanResult {
   const { facts, home } = operation;
   // The reconciler has observed home every minute since the last plan.
-  const isStillLost = facts.verdict === 'lost' && (home.answeredAt ?? '') < facts.observedAt;
+  const isHomeStillLost = facts.verdict === 'lost' && (home.answeredAt ?? '') < facts.observedAt;
   const since = { outage: facts.outageSince, homeLost: facts.lostSince ?? facts.observedAt };
   const topology = {
     ...observed,
-    ...(isStillLost ? { since } : {}),
+    ...(isHomeStillLost ? { since } : {}),
     knownFaults: facts.data,
     homeInstance: facts.homeInstance,
     draftLoad: facts.load ?? NO_GROWTH,
@@ -35,12 +35,14 @@ export function planAgain(
   // The approved configuration stays in force in every later round.
   const { application, plan } = operation;
   const planner = getPlanner(plan.kind);
-  const chosen = planner.plan(application, app, topology, choice, plan.terms);
+  const chosenMethodResult = planner.plan(application, app, topology, choice, plan.terms);
   const replanned =
-    chosen.ok || choice === 'proposed' ? chosen : planner.plan(application, app, topology, 'proposed', plan.terms);
+    chosenMethodResult.ok || choice === 'proposed'
+      ? chosenMethodResult
+      : planner.plan(application, app, topology, 'proposed', plan.terms);
   // A plan that can no longer be a drill is a real move, and people decide on it as one.
-  const drill = getRunMode(plan) === 'live drill' ? asLiveDrill(replanned) : replanned;
-  return drill.ok ? drill : replanned;
+  const liveDrillResult = getRunMode(plan) === 'live drill' ? asLiveDrill(replanned) : replanned;
+  return liveDrillResult.ok ? liveDrillResult : replanned;
 }
 
 /**
@@ -53,14 +55,17 @@ export function planRepeatedRound(
   app: ApplicationConfig,
   topology: Topology,
 ): { readonly plan: Plan; readonly planHash: string; readonly facts: PlanFacts; readonly observationText: string } {
-  const unchanged = { plan: round.plan, planHash: round.planHash, facts: round.facts };
+  const unchangedPlanFields = { plan: round.plan, planHash: round.planHash, facts: round.facts };
   const changeText = describeChangeSince(round, app, topology);
   const { verdict } = topology.home;
   if (changeText === undefined)
-    return { ...unchanged, observationText: `observed again: home is ${verdict}, and the plan still holds` };
+    return { ...unchangedPlanFields, observationText: `observed again: home is ${verdict}, and the plan still holds` };
   const replanned = planAgain({ ...operation, planHash: round.planHash }, app, topology);
   if (!replanned.ok)
-    return { ...unchanged, observationText: `observed again: ${changeText}. ${formatRefusal(replanned.failure)}` };
+    return {
+      ...unchangedPlanFields,
+      observationText: `observed again: ${changeText}. ${formatRefusal(replanned.failure)}`,
+    };
   const hash = hashPlan(replanned.value.plan, digest);
   const planNote = hash === round.planHash ? 'the plan is the same' : 'this is another plan, read it again';
   return {
@@ -86,5 +91,5 @@ function describeChangeSince(
   });
   if (invalidation !== undefined) return invalidation;
   if (home.verdict !== facts.verdict) return `home was ${facts.verdict} and is ${home.verdict} now`;
-  return findChangedPart(facts.home, home);
+  return describeHomePartChange(facts.home, home);
 }

@@ -3,14 +3,14 @@ import type { Capacity } from '../../core/aws/capacity.ts';
 import type { Adjustment, Adjustments, FailedAdjustment } from '../../core/aws/changes.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { type DesiredSetting, getPreviousCapacity, type RestoreTarget } from '../../core/engine/undo.ts';
-import { isWorker } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
 import type { GuardedChange } from '../../core/steps/guard.ts';
 import { createListenerClient } from '../aws/listener.ts';
 import { removeTestRecord } from '../aws/test-record.ts';
 import { createWorkerClient, toWorkerObservation } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
-import { bestEffort, STANDARD_RETRY } from '../base/clients.ts';
+import { bestEffortRetry, STANDARD_RETRY } from '../base/clients.ts';
 import { toFailureCause, tryCall } from '../base/errors.ts';
 import { createBlockRuleClient } from '../compute/block-rule.ts';
 import { createCapacityClient } from '../compute/capacity.ts';
@@ -22,7 +22,10 @@ const HOME_TIMEOUT_MS = 3_000;
 
 /** Only the reconciler may delete an instance. Returns why it is still there, if it is. */
 export type DeleteInstance = (app: ApplicationConfig, id: string) => Promise<FailedAdjustment['why'] | undefined>;
-export const INSTANCE_DEFERRED = { code: 'deferred', says: 'it is deleted as soon as it is available' } as const;
+export const INSTANCE_DELETION_DEFERRED = {
+  code: 'deferred',
+  says: 'it is deleted as soon as it is available',
+} as const;
 
 /**
  * Sets each resource to its value, as far as the guard allows. The values are absolute, so a repeated call has no
@@ -33,17 +36,17 @@ export async function applySettings(
   app: ApplicationConfig,
   guard: Guard,
   now_ms: number,
-  deleteInstance: DeleteInstance = async () => INSTANCE_DEFERRED,
+  deleteInstance: DeleteInstance = async () => INSTANCE_DELETION_DEFERRED,
 ): Promise<Adjustments> {
   const done: Adjustment[] = [];
-  const left: FailedAdjustment[] = [];
+  const failedAdjustments: FailedAdjustment[] = [];
   for (const setting of settings) {
     const { resource, region, before } = setting.change;
     const why = await applyGuardedSetting(setting, app, guard, now_ms, deleteInstance);
     if (why === undefined) done.push({ resource, region, value: before });
-    else left.push({ resource, region, value: before, why });
+    else failedAdjustments.push({ resource, region, value: before, why });
   }
-  return { done, left };
+  return { done, left: failedAdjustments };
 }
 
 async function applyGuardedSetting(
@@ -63,13 +66,16 @@ async function applyGuardedSetting(
   let target: Exclude<RestoreTarget, { kind: 'instance' }> = setting;
   if (setting.kind === 'service' && setting.role === 'active') {
     // People or scaling may have started more than Muster had stopped.
-    const current = getRegionPlacement(await guard.observe(), setting.change.region).services[setting.service.name];
-    if (current?.known === false) return { code: current.code ?? 'failing', says: 'its count cannot be read' };
+    const observedCount = getRegionPlacement(await guard.observe(), setting.change.region).services[
+      setting.service.name
+    ];
+    if (observedCount?.known === false)
+      return { code: observedCount.code ?? 'failing', says: 'its count cannot be read' };
     target = {
       ...setting,
       change: {
         ...setting.change,
-        before: withMinimumDesired(getPreviousCapacity(setting.change), current?.value.desired ?? 0),
+        before: withMinimumDesired(getPreviousCapacity(setting.change), observedCount?.value.desired ?? 0),
       },
     };
   }
@@ -89,7 +95,7 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
   switch (setting.kind) {
     case 'service': {
       if (setting.role !== 'active') return { kind: setting.role === 'off' ? 'stop-worker' : 'lower-capacity', region };
-      const startsWorker = isWorker(setting.service) && getPreviousCapacity(setting.change).desired > 0;
+      const startsWorker = isWorkerService(setting.service) && getPreviousCapacity(setting.change).desired > 0;
       return startsWorker
         ? { kind: 'start-worker', region, target: 'services', name: setting.service.name }
         : { kind: 'keep-capacity', region };
@@ -117,14 +123,14 @@ async function restoreSetting(
   now_ms: number,
 ): Promise<void> {
   const { side, change } = setting;
-  const clientOptions = getClientOptions(app, side === 'home' ? bestEffort(HOME_TIMEOUT_MS) : STANDARD_RETRY);
+  const clientOptions = getClientOptions(app, side === 'home' ? bestEffortRetry(HOME_TIMEOUT_MS) : STANDARD_RETRY);
   switch (setting.kind) {
     case 'service':
       return createCapacityClient(app[side], side, clientOptions).set(setting.service, getPreviousCapacity(change));
     case 'users':
       return createBlockRuleClient(app[side], clientOptions, app).open(setting.listener);
     case 'worker':
-      return createWorkerClient(app[side], side, clientOptions).set(
+      return createWorkerClient(app[side], side, clientOptions).setEnabled(
         setting.worker,
         toWorkerObservation(String(change.before)).state === 'enabled',
         now_ms,

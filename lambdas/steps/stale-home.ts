@@ -5,7 +5,7 @@ import { known, unknown } from '../../core/base/observed.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
-import { type SnapshotData, snapshotStale } from '../../core/steps/snapshot-stale/definition.ts';
+import { type StaleSnapshotData, snapshotStale } from '../../core/steps/snapshot-stale/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import type { ActiveDatabase, ClusterDetails, RebuildClient } from '../data/database-client.ts';
@@ -16,15 +16,15 @@ import type { StepContext } from '../engine/runner/step.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
 
 /** Home is always home here, whatever the plan's direction. */
-export function requireRebuildClient({ configured }: Pick<StepContext, 'configured'>): RebuildClient {
-  const client = getRebuildClient(configured, getClientOptions(configured, STANDARD_RETRY));
+export function requireRebuildClient({ configuredApp }: Pick<StepContext, 'configuredApp'>): RebuildClient {
+  const client = getRebuildClient(configuredApp, getClientOptions(configuredApp, STANDARD_RETRY));
   if (client === null) throw new Error('there is no database to make again');
   return client;
 }
 
 /** Observes the database from the writer's region. `standbyCluster` is the active cluster. */
-export const observeActiveDatabase = async ({ configured }: StepContext): Promise<Observed<DatabaseObserved>> =>
-  (await observeAppDatabase(configured, undefined)) ?? unknown('there is no database');
+export const observeActiveDatabase = async ({ configuredApp }: StepContext): Promise<Observed<DatabaseObserved>> =>
+  (await observeAppDatabase(configuredApp, undefined)) ?? unknown('there is no database');
 
 export function toActiveDatabase(observation: Observed<DatabaseObserved>): Observed<ActiveDatabase> {
   if (!observation.known) return observation;
@@ -34,7 +34,7 @@ export function toActiveDatabase(observation: Observed<DatabaseObserved>): Obser
 
 /** The roles are those of the last deployment, and so are the names that they reach. */
 export const findRebuildBlocker = (context: StepContext, home: ClusterDetails, engineVersion: string) =>
-  requireRebuildClient(context).findObstacle(
+  requireRebuildClient(context).findRebuildObstacle(
     home,
     engineVersion,
     context.config.applications[context.operation.application]?.database,
@@ -45,7 +45,7 @@ export interface StaleHomeHistory {
   /** Until when the writer has everything that home had. UTC, ISO 8601. */
   readonly copiedUntil: string | null;
   /** The result of the newest failback that kept a snapshot. */
-  readonly keptSnapshot: SnapshotData | undefined;
+  readonly keptSnapshot: StaleSnapshotData | undefined;
 }
 
 export async function loadStaleHomeHistory(
@@ -53,11 +53,11 @@ export async function loadStaleHomeHistory(
   { id, application }: StepContext['operation'],
 ): Promise<StaleHomeHistory> {
   const { recent } = await loadRecentOperations(ledger, application);
-  const earlier = recent.filter((operation) => operation.id !== id);
-  const lastMoveAway = earlier.find(
+  const earlierOperations = recent.filter((operation) => operation.id !== id);
+  const lastMoveAway = earlierOperations.find(
     ({ plan, ended }) => KIND_TRAITS[plan.kind].moves.to === 'standby' && ended !== undefined,
   );
-  const keptSnapshot = earlier
+  const keptSnapshot = earlierOperations
     .flatMap((operation) => getStepData(operation, snapshotStale) ?? [])
     .find(({ snapshot }) => snapshot !== null);
   return {
@@ -68,6 +68,6 @@ export async function loadStaleHomeHistory(
 
 /** Returns the shape that the reconciler recorded while the cluster existed, or undefined if it recorded none. */
 export async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {
-  const [last] = await ledger.readNewest(ledger.shape(operation.application), 1);
-  return last?.event.type === 'database-shaped' ? last.event.data.shape : undefined;
+  const [newestRecord] = await ledger.readNewest(ledger.shape(operation.application), 1);
+  return newestRecord?.event.type === 'database-shaped' ? newestRecord.event.data.shape : undefined;
 }

@@ -1,9 +1,9 @@
-import { getHealthUrl, getHost, hasSharedAddresses, listRecordNames } from '../../core/aws/alias.ts';
+import { getHealthUrl, getHostToResolve, hasSharedAddresses, listRecordNames } from '../../core/aws/alias.ts';
 import type { TrafficObserved } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed } from '../../core/base/observed.ts';
 import { observeTraffic } from '../aws/traffic.ts';
-import { resolveWith, sendHttpsRequest } from '../aws/web.ts';
+import { resolveAddresses, sendHttpsRequest } from '../aws/web.ts';
 import { tryCall } from '../base/errors.ts';
 import type { StepContext } from '../engine/runner/step.ts';
 import { probeApplication } from '../plan/probes.ts';
@@ -17,7 +17,7 @@ const TIMEOUT_MS = 2_000;
  * they tell nothing. There, users of a forced move are in the standby if the application answers them while home is
  * silent.
  */
-export async function observeUsers(context: Context): Promise<Observed<TrafficObserved>> {
+export async function observeUserRouting(context: Context): Promise<Observed<TrafficObserved>> {
   const observation = await observeTraffic(context.app);
   if (!observation.known || observation.value.answer === 'standby' || !needsResponseToLocateUsers(context))
     return observation;
@@ -35,17 +35,17 @@ export const isHomeSilent = async (app: ApplicationConfig): Promise<boolean> =>
 /** Asks for the health page under each name, at the address that each resolver gives. One resolver must answer. */
 async function areUsersServed(app: ApplicationConfig): Promise<boolean> {
   const { verify, traffic } = app;
-  const answers = await Promise.all(
+  const servedResults = await Promise.all(
     verify.resolvers.flatMap((resolver) =>
       listRecordNames(traffic).map(async (name) => {
-        const resolved = await tryCall(resolveWith(resolver, getHost(app, name), TIMEOUT_MS));
-        if (!resolved.ok) return undefined;
-        const [address] = resolved.value;
+        const dnsResult = await tryCall(resolveAddresses(resolver, getHostToResolve(app, name), TIMEOUT_MS));
+        if (!dnsResult.ok) return undefined;
+        const [address] = dnsResult.value;
         if (address === undefined) return false;
         const answer = await tryCall(sendHttpsRequest('GET', getHealthUrl(app, name), address, TIMEOUT_MS));
         return answer.ok && answer.value.status >= 200 && answer.value.status < 300;
       }),
     ),
   );
-  return answers.includes(true) && !answers.includes(false);
+  return servedResults.includes(true) && !servedResults.includes(false);
 }

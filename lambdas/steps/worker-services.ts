@@ -2,7 +2,7 @@ import type { ServiceObserved } from '../../core/aws/topology.ts';
 import type { ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { isSameResource } from '../../core/base/resources.ts';
-import { getStartingStep } from '../../core/plan/capacity-calls.ts';
+import { findServiceStartStep } from '../../core/plan/capacity-calls.ts';
 import type { Decision, StepContext } from '../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap } from './capacity-change.ts';
 import { observeStandbyServices } from './prewarm/step.ts';
@@ -16,7 +16,7 @@ export interface WorkerServiceObservation {
 /** Returns the services that `switch-workers` starts: none in a promote. */
 export async function observeWorkerServices(context: StepContext): Promise<readonly WorkerServiceObservation[]> {
   const { app, operation } = context;
-  const services = app.services.filter((service) => getStartingStep(service, operation.plan) === 'switch-workers');
+  const services = app.services.filter((service) => findServiceStartStep(service, operation.plan) === 'switch-workers');
   if (services.length === 0) return [];
   const observation = await observeStandbyServices({ ...context, app: { ...app, services } });
   return services.flatMap((service, index) => {
@@ -37,16 +37,16 @@ export function decideWorkerServices(
   const { to } = operation.plan;
   const changes = observation.flatMap(({ service, standby }) => {
     const gap = standby.known ? findCapacityGap(service, standby.value, service.active, state) : {};
-    return gap.isHeld === true ? [] : (gap.change ?? []);
+    return gap.mayBeCappedByBounds === true ? [] : (gap.change ?? []);
   });
   if (changes.length > 0) return { do: 'change', changes };
-  const unobserved = observation.flatMap(({ service, standby }) =>
+  const waitReasons = observation.flatMap(({ service, standby }) =>
     standby.known ? [] : [`${service.name} in ${to} cannot be seen (${standby.why})`],
   );
-  if (unobserved.length > 0) return { do: 'wait', why: unobserved.join('; ') };
-  const isStarted = observation.some(({ service }) =>
+  if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
+  const wasStartedByStep = observation.some(({ service }) =>
     state?.acts.some(({ change }) => change !== undefined && isSameResource(change.resource, service)),
   );
   const names = observation.map(({ service }) => service.name).join(', ');
-  return { do: 'done', outcome: isStarted ? 'done' : 'adopted', detail: `${names} started in ${to}` };
+  return { do: 'done', outcome: wasStartedByStep ? 'done' : 'adopted', detail: `${names} started in ${to}` };
 }

@@ -3,13 +3,13 @@ import type { Change, PendingChange } from '../../core/aws/changes.ts';
 import type { RecordSetChange } from '../../core/aws/record-moves.ts';
 import type { RecordSet } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import type { Failure } from '../base/errors.ts';
+import type { AwsCallFailure } from '../base/errors.ts';
 
 /** An approved move of users. The client's application faces it: `home` is the side that is left. */
 export interface UserMove {
-  readonly operation: string;
+  readonly operationId: string;
   /** The application with the sides of muster.yaml. */
-  readonly configured: ApplicationConfig;
+  readonly configuredApp: ApplicationConfig;
   readonly isWayHome: boolean;
   /** Returns what Muster wrote over record sets since the application was last at home. */
   readEarlierMoves(): Promise<readonly RecordSetChange[]>;
@@ -18,22 +18,21 @@ export interface UserMove {
 /** What `switch-traffic` has done so far. A strategy uses it to spare calls while users travel. */
 export interface SwitchProgress {
   readonly attemptedActs: readonly Act[];
-  /** The switch was set a moment ago. */
-  readonly wasSet: boolean;
-  readonly wereRoutedEarly: boolean;
+  readonly wasSetAtLastPoll: boolean;
+  readonly wereUsersRoutedEarly: boolean;
   /** Seconds since Route 53 accepted a change. Undefined if it has accepted none. */
   readonly acceptedAgo_s: number | undefined;
   /** Returns the seconds since the step last changed something that had this value, or undefined if it has not. */
   changedAgo_s(before: string): number | undefined;
-  hasArrived(): Promise<boolean>;
-  recordAccepted(changeId: string): Promise<void>;
+  haveUsersArrived(): Promise<boolean>;
+  recordChangeAccepted(changeId: string): Promise<void>;
 }
 
 export interface SwitchChange extends PendingChange {
   /** It moves no user, and only holds those who were moved. It is tried once. */
   readonly isBestEffort?: true;
   /** Returns what people are told of a refusal that certainly had no effect. Undefined leaves it to the runner. */
-  explainRefusal?(failure: Failure, elapsed_s: number): string | undefined;
+  explainRefusal?(failure: AwsCallFailure, elapsed_s: number): string | undefined;
 }
 
 /** The state of a strategy's own switch. Where resolvers lead is the step's question. */
@@ -44,21 +43,25 @@ export interface SwitchState {
   readonly isSet: boolean;
   /** It was set a moment ago, and today's answers of the resolvers may not last. */
   readonly isSettling?: boolean;
-  /** Ends the step's result. */
-  readonly note: string;
+  readonly detailSuffix: string;
   /** Why Muster cannot move the switch, and what people do about it. */
   readonly fault?: string | undefined;
   /** Why Route 53's API does not tell or take anything. Left out if it does, or if nothing depends on it. */
   readonly apiProblem?: string;
 }
 
-export const SETTLED_SWITCH_STATE: SwitchState = { isSet: true, changes: [], note: '' };
+export const SETTLED_SWITCH_STATE: SwitchState = { isSet: true, changes: [], detailSuffix: '' };
 export const pendingSwitchState = (change: SwitchChange): SwitchState => ({
   isSet: false,
   changes: [change],
-  note: '',
+  detailSuffix: '',
 });
-export const blockedSwitchState = (fault: string): SwitchState => ({ isSet: false, changes: [], note: '', fault });
+export const blockedSwitchState = (fault: string): SwitchState => ({
+  isSet: false,
+  changes: [],
+  detailSuffix: '',
+  fault,
+});
 
 /** What a move would make of today's record sets. */
 export interface SwitchPreview {
@@ -80,9 +83,9 @@ export interface TrafficClient {
   /** Returns what is left to change, in either direction. */
   observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState>;
   /** Returns what would move users to the standby ahead of the writer. `routeHome` undoes all of it. */
-  observeEarly(move: UserMove): Promise<SwitchState>;
-  /** `recorded` is the early change in the ledger. Changes nothing if users are home already. */
-  routeHome(recorded: Change): Promise<void>;
+  observeEarlySwitch(move: UserMove): Promise<SwitchState>;
+  /** `earlyChange` is the early change in the ledger. Changes nothing if users are home already. */
+  routeHome(earlyChange: Change): Promise<void>;
   preview(sets: readonly RecordSet[], move: UserMove): Promise<SwitchPreview>;
   /** Reads a change's resource in the form in which it was written. Undefined if the strategy cannot. */
   readBack(change: Change, limit_ms: number): Promise<unknown> | undefined;
@@ -91,13 +94,13 @@ export interface TrafficClient {
   /** Holds users in the standby even if the switch is lost. Null if the switch needs none. */
   readonly pin: { isSet(): Promise<boolean>; set(): Promise<void> } | null;
   /** Returns what a move had to leave while an API was silent, or undefined if it cannot tell. Null if it leaves nothing. */
-  readonly observeLeft: (() => Promise<readonly PendingChange[] | undefined>) | null;
+  readonly observeDeferredChanges: (() => Promise<readonly PendingChange[] | undefined>) | null;
 }
 
 /** What dialogs and `/dr status` read. It is apart from the client, so that they load no SDK client that only moves. */
 export interface TrafficReader {
   /** Returns whether the switch holds users in the standby. Null if plans need not read it. */
-  readonly isHeld: (() => Promise<boolean>) | null;
+  readonly areUsersHeldInStandby: (() => Promise<boolean>) | null;
   /** Muster's own health check. Null if the strategy has none. */
   readonly healthCheck: {
     readMode(limit_ms: number): Promise<'watching' | 'pinned' | 'held-home'>;

@@ -1,4 +1,4 @@
-import { type ByKind, bindKind } from '../../core/base/by-kind.ts';
+import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
 import type { ApplicationConfig, TrafficConfig } from '../../core/base/config/schema.ts';
 import { createArcCheck } from './arc/check-ahead.ts';
 import { createArcClient } from './arc/client.ts';
@@ -11,7 +11,7 @@ type ByStrategy<Row> = ByKind<TrafficConfig, 'strategy', Row, [app: ApplicationC
 
 const CLIENTS: ByStrategy<TrafficClient> = { stop: createStopClient, record: createRecordClient, arc: createArcClient };
 
-const createEmptyReader = (): TrafficReader => ({ isHeld: null, healthCheck: null });
+const createEmptyReader = (): TrafficReader => ({ areUsersHeldInStandby: null, healthCheck: null });
 const READERS: ByStrategy<TrafficReader> = {
   stop: createStopReader,
   record: createEmptyReader,
@@ -22,10 +22,11 @@ const READERS: ByStrategy<TrafficReader> = {
 const createEmptyCheck = (): SwitchCheck => async () => undefined;
 const CHECKS: ByStrategy<SwitchCheck> = { stop: createStopCheck, record: createEmptyCheck, arc: createArcCheck };
 
-export const getSwitchCheck = (app: ApplicationConfig): SwitchCheck => bindKind(CHECKS, 'strategy', app.traffic, app);
+export const getSwitchCheck = (app: ApplicationConfig): SwitchCheck =>
+  dispatchByKind(CHECKS, 'strategy', app.traffic, app);
 
 export const getTrafficClient = (app: ApplicationConfig): TrafficClient =>
-  bindKind(CLIENTS, 'strategy', app.traffic, app);
+  dispatchByKind(CLIENTS, 'strategy', app.traffic, app);
 
 export const getTrafficReader = (app: ApplicationConfig): TrafficReader =>
-  bindKind(READERS, 'strategy', app.traffic, app);
+  dispatchByKind(READERS, 'strategy', app.traffic, app);

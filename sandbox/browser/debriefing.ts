@@ -1,5 +1,5 @@
 import { parseOperationKind } from '../../core/base/kinds.ts';
-import { formatDuration, secondsBetween } from '../../core/engine/format/text.ts';
+import { formatDuration, getElapsed_s } from '../../core/engine/format/text.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { watchHome } from '../rehearsal/imposed-home.ts';
 import { measure, watchCapacity } from '../rehearsal/measure.ts';
@@ -79,7 +79,7 @@ export class Debriefing {
     if (result.outcome !== 'succeeded' || verifiedAt === undefined)
       return html`<h2>Debriefing</h2><p>The ${kind} ended: <b>${result.outcome}</b>. ${ended?.why}</p>`;
     const whole_s = (Date.parse(verifiedAt) - zero_ms) / 1_000;
-    const asked_s = rounds.reduce((sum, one) => sum + secondsBetween(one.askedAt, one.decision?.at ?? one.askedAt), 0);
+    const asked_s = rounds.reduce((sum, one) => sum + getElapsed_s(one.askedAt, one.decision?.at ?? one.askedAt), 0);
     const people_s = Math.min(whole_s, (Date.parse(requestedAt) - zero_ms) / 1_000 + asked_s);
     const until = `${formatDuration(Math.round(whole_s))} from ${from} until Muster had verified the move`;
     return figures(result, plan.forced, { until, whole_s, people_s });

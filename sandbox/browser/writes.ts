@@ -1,4 +1,4 @@
-import { formatDuration, stepTitle } from '../../core/engine/format/text.ts';
+import { formatDuration, getStepTitle } from '../../core/engine/format/text.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { type Html, html } from './html.ts';
 import { say } from './mrkdwn.ts';
@@ -51,7 +51,7 @@ export function writesHtml({ application, samples, operation, marks, zone }: Wri
         const start = percent(Date.parse(step.startedAt));
         const end = percent(step.endedAt === undefined ? to_ms : Date.parse(step.endedAt));
         const took_s = (Date.parse(step.endedAt ?? '') - Date.parse(step.startedAt)) / 1_000;
-        const label = `${stepTitle(step.step, operation)}${step.endedAt === undefined ? ' ...' : `, ${formatDuration(took_s)}`}`;
+        const label = `${getStepTitle(step.step, operation)}${step.endedAt === undefined ? ' ...' : `, ${formatDuration(took_s)}`}`;
         const y = AREA + 24 + row * ROW;
         const color = ['failed', 'paused'].includes(step.outcome ?? step.status) ? 'var(--bad)' : 'var(--blue)';
         return html`<text y="${y + 11}">${label}</text><rect fill="var(--line)" y="${y + 17}" width="100%" height="1"/><rect fill="${color}" x="${Math.min(99.5, start)}%" y="${y + 15}" width="${Math.max(0.5, end - start)}%" height="5" rx="2"/>`;

@@ -1,6 +1,6 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import type { RdsFaults } from '../../simulator/aws/services/rds/faults.ts';
 import type { Rds } from '../../simulator/aws/services/rds/rds.ts';
 import { type Conditions, createConditions } from '../../simulator/lambda/conditions.ts';
@@ -77,7 +77,7 @@ function setStaleness({ world }: Stage, seconds: number | undefined): void {
 const killFunctions = (isHit: (name: string) => boolean): Trouble => ({
   begin: async ({ world }) => {
     const random = world.random.split(`dying/${world.clock.now_ms()}`);
-    for (const { name } of FUNCTIONS.filter((one) => isHit(one.name))) {
+    for (const { name } of MAIN_FUNCTIONS.filter((one) => isHit(one.name))) {
       const afterCalls = 1 + Math.floor(random.between(0, 10));
       world.lambda.killNext(world.deployment.region, `${world.deployment.prefix}-${name}`, { afterCalls });
     }

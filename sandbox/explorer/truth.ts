@@ -1,5 +1,5 @@
 import type { AutoScalingGroupsType } from '@aws-sdk/client-auto-scaling';
-import { getHost, listRecordNames } from '../../core/aws/alias.ts';
+import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import type { Service } from '../../simulator/aws/service.ts';
@@ -35,7 +35,7 @@ export function readTruth(world: World, app: RunningApplication): Truth {
   const at_ms = world.clock.now_ms();
   const writeThrough = (name: string) =>
     config.verify.resolvers.map((resolver) => {
-      const { records } = world.route53.resolverAnswer(resolver, getHost(config, name), 'A', at_ms);
+      const { records } = world.route53.resolverAnswer(resolver, getHostToResolve(config, name), 'A', at_ms);
       const address = records.find(({ type }) => type === 'A')?.data ?? '';
       const region = application.regionOf(address, at_ms);
       return region === undefined ? ELSEWHERE : application.write(region);

@@ -1,4 +1,4 @@
-import { getHost } from '../../core/aws/alias.ts';
+import { getHostToResolve } from '../../core/aws/alias.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import { countRunning } from '../world/capacity.ts';
@@ -24,7 +24,7 @@ export function stateOf(world: World, speed: number, broken: object): object {
 export function applicationState(world: World, running: RunningApplication) {
   const { config: app } = running;
   const [resolver = '1.1.1.1'] = app.verify.resolvers;
-  const answer = world.route53.resolverAnswer(resolver, getHost(app), 'A', world.clock.now_ms());
+  const answer = world.route53.resolverAnswer(resolver, getHostToResolve(app), 'A', world.clock.now_ms());
   const address = answer.records.find((record) => record.type === 'A')?.data;
   return {
     home: app.home,
@@ -68,12 +68,12 @@ export function operationView(world: World, id: string): object | undefined {
 
 /** The released form of the JSON has the fields of the request and of home beside the others. */
 function plain({ request, home, ...operation }: Operation): object {
-  const { observed, states, answeredAt, openedAt, restored, ...others } = home;
+  const { lastObservation, states, answeredAt, openedAt, restored, ...others } = home;
   return {
     ...operation,
     ...request,
     ...others,
-    home: observed,
+    home: lastObservation,
     homeStates: states,
     homeAnsweredAt: answeredAt,
     homeOpenedAt: openedAt,

@@ -1,9 +1,14 @@
-import { getHost } from '../../core/aws/alias.ts';
-import { withTarget } from '../../core/aws/record-moves.ts';
-import { type RecordSet, ROUTE_53_REGION, shouldMoveSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
+import { getHostToResolve } from '../../core/aws/alias.ts';
+import { withRecordTarget } from '../../core/aws/record-moves.ts';
+import {
+  type RecordSet,
+  ROUTE_53_REGION,
+  shouldMoveRecordSet,
+  summarizeRecordSet,
+} from '../../core/aws/record-sets.ts';
 import type { ServiceConfig, WorkerConfig } from '../../core/base/config/schema.ts';
 import { swapSides } from '../../core/base/side.ts';
-import { isWorker } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import type { Service } from '../../simulator/aws/service.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
@@ -35,7 +40,7 @@ export class WayHomeByHand {
     const { config, services } = this.#app;
     const { home } = config;
     await this.#startDatabaseMove(method);
-    for (const service of config.services.filter((one) => !isWorker(one))) await this.#scaleOut(service);
+    for (const service of config.services.filter((one) => !isWorkerService(one))) await this.#scaleOut(service);
     await watchFor(
       this.#world,
       'the writer',
@@ -43,9 +48,12 @@ export class WayHomeByHand {
       WAIT_S,
     );
     await this.#liftFence();
-    for (const service of config.services.filter(isWorker)) await this.#scaleOut(service);
+    for (const service of config.services.filter(isWorkerService)) await this.#scaleOut(service);
     for (const worker of config.workers) await this.#enable(worker);
-    const forUsers = { ...swapSides(config), services: config.services.filter((one) => !isWorker(one)).map(swapSides) };
+    const forUsers = {
+      ...swapSides(config),
+      services: config.services.filter((one) => !isWorkerService(one)).map(swapSides),
+    };
     await watchFor(this.#world, 'the capacity', () => capacityIsUp({ config: forUsers, services }), WAIT_S);
     for (const cache of config.caches ?? []) {
       if (services.caches.primaryOf(cache.globalDatastore) === home) continue;
@@ -119,7 +127,9 @@ export class WayHomeByHand {
     for (const ListenerArn of config.fence?.listeners ?? []) {
       type Answer = { Rules: { RuleArn: string; Actions: unknown }[] };
       const { Rules } = await this.#call<Answer>(services.elb.service, 'DescribeRules', { ListenerArn });
-      const own = Rules.filter(({ Actions }) => JSON.stringify(Actions).includes(`muster-fence ${getHost(config)})`));
+      const own = Rules.filter(({ Actions }) =>
+        JSON.stringify(Actions).includes(`muster-fence ${getHostToResolve(config)})`),
+      );
       for (const { RuleArn } of own) await this.#call(services.elb.service, 'DeleteRule', { RuleArn });
     }
   }
@@ -162,10 +172,12 @@ export class WayHomeByHand {
         });
       case 'record': {
         const toKey = ({ Name, Type, SetIdentifier }: RecordSet): string => `${Name} ${Type} ${SetIdentifier}`;
-        const ledHome = this.#firstSets.filter((set) => shouldMoveSet(summarizeRecordSet(set), traffic)).map(toKey);
+        const ledHome = this.#firstSets
+          .filter((set) => shouldMoveRecordSet(summarizeRecordSet(set), traffic))
+          .map(toKey);
         const Changes = (recordsOf(this.#world, this.#app, this.#world.clock.now_ms()) as RecordSet[])
           .filter((set) => ledHome.includes(toKey(set)))
-          .map((set) => ({ Action: 'UPSERT', ResourceRecordSet: withTarget(set, traffic.home, traffic) }));
+          .map((set) => ({ Action: 'UPSERT', ResourceRecordSet: withRecordTarget(set, traffic.home, traffic) }));
         const input = { HostedZoneId: traffic.hostedZoneId, ChangeBatch: { Changes } };
         return this.#call(route53.service, 'ChangeResourceRecordSets', input, ROUTE_53_REGION);
       }

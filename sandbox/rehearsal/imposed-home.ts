@@ -1,8 +1,8 @@
 import { toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
-import { isWorker } from '../../core/plan/capacity-calls.ts';
-import { forDirection } from '../../core/plan/direction.ts';
-import { DISCONNECT_TIMEOUT_MINUTES, IDLE_MINUTES } from '../../core/steps/delete-stale/stale.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
+import { orientAppForMove } from '../../core/plan/direction.ts';
+import { DISCONNECT_TIMEOUT_MINUTES, IDLE_BEFORE_DELETE_MINUTES } from '../../core/steps/delete-stale/stale.ts';
 import { CACHE_PROMOTION_MS } from '../../simulator/aws/services/elasticache.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import { getSyncedBelow_ms } from '../world/databases.ts';
@@ -26,9 +26,9 @@ export interface HomeWatch {
 export function watchHome(world: World, running: RunningApplication): HomeWatch {
   const { config: app, services } = running;
   const { database } = app;
-  const atHome = forDirection(app, { from: app.standby });
+  const atHome = orientAppForMove(app, { from: app.standby });
   // Workers start after the fence, and users do not need them.
-  const forUsers = atHome.services.filter((service) => !isWorker(service));
+  const forUsers = atHome.services.filter((service) => !isWorkerService(service));
   const home = { ...running, config: { ...atHome, services: forUsers } };
   const inRds = (holds: (pair: Exclude<typeof database, { kind: 'none' }>) => boolean) => (): boolean =>
     database.kind !== 'none' && holds(database);
@@ -139,7 +139,8 @@ function rules({ config: app }: RunningApplication, { rounds, steps }: Operation
   const deletion = steps.get('delete-stale');
   if (deletion?.outcome === 'done') {
     const from_ms = at(deletion.startedAt);
-    const quiet_ms = (home.unused(from_ms) ?? Number.POSITIVE_INFINITY) + IDLE_MINUTES * 60_000 + PUBLISHED_WITHIN_MS;
+    const quiet_ms =
+      (home.unused(from_ms) ?? Number.POSITIVE_INFINITY) + IDLE_BEFORE_DELETE_MINUTES * 60_000 + PUBLISHED_WITHIN_MS;
     spans.push({ from_ms, to_ms: Math.min(quiet_ms, from_ms + DISCONNECT_TIMEOUT_MINUTES * 60_000) });
   }
   const approved_ms = at(rounds[0]?.decision?.at);
@@ -152,7 +153,7 @@ function rules({ config: app }: RunningApplication, { rounds, steps }: Operation
 
 /** Returns the time from the traffic change until every resolver answers with home. */
 const led_s = (world: World, running: RunningApplication, operation: Operation): number =>
-  propagation_s(world, { ...running, config: forDirection(running.config, operation.plan) }, operation);
+  propagation_s(world, { ...running, config: orientAppForMove(running.config, operation.plan) }, operation);
 
 /** How long users cannot write at the least, once the switchover is called. */
 export function cutOff_s(world: World, running: RunningApplication, operation: Operation): number | null {

@@ -1,5 +1,5 @@
-import { getHost, listRecordNames } from '../../core/aws/alias.ts';
-import { canonicalJson } from '../../core/base/canonical.ts';
+import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
+import { toCanonicalJson } from '../../core/base/canonical.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { describeRecord } from '../../simulator/aws/services/route-53/operations.ts';
 import { publishedAt, type RecordSet } from '../../simulator/aws/services/route-53/records.ts';
@@ -31,7 +31,7 @@ export function ledBy(
     let at_ms = zero_ms;
     while (at_ms <= until_ms) {
       const now_ms = at_ms;
-      const answer = world.route53.resolverAnswer(resolver, getHost(app), 'A', now_ms);
+      const answer = world.route53.resolverAnswer(resolver, getHostToResolve(app), 'A', now_ms);
       const address = answer.records.find(({ type }) => type === 'A')?.data;
       const region = (address === undefined ? undefined : application.regionOf(address, now_ms)) ?? null;
       if (found.length === 0 || found.at(-1)?.region !== region) {
@@ -51,5 +51,5 @@ export function recordsOf(world: World, { config: app }: RunningApplication, at_
   const sets = [...world.route53.view.zones()].flatMap((zone) => [...(publishedAt(zone, at_ms)?.values() ?? [])]);
   const leads = ({ Name, Type }: RecordSet): boolean => names.includes(Name) && ['A', 'AAAA', 'CNAME'].includes(Type);
   // With sorted keys, so that equal sets are equal texts.
-  return sets.filter(leads).map((set) => JSON.parse(canonicalJson(describeRecord(set))) as unknown);
+  return sets.filter(leads).map((set) => JSON.parse(toCanonicalJson(describeRecord(set))) as unknown);
 }

@@ -1,4 +1,4 @@
-import { getHost } from '../../core/aws/alias.ts';
+import { getHostToResolve } from '../../core/aws/alias.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { outage } from '../application/user.ts';
 import type { RunningApplication } from '../world/applications.ts';
@@ -67,7 +67,7 @@ export function measureHome(
 /** From the second approval on: every second a user asks, behind each resolver the same. */
 function downtime_s(world: World, { config: app, application }: RunningApplication, operation: Operation): number {
   const [resolver = ''] = app.verify.resolvers;
-  const user = { application, host: getHost(app), resolve: world.route53.resolverAnswer };
+  const user = { application, host: getHostToResolve(app), resolve: world.route53.resolverAnswer };
   const after_ms = Date.parse(operation.rounds.at(-1)?.decision?.at ?? '');
   return round(outage(user, { resolver, after_ms, until_ms: world.clock.now_ms() }).longest_s);
 }

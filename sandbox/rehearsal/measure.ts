@@ -1,4 +1,4 @@
-import { getHost, listRecordNames } from '../../core/aws/alias.ts';
+import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { Rds } from '../../simulator/aws/services/rds/rds.ts';
@@ -67,7 +67,7 @@ export function measure(
   const { database } = app;
   const until_ms = world.clock.now_ms();
   const [resolver = ''] = app.verify.resolvers;
-  const user = { application, host: getHost(app), resolve: world.route53.resolverAnswer };
+  const user = { application, host: getHostToResolve(app), resolve: world.route53.resolverAnswer };
   const moved = operation?.steps.get('verify')?.status === 'done';
   const from_ms = world.environment.regionServes(app.home)
     ? firstOutage_ms(user, resolver, zero_ms, until_ms)
@@ -295,7 +295,7 @@ export function propagation_s(
   const after_ms = Date.parse(switchedAt);
   const { view, resolvers, data } = waysIn(world.route53.view, application, app.standby, app.verify.resolvers);
   const instants = listRecordNames(app.traffic).flatMap((name) => {
-    const wanted = { name: getHost(app, name), type: 'A', data, after_ms, until_ms: world.clock.now_ms() };
+    const wanted = { name: getHostToResolve(app, name), type: 'A', data, after_ms, until_ms: world.clock.now_ms() };
     return resolvers.map((resolver) => firstAnswered(view, resolver, wanted) ?? after_ms);
   });
   return seconds(Math.max(...instants) - after_ms);

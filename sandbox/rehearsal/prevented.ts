@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { type DrillCheck, listDrillChecks } from '../../core/operations/drill-checks.ts';
-import { isWorker } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { listEmptyStandbyServices } from '../../core/steps/scale-test/definition.ts';
 import type { RunningApplication } from '../world/applications.ts';
 import type { World } from '../world/world.ts';
@@ -150,7 +150,7 @@ const OF_APPLICATION: readonly Cause[] = [
   ({ app, operation, checks }) => {
     const forUsers = app.services.filter(({ standby }) => standby.targetGroupArn !== undefined);
     const [first] = forUsers;
-    return first === undefined || !forUsers.every(isWorker) || !isUnserved(operation, checks)
+    return first === undefined || !forUsers.every(isWorkerService) || !isUnserved(operation, checks)
       ? undefined
       : {
           key: `services.${app.services.indexOf(first)}.worker`,

@@ -1,7 +1,7 @@
-import { getHost } from '../../core/aws/alias.ts';
+import { getHostToResolve } from '../../core/aws/alias.ts';
 import { SIDES } from '../../core/base/side.ts';
 import type { StoreLoss } from '../../core/data/store.ts';
-import { stepTitle } from '../../core/engine/format/text.ts';
+import { getStepTitle } from '../../core/engine/format/text.ts';
 import type { EventData, OperationOutcome } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import type { Outage } from '../../core/engine/report.ts';
@@ -231,7 +231,7 @@ function overhead_s(operation: Operation | undefined, truth: Truth): number | nu
 function stepsOf(operation: Operation, at_s: (iso: string) => number): StepResultLine[] {
   return [...operation.steps.values()].map((step) => ({
     id: step.step,
-    title: stepTitle(step.step, operation),
+    title: getStepTitle(step.step, operation),
     region: step.region,
     startedAt_s: at_s(step.startedAt),
     endedAt_s: step.endedAt === undefined ? null : at_s(step.endedAt),
@@ -249,7 +249,7 @@ function worldNow(
   const now_ms = world.clock.now_ms();
   const [resolver = ''] = app.verify.resolvers;
   const dnsAnswer = world.route53
-    .resolverAnswer(resolver, getHost(app), 'A', now_ms)
+    .resolverAnswer(resolver, getHostToResolve(app), 'A', now_ms)
     .records.filter((record) => record.type === 'A')
     .map((record) => record.data);
   const fence = operation === undefined ? undefined : getLatestFenceVerdict(operation);

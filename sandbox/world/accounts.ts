@@ -1,7 +1,7 @@
-import { type AccountConfig, listOtherAccounts, roleArn, roleName } from '../../core/base/access.ts';
+import { type AccountConfig, formatRoleArn, getFunctionRoleName, listOtherAccounts } from '../../core/base/access.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import type { Identities } from '../../simulator/aws/identities.ts';
 import type { Service } from '../../simulator/aws/service.ts';
 import { createRecoveryCluster, type RecoveryCluster } from '../../simulator/aws/services/recovery-cluster.ts';
@@ -90,9 +90,9 @@ export function seedRoles(
   own: { readonly id: string; readonly region: string },
 ) {
   const seed = ({ id: accountId, externalId }: AccountConfig): void => {
-    for (const spec of FUNCTIONS) {
-      const name = roleName(`${DEFAULT_PREFIX}-${spec.name}`, own.region);
-      identities.createRole({ accountId, name, trusts: roleArn('aws', own.id, name), externalId });
+    for (const spec of MAIN_FUNCTIONS) {
+      const name = getFunctionRoleName(`${DEFAULT_PREFIX}-${spec.name}`, own.region);
+      identities.createRole({ accountId, name, trusts: formatRoleArn('aws', own.id, name), externalId });
     }
   };
   listOtherAccounts(config).forEach(seed);

@@ -1,5 +1,5 @@
 import type { ApplicationConfig, DatabaseConfig } from '../../core/base/config/schema.ts';
-import { SYNCED_WITHIN_S } from '../../core/data/rds-replica/rules.ts';
+import { MAX_SYNCED_LAG_S } from '../../core/data/rds-replica/rules.ts';
 
 type Database = Exclude<DatabaseConfig, { kind: 'none' }>;
 
@@ -8,7 +8,7 @@ export const getDatabaseId = (database: Database): string =>
   database.kind === 'aurora-global' ? database.globalCluster : `replica-${database.standby}`;
 
 export const getSyncedBelow_ms = (database: Database): number =>
-  database.kind === 'aurora-global' ? database.syncedBelow_ms : SYNCED_WITHIN_S * 1000;
+  database.kind === 'aurora-global' ? database.syncedBelow_ms : MAX_SYNCED_LAG_S * 1000;
 
 /** Returns the application with a read replica in place of its database, under the same names. */
 export function withReplica(app: ApplicationConfig): ApplicationConfig {

@@ -1,13 +1,13 @@
 import type { Config } from '../../core/base/config/schema.ts';
 import { computeConfigStamp } from '../../core/base/config/stamp.ts';
-import { KINDS, SELF_TEST } from '../../core/base/kinds.ts';
+import { OPERATION_KINDS, SELF_TEST } from '../../core/base/kinds.ts';
 import * as names from '../../core/base/names.ts';
 import { DEFAULT_PREFIX } from '../../core/base/names.ts';
 import { joinSlackAccounts } from '../../core/base/people.ts';
-import { type Secret, secretName, webhookSecretName } from '../../core/base/secrets.ts';
+import { type SecretKind, secretName, webhookSecretName } from '../../core/base/secrets.ts';
 import { listWatchedAlarms } from '../../core/features/watch/alerts.ts';
 import { applyConcurrency } from '../../core/operations/concurrency.ts';
-import { FUNCTIONS, type FunctionSpec, WEBHOOK } from '../../core/operations/functions.ts';
+import { type FunctionSpec, MAIN_FUNCTIONS, WEBHOOK_FUNCTION } from '../../core/operations/functions.ts';
 import type { Call } from '../../simulator/aws/service.ts';
 import type { TableHandle } from '../../simulator/aws/services/dynamodb.ts';
 import type { Lambda } from '../../simulator/lambda/functions.ts';
@@ -44,7 +44,7 @@ export interface Deployment {
   define(config: Config, artifacts: Artifacts, has: (name: string) => boolean): void;
 }
 
-const TABLE = names.tableName(DEFAULT_PREFIX);
+const TABLE = names.ledgerTableName(DEFAULT_PREFIX);
 /** The deployment generates this key, and only Muster reads it. */
 const SELF_TEST_KEY = 'the-key-of-the-daily-self-test-0000000';
 const ARCHIVE = 'muster-archive';
@@ -81,12 +81,12 @@ export function deployMuster(
     services.dynamodb.createTable({ name, region, key: { partition: { name: 'name', type: 'S' } } });
   }
   const key = services.kms.createKey({ region, usage: 'GENERATE_VERIFY_MAC', alias: names.macKeyName(DEFAULT_PREFIX) });
-  const secret = (which: Secret, value: string): string => {
+  const secret = (which: SecretKind, value: string): string => {
     const name = secretName(DEFAULT_PREFIX, which);
     services.secrets.createSecret({ name, region, value });
     return name;
   };
-  for (const kind of KINDS) {
+  for (const kind of OPERATION_KINDS) {
     const name = names.stateMachineName(DEFAULT_PREFIX, kind);
     const definition = (artifacts.machines[kind] ?? '').replaceAll(`\${Prefix}`, DEFAULT_PREFIX);
     const roleArn = `arn:aws:iam::${accountId}:role/${name}-machine`;
@@ -125,7 +125,9 @@ export function deployMuster(
     'deploy-guard': (of) => ({ MUSTER_CONFIGURATION: computeConfigStamp(of) }),
     archive: () => ({ MUSTER_ARCHIVE_BUCKET: ARCHIVE, MUSTER_ACCOUNT: accountId }),
     slack: (of) => ({ MUSTER_SLACK_LISTED: joinSlackAccounts(of) }),
-    relay: () => ({ MUSTER_PAGES_TOPIC_ARN: `arn:aws:sns:${region}:${accountId}:${names.topicName(DEFAULT_PREFIX)}` }),
+    relay: () => ({
+      MUSTER_PAGES_TOPIC_ARN: `arn:aws:sns:${region}:${accountId}:${names.pagingTopicName(DEFAULT_PREFIX)}`,
+    }),
     'step-isolate': getExperimentVariables,
     [SELF_TEST]: () => ({ MUSTER_RECEIVER_URL: urlOf('slack') }),
   };
@@ -146,12 +148,12 @@ export function deployMuster(
       ...(spec.onFailure === undefined ? {} : { onFailure: names.functionName(DEFAULT_PREFIX, spec.onFailure) }),
       environment: { ...common, ...special[spec.name]?.(of), ...spec.environment },
       // Neither Slack nor an incident tool signs AWS requests: these URLs are public, and check the callers' own signatures.
-      ...(spec.name === 'slack' || row === WEBHOOK ? { url: 'NONE' as const } : {}),
+      ...(spec.name === 'slack' || row === WEBHOOK_FUNCTION ? { url: 'NONE' as const } : {}),
       ...(spec.name === 'api' ? { url: 'AWS_IAM' as const } : {}),
     });
   };
   const define: Deployment['define'] = (of, made, has) => {
-    const all = of.deployment.webhooks ? [...FUNCTIONS, WEBHOOK] : FUNCTIONS;
+    const all = of.deployment.webhooks ? [...MAIN_FUNCTIONS, WEBHOOK_FUNCTION] : MAIN_FUNCTIONS;
     for (const spec of all) if (has(spec.name)) defineFunction(spec, of, made);
   };
   define(config, artifacts, () => true);
@@ -162,7 +164,7 @@ export function deployMuster(
   hearAlarms(services, listWatchedAlarms(config), call);
   callFunctions(
     services,
-    KINDS.map((kind) => `${machines}-${kind}`),
+    OPERATION_KINDS.map((kind) => `${machines}-${kind}`),
     call,
     world.isWatched,
   );
@@ -213,7 +215,7 @@ function callFunctions(
   call: Call,
   isWatched: boolean,
 ): void {
-  for (const spec of FUNCTIONS) {
+  for (const spec of MAIN_FUNCTIONS) {
     if (spec.name === 'watch' && !isWatched) continue;
     const name = names.functionName(DEFAULT_PREFIX, spec.name);
     const arn = `arn:aws:lambda:${call.region}:${call.accountId}:function:${name}`;
@@ -232,11 +234,11 @@ function callFunctions(
         call,
       );
     }
-    if (spec.onExecution !== undefined) {
+    if (spec.onExecutionStatuses !== undefined) {
       const pattern = {
         source: ['aws.states'],
         'detail-type': ['Step Functions Execution Status Change'],
-        detail: { status: spec.onExecution, stateMachineArn: machineArns },
+        detail: { status: spec.onExecutionStatuses, stateMachineArn: machineArns },
       };
       eventbridge.service.operations['PutRule']?.({ Name: name, EventPattern: JSON.stringify(pattern) }, call);
       eventbridge.service.operations['PutTargets']?.({ Rule: name, Targets: [{ Id: 'function', Arn: arn }] }, call);

@@ -1,9 +1,9 @@
-import { canonicalJson } from '../../core/base/canonical.ts';
+import { toCanonicalJson } from '../../core/base/canonical.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { createStreamNames, parseStream } from '../../core/base/streams.ts';
 import type { LedgerEvent, LedgerRecord } from '../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../core/engine/operation.ts';
-import { parseEvent } from '../../core/engine/stored.ts';
+import { parseStoredEvent } from '../../core/engine/stored.ts';
 import type { TableChange } from '../../simulator/aws/services/dynamodb/table.ts';
 import type { Item } from '../../simulator/aws/services/dynamodb/values.ts';
 
@@ -99,7 +99,7 @@ export class LedgerView {
 }
 
 function parsedEvent(body: string): LedgerEvent {
-  const event = parseEvent(body);
-  if (canonicalJson(JSON.parse(body)) !== body) throw new Error(`${event.stream} ${event.seq} is not canonical`);
+  const event = parseStoredEvent(body);
+  if (toCanonicalJson(JSON.parse(body)) !== body) throw new Error(`${event.stream} ${event.seq} is not canonical`);
   return event;
 }

@@ -1,5 +1,5 @@
-import type { OwnCall } from '../../core/aws/changes.ts';
-import { OWN_POINTS, type OwnPoint } from '../../core/base/config/own-steps.ts';
+import type { OwnStepEvent } from '../../core/aws/changes.ts';
+import { OWN_STEP_POINTS, type OwnStepPoint } from '../../core/base/config/own-steps.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import type { FaultPoint } from '../../simulator/aws/faults.ts';
 import type { Clock } from '../../simulator/clock.ts';
@@ -19,7 +19,7 @@ export const FUNCTION_ANSWERS = Object.keys(HANDLERS) as readonly FunctionAnswer
 export const QUESTION_ANSWERS = ['yes', 'silent'] as const;
 
 /** The answers at each point, and those to `do: "undo"`, in order. The last one repeats. Left out: `done`, or `yes`. */
-export type OwnAnswers = Readonly<Partial<Record<OwnPoint | 'undo', readonly (FunctionAnswer | 'yes')[]>>>;
+export type OwnAnswers = Readonly<Partial<Record<OwnStepPoint | 'undo', readonly (FunctionAnswer | 'yes')[]>>>;
 
 export const getAnswer = (answers: OwnAnswers, key: keyof OwnAnswers, index: number) =>
   answers[key]?.[index] ?? answers[key]?.at(-1);
@@ -39,13 +39,13 @@ const buildFunction = (name: string, answer: FunctionAnswer): FunctionOptions =>
 /** Creates the functions that `steps` of muster.yaml names, in both regions. */
 export function seedOwnFunctions(config: Config, accounts: Accounts): void {
   for (const app of Object.values(config.applications)) {
-    for (const name of OWN_POINTS.flatMap((point) => app.steps?.[point]?.function ?? [])) {
+    for (const name of OWN_STEP_POINTS.flatMap((point) => app.steps?.[point]?.function ?? [])) {
       for (const region of [app.home, app.standby]) accounts.of(app).lambda.define(region, buildFunction(name, 'done'));
     }
   }
 }
 
-export interface ReceivedCall extends OwnCall {
+export interface ReceivedCall extends OwnStepEvent {
   readonly at_ms: number;
   readonly region: string;
   readonly answer: FunctionAnswer;
@@ -80,7 +80,7 @@ export function answerOwnCalls(
 }
 
 /** Any client of the sandbox may invoke a function, with any payload. */
-function parseCall(payload: Uint8Array | undefined): OwnCall | undefined {
+function parseCall(payload: Uint8Array | undefined): OwnStepEvent | undefined {
   try {
     return JSON.parse(Buffer.from(payload ?? []).toString()) ?? undefined;
   } catch {

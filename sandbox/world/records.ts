@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import type { HealthCheckConfig, ResourceRecordSet, ResourceRecordSetRegion } from '@aws-sdk/client-route-53';
 import {
   type AddressType,
-  aliasTargetName,
   coversHost,
+  getAliasTargetName,
   listAddressTypes,
   listRecordNames,
 } from '../../core/aws/alias.ts';
@@ -271,7 +271,7 @@ const alias = (traffic: TrafficConfig, side: Side, type: AddressType) => ({
   Type: type,
   AliasTarget: {
     HostedZoneId: traffic[side].zoneId,
-    DNSName: aliasTargetName(traffic[side].target, type),
+    DNSName: getAliasTargetName(traffic[side].target, type),
     EvaluateTargetHealth: false,
   },
 });

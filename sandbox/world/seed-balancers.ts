@@ -1,7 +1,7 @@
-import { getHost, listRecordNames } from '../../core/aws/alias.ts';
+import { getHostToResolve, listRecordNames } from '../../core/aws/alias.ts';
 import type { ApplicationConfig, ListenerConfig, ServiceConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
-import { isWorker } from '../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import type { RegionalServices } from './services.ts';
 
 type Elb = RegionalServices['elb'];
@@ -79,7 +79,7 @@ function listenersOf({ app, side, frontArn }: Balanced, others: readonly Applica
     defaultActions: [plain('200', 'ok')],
   }));
   return [
-    ...(listener === undefined ? [] : [atMaintenance(listener, app.drill?.host ?? `ready.${getHost(app)}`)]),
+    ...(listener === undefined ? [] : [atMaintenance(listener, app.drill?.host ?? `ready.${getHostToResolve(app)}`)]),
     ...listeners,
     ...more,
   ];
@@ -109,7 +109,7 @@ const isBalanced = (app: ApplicationConfig, side: Side): boolean =>
 
 /** The first service behind the load balancer is the one that users reach, and no worker if there is another. */
 export function frontOf(app: ApplicationConfig, side: Side): ServiceConfig | undefined {
-  const forUsers = app.services.filter((service) => !isWorker(service));
+  const forUsers = app.services.filter((service) => !isWorkerService(service));
   const hasGroup = (service: ServiceConfig): boolean => service[side].targetGroupArn !== undefined;
   // With workers alone and no load balancer, something else serves users.
   return forUsers.find(hasGroup) ?? app.services.find(hasGroup) ?? forUsers[0];

@@ -1,5 +1,5 @@
 import type { StoreConfig } from '../../core/base/config/data.ts';
-import { storeName } from '../../core/base/config/data-rules.ts';
+import { getStoreName } from '../../core/base/config/data-rules.ts';
 import { listStores } from '../../core/data/stores.ts';
 import type { Clock } from '../../simulator/clock.ts';
 import type { WatchableEnvironment } from '../../simulator/environment.ts';
@@ -64,7 +64,7 @@ export function writeIntoStores(
         if (own.length > 0 && own.at(-1)?.region !== region) {
           for (const store of stores) {
             const lacks = missingIn(running, store, region, own).length;
-            missed.set(storeName(store), (missed.get(storeName(store)) ?? 0) + lacks);
+            missed.set(getStoreName(store), (missed.get(getStoreName(store)) ?? 0) + lacks);
           }
         }
         const one = { region, key: `order-${own.length + 1}`, at_ms: clock.now_ms() };
@@ -81,7 +81,7 @@ export function writeIntoStores(
       return listStores(running.config).map((store) => {
         const missing = missingIn(running, store, region, written.get(running));
         const loss_ms = missing.map((one) => (stoppedAt_ms.get(one.region) ?? clock.now_ms()) - one.at_ms);
-        const name = storeName(store);
+        const name = getStoreName(store);
         const trueLoss_s = Math.max(0, ...loss_ms) / 1000;
         return { name, missing: missing.length, trueLoss_s, late: late.get(running)?.get(name) ?? 0 };
       });

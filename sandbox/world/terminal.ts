@@ -1,4 +1,4 @@
-import type { Connection } from '../../client/connection.ts';
+import type { MusterConnection } from '../../client/connection.ts';
 import { runRemoteCommand } from '../../client/run.ts';
 import { keysOf } from './people.ts';
 import type { World } from './world.ts';
@@ -23,7 +23,7 @@ const READS_MS = 8_000;
 
 /** A person at a laptop, signed in to AWS. Runs the real command line (client/) with the world's time and network. */
 export class TerminalUser {
-  readonly #connection: Connection;
+  readonly #connection: MusterConnection;
 
   /** `principal`: as muster.yaml has it. */
   constructor(world: World, principal: string) {

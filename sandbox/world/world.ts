@@ -1,5 +1,5 @@
-import { getHost } from '../../core/aws/alias.ts';
-import { roleName } from '../../core/base/access.ts';
+import { getHostToResolve } from '../../core/aws/alias.ts';
+import { getFunctionRoleName } from '../../core/base/access.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { createStreamNames, type StreamNames } from '../../core/base/streams.ts';
 import type { LedgerRecord } from '../../core/engine/ledger.ts';
@@ -145,7 +145,7 @@ export function createWorld(options: WorldOptions): World {
     touch: () => undefined,
     applications: [],
   };
-  const identities = new Identities(roleName);
+  const identities = new Identities(getFunctionRoleName);
   const staleReads = new StaleReads(clock);
   const accounts = createAccounts(config, accountId, {
     ...base,
@@ -353,7 +353,7 @@ const lostRegions =
 
 /** Returns the region that takes a user's write now, or undefined if none does. */
 function servedRegion({ application, config }: RunningApplication, route53: Route53, now_ms: number) {
-  const user = { application, host: getHost(config), resolve: route53.resolverAnswer };
+  const user = { application, host: getHostToResolve(config), resolve: route53.resolverAnswer };
   const [resolver = ''] = config.verify.resolvers;
   return firstServedWrite(user, { resolver, after_ms: now_ms, until_ms: now_ms })?.region;
 }

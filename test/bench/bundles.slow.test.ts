@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BundleReport, bundleReport } from '../../bench/bundles.ts';
 import { bundlesText, WORTH_A_LOOK_BYTES } from '../../bench/bundles-text.ts';
-import { loadConfig } from '../../cli/artifacts.ts';
-import { ALL_FUNCTIONS, BUNDLES, FUNCTIONS } from '../../core/operations/functions.ts';
+import { loadConfigOrExample } from '../../cli/artifacts.ts';
+import { ALL_FUNCTIONS, BUNDLES, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { packagePath } from '../../infra/package-path.ts';
 import { type Bundle, buildConfigured } from '../../scripts/build.ts';
 
@@ -17,12 +17,12 @@ let report: BundleReport;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'muster-bundles-'));
-  bundles = await buildConfigured(await loadConfig(), folder);
+  bundles = await buildConfigured(await loadConfigOrExample(), folder);
   report = await bundleReport(bundles, 1);
 });
 afterAll(() => rm(folder, { recursive: true }));
 
-const { bundle: STEP } = FUNCTIONS.find(({ name }) => name.startsWith('step-')) ?? { bundle: '' };
+const { bundle: STEP } = MAIN_FUNCTIONS.find(({ name }) => name.startsWith('step-')) ?? { bundle: '' };
 
 test('every deployed bundle has one row, and every function is in one', () => {
   expect(report.rows.map(({ bundle }) => bundle).toSorted()).toEqual(BUNDLES.toSorted());

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { checkBreakGlass } from '../../cli/doctor/break-glass.ts';
 import { checkSignInRegions, enforcesSessionName } from '../../cli/doctor/sign-in.ts';
-import { type Connection, RemoteCommandError } from '../../client/connection.ts';
+import { type MusterConnection, RemoteCommandError } from '../../client/connection.ts';
 import { config } from '../core/fixture.ts';
 import { fakeAws, namesOf, no } from '../lambdas/aws.ts';
 
@@ -82,7 +82,7 @@ describe('muster doctor --break-glass', () => {
     await rm(folder, { recursive: true });
   });
 
-  const connection = (status: number, text: object): Connection => ({
+  const connection = (status: number, text: object): MusterConnection => ({
     url: new URL('https://abc.lambda-url.us-west-2.on.aws/'),
     region: 'us-west-2',
     credentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),
@@ -92,7 +92,7 @@ describe('muster doctor --break-glass', () => {
     send: async () => ({ status, text: JSON.stringify(text) }),
   });
   const ROLES = config((raw) => Object.assign(raw, { breakGlass: { rolesWithNamedSessions: ['on-call'] } }));
-  const examined = async (Arn: string, policy: string, connect: () => Promise<Connection>) => {
+  const examined = async (Arn: string, policy: string, connect: () => Promise<MusterConnection>) => {
     const AssumeRolePolicyDocument = encodeURIComponent(policy);
     const calls = fakeAws({
       GetCallerIdentity: { Account: '1', Arn },

@@ -2,9 +2,9 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { writeCdkFile } from '../../cli/cdk-file.ts';
+import { writeCdkFileIfMissing } from '../../cli/cdk-file.ts';
 import { UsageError } from '../../cli/usage.ts';
-import { withCdk } from '../../cli/with-cdk.ts';
+import { importNeedingCdk } from '../../cli/with-cdk.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -13,28 +13,28 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 test('a new muster.yaml gets a cdk.json that finds its stacks', async () => {
-  expect(await writeCdkFile(join(folder, 'muster.yaml'))).toContain('npx cdk deploy Muster');
+  expect(await writeCdkFileIfMissing(join(folder, 'muster.yaml'))).toContain('npx cdk deploy Muster');
   const written = await readFile(join(folder, 'cdk.json'), 'utf8');
   expect(JSON.parse(written)).toEqual({ app: 'npx --no-install muster app' });
   // The second time there is nothing to say.
-  expect(await writeCdkFile(join(folder, 'muster.yaml'))).toBeUndefined();
+  expect(await writeCdkFileIfMissing(join(folder, 'muster.yaml'))).toBeUndefined();
 });
 
 test('the cdk.json of another app stays as it is, and the person reads how to add the stacks there', async () => {
   const other = '{ "app": "npx ts-node bin/shop.ts" }';
   await writeFile(join(folder, 'cdk.json'), other);
-  expect(await writeCdkFile(join(folder, 'muster.yaml'))).toContain('addMuster');
+  expect(await writeCdkFileIfMissing(join(folder, 'muster.yaml'))).toContain('addMuster');
   expect(await readFile(join(folder, 'cdk.json'), 'utf8')).toBe(other);
 });
 
 test('a draft of another name gets none', async () => {
-  expect(await writeCdkFile(join(folder, 'draft.yaml'))).toBeUndefined();
+  expect(await writeCdkFileIfMissing(join(folder, 'draft.yaml'))).toBeUndefined();
   expect(await readdir(folder)).toEqual([]);
 });
 
 test('without CDK a command says how to install it, and another missing module is a defect', async () => {
   const missing = (name: string) =>
-    withCdk(() =>
+    importNeedingCdk(() =>
       Promise.reject(Object.assign(new Error(`Cannot find package '${name}'`), { code: 'ERR_MODULE_NOT_FOUND' })),
     );
   await expect(missing('aws-cdk-lib')).rejects.toThrow('npm install --save-dev aws-cdk-lib constructs');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { App } from 'aws-cdk-lib';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { appCommand } from '../../cli/app.ts';
-import { checkConfig } from '../../cli/config-file.ts';
+import { checkConfigAndPrintWarnings } from '../../cli/config-file.ts';
 import { doctorCommand } from '../../cli/doctor/doctor.ts';
 import { driftCommand } from '../../cli/drift/drift.ts';
 import { ledgerCommand } from '../../cli/ledger/ledger.ts';
@@ -71,7 +71,7 @@ describe('a warning goes to the standard error, and changes no exit status', () 
   });
 
   test('a command that lists problems itself, as muster doctor does', () => {
-    expect(checkConfig(doubtful)).toMatchObject({ ok: true });
+    expect(checkConfigAndPrintWarnings(doubtful)).toMatchObject({ ok: true });
     expect(said.err).toEqual([expect.stringMatching(WARNING)]);
   });
 });

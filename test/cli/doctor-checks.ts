@@ -1,4 +1,4 @@
-import { createDoctorReader, runChecks } from '../../cli/doctor/checks.ts';
+import { createDoctorReader, runReadinessChecks } from '../../cli/doctor/checks.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { ReadinessCheck } from '../../core/checks/check.ts';
 
@@ -12,4 +12,4 @@ export const createContext = (app: ApplicationConfig) => ({
 
 /** Returns doctor's findings for some of the checks, or for all of the application's. */
 export const runDoctor = (app: ApplicationConfig, checks?: readonly ReadinessCheck[]) =>
-  runChecks('shop', createContext(app), checks);
+  runReadinessChecks('shop', createContext(app), checks);

@@ -1,8 +1,8 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { runChecks } from '../../cli/doctor/checks.ts';
-import { checkLimits } from '../../cli/doctor/limits.ts';
-import { lambdaConcurrency } from '../../core/features/readiness/checks/lambda-concurrency.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { runReadinessChecks } from '../../cli/doctor/checks.ts';
+import { checkAccountLimits } from '../../cli/doctor/limits.ts';
+import { lambdaConcurrencyCheck } from '../../core/features/readiness/checks/lambda-concurrency.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { config, shop } from '../core/fixture.ts';
 import { fakeAws } from '../lambdas/aws.ts';
 import { createContext } from './doctor-checks.ts';
@@ -10,10 +10,10 @@ import { createContext } from './doctor-checks.ts';
 afterEach(() => vi.restoreAllMocks());
 
 const target = { prefix: 'muster', region: 'us-west-2', homeRegions: [] };
-const everything = [...FUNCTIONS.map(({ name }) => name), 'flag-endpoint-shop', 'await-check'].map((name) => ({
+const everything = [...MAIN_FUNCTIONS.map(({ name }) => name), 'flag-endpoint-shop', 'await-check'].map((name) => ({
   FunctionName: `muster-${name}`,
 }));
-const reserved = FUNCTIONS.reduce((sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency, 0) + 5;
+const reserved = MAIN_FUNCTIONS.reduce((sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency, 0) + 5;
 
 /** Returns the findings for an account with these limits. */
 async function said(deployed: typeof everything, free: number, roles: number, more = {}): Promise<readonly string[]> {
@@ -23,7 +23,7 @@ async function said(deployed: typeof everything, free: number, roles: number, mo
     GetAccountSummary: { SummaryMap: { Roles: roles, RolesQuota: 1_000 } },
   });
   const deployment = { ...config().deployment, ...more };
-  return (await checkLimits({ ...config(), deployment }, target)).map(
+  return (await checkAccountLimits({ ...config(), deployment }, target)).map(
     ({ status, what, todo = '' }) => `${status}: ${what}. ${todo}`,
   );
 }
@@ -60,6 +60,6 @@ test.each([
   async (reserveConcurrency, status) => {
     fakeAws({ GetAccountSettings: { AccountLimit: { ConcurrentExecutions: 10, UnreservedConcurrentExecutions: 10 } } });
     const context = { ...createContext(shop()), deployment: { ...config().deployment, reserveConcurrency } };
-    expect(await runChecks('shop', context, [lambdaConcurrency])).toMatchObject([{ status }]);
+    expect(await runReadinessChecks('shop', context, [lambdaConcurrencyCheck])).toMatchObject([{ status }]);
   },
 );

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { SCALING_CHECK, SERVICES_CHECK } from '../../core/compute/checks.ts';
-import { listChecks } from '../../core/features/readiness/checks.ts';
+import { listReadinessChecks } from '../../core/features/readiness/checks.ts';
 import { shop } from '../core/fixture.ts';
 import { fakeAws } from '../lambdas/aws.ts';
 import { runDoctor } from './doctor-checks.ts';
@@ -12,7 +12,9 @@ afterEach(() => vi.restoreAllMocks());
 async function warned(services: ApplicationConfig['services'], answers: Parameters<typeof fakeAws>[0]) {
   fakeAws({ DescribeScheduledActions: { ScheduledActions: [], ScheduledUpdateGroupActions: [] }, ...answers });
   const app = { ...shop(), services };
-  const checks = listChecks(app).filter(({ title }) => title === SERVICES_CHECK.title || title === SCALING_CHECK.title);
+  const checks = listReadinessChecks(app).filter(
+    ({ title }) => title === SERVICES_CHECK.title || title === SCALING_CHECK.title,
+  );
   const findings = await runDoctor(app, checks);
   return findings.filter(({ status }) => status !== 'ok').map(({ status, what }) => `${status}: ${what}`);
 }

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { parseConfig } from '../../core/config/parse.ts';
-import { ipv6, regionHeader } from '../../core/features/readiness/checks/settings.ts';
-import { getCheck } from '../../core/features/readiness/checks.ts';
+import { ipv6Check, regionHeaderCheck } from '../../core/features/readiness/checks/settings.ts';
+import { getReadinessCheck } from '../../core/features/readiness/checks.ts';
 import { RECORD_CHECKS } from '../../core/traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../core/traffic/stop/checks.ts';
 import { config, shop, YAML } from '../core/fixture.ts';
@@ -44,7 +44,7 @@ const WELL: Readonly<Record<string, Answer>> = {
 /** `bad: what`, of everything that is not well; and the calls. */
 async function looked(answers: Readonly<Record<string, Answer>> = {}, app: ApplicationConfig = shop()) {
   const calls = fakeAws({ ...WELL, ...answers });
-  const findings = await runDoctor(app, [...STOP_CHECKS, ...RECORD_CHECKS, ipv6, regionHeader]);
+  const findings = await runDoctor(app, [...STOP_CHECKS, ...RECORD_CHECKS, ipv6Check, regionHeaderCheck]);
   return {
     calls,
     found: findings.filter(({ status }) => status !== 'ok').map(({ status, what }) => `${status}: ${what}`),
@@ -145,7 +145,7 @@ test('a disabled health check gets one verdict from doctor and from readiness', 
   const { found } = await looked({ GetHealthCheck: health({ Disabled: true }) });
   const what = `the health check ${CHECK} is disabled, so users stay in the standby`;
   expect(found).toEqual([`warn: ${what}`]);
-  expect(await getCheck('health-check').run(createContext(shop()))).toMatchObject([{ verdict: 'warn', what }]);
+  expect(await getReadinessCheck('health-check').run(createContext(shop()))).toMatchObject([{ verdict: 'warn', what }]);
 });
 
 describe('the flag’s bucket', () => {

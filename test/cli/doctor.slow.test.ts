@@ -5,9 +5,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { runDoctor } from '../../cli/doctor/doctor.ts';
 import type { DoctorFinding } from '../../cli/doctor/finding.ts';
 import type { DoctorReport } from '../../cli/doctor/report.ts';
-import { type Secret, secretName } from '../../core/base/secrets.ts';
+import { type SecretKind, secretName } from '../../core/base/secrets.ts';
 import { parseConfig } from '../../core/config/parse.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { copyTo } from '../../sandbox/world/seed-stores.ts';
 import type { WorkspaceSpec } from '../../simulator/slack/model.ts';
 import { type CliWorld, openCliWorld, READS } from './world.ts';
@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 afterAll(() => cli.close());
 
-const store = (secret: Secret, value: string): Promise<object> =>
+const store = (secret: SecretKind, value: string): Promise<object> =>
   cli.world.endpoint.invoke(
     'us-west-2',
     'secrets-manager',
@@ -373,7 +373,7 @@ describe('the deployment', () => {
   });
 
   test('in home by mistake is found, and so is one that is not complete', async () => {
-    const [spec] = FUNCTIONS;
+    const [spec] = MAIN_FUNCTIONS;
     if (spec === undefined) throw new Error('there are no functions');
     const { lambda } = cli.world;
     const source = 'exports.handler = async () => null;';

@@ -64,8 +64,8 @@ const global = (id: string) => ({
   id,
   engine: 'aurora-mysql',
   version: '8.0',
-  members: completeListing([cluster('us-east-1', `${id}-a`), cluster('us-west-2', `${id}-b`)]),
-  writer: cluster('us-east-1', `${id}-a`),
+  memberArns: completeListing([cluster('us-east-1', `${id}-a`), cluster('us-west-2', `${id}-b`)]),
+  writerArn: cluster('us-east-1', `${id}-a`),
 });
 
 /** A region that was read, and where nothing is. */
@@ -263,7 +263,7 @@ test('a DAEMON service is noted and not scaled', () => {
 describe('bounds', () => {
   const draftOf = (more: Partial<RegionInventory>): ApplicationDraft =>
     only(draftApplications(inventory(['shop'], { home: region('us-east-1', ['shop'], more) })));
-  const target = { cluster: 'shop', service: 'web', min: 1, max: 9, suspended: [] };
+  const target = { cluster: 'shop', service: 'web', min: 1, max: 9, suspendedProcesses: [] };
 
   test('are those of the scaling target, the desired count where there surely is none, and else a question', () => {
     const active = (scalingTargets: RegionInventory['scalingTargets']) =>
@@ -275,7 +275,7 @@ describe('bounds', () => {
 
   test('that are suspended, or changed by a scheduled action, are noted', () => {
     const notes = draftOf({
-      scalingTargets: completeListing([{ ...target, suspended: ['DynamicScalingOutSuspended'] }]),
+      scalingTargets: completeListing([{ ...target, suspendedProcesses: ['DynamicScalingOutSuspended'] }]),
       scheduledActions: completeListing([{ name: 'evening', targetName: 'shop/web' }]),
     }).notes.join('\n');
     expect(notes).toContain('scaling of shop/web in us-east-1 is suspended now (DynamicScalingOutSuspended)');
@@ -307,7 +307,7 @@ describe('the database', () => {
   test('whose members were not seen has their clusters as candidates', () => {
     const clusters = partialListing([member('orders')]);
     const home = region('us-east-1', ['shop'], { clusters });
-    const empty = { ...global('shop'), members: partialListing([]), writer: undefined };
+    const empty = { ...global('shop'), memberArns: partialListing([]), writerArn: undefined };
     expect(databaseOf(partialListing([empty]), { home })).toMatchObject({
       value: {
         globalCluster: 'shop',
@@ -328,7 +328,7 @@ describe('the database', () => {
   });
 
   test('whose writer is elsewhere, or whose versions differ, is noted', () => {
-    const turned = { ...global('shop'), writer: cluster('us-west-2', 'shop-b') };
+    const turned = { ...global('shop'), writerArn: cluster('us-west-2', 'shop-b') };
     const versions = (id: string, version: string) => ({ clusters: completeListing([member(id, version)]) });
     const found = inventory(['shop'], {
       globalClusters: completeListing([turned]),
@@ -343,7 +343,7 @@ describe('the database', () => {
 
 test('an EC2 group behind the load balancer is a service of kind ec2', () => {
   const group = (name: string, arn: string) =>
-    completeListing([{ name, min: 1, desired: 2, max: 4, targetGroupArns: [arn], suspended: ['Launch'] }]);
+    completeListing([{ name, min: 1, desired: 2, max: 4, targetGroupArns: [arn], suspendedProcesses: ['Launch'] }]);
   const services = completeListing<EcsService>([]);
   const found = inventory(['shop'], {
     home: region('us-east-1', ['shop'], { services, scalingGroups: group('shop-use1', 'tg/us-east-1/shop') }),

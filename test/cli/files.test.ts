@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { writeNew } from '../../cli/files.ts';
+import { writeWholeFile } from '../../cli/files.ts';
 import { ROOT } from '../contract/sources.ts';
 
 let folder: string;
@@ -32,8 +32,8 @@ test('a link stays one, and a file that is there stays unless it may be overwrit
   const [file, link] = [join(folder, 'shared.yaml'), join(folder, 'muster.yaml')];
   await writeFile(file, 'old');
   await symlink(file, link);
-  await expect(writeNew(link, 'new', false)).rejects.toThrow('EEXIST');
-  await writeNew(link, 'new', true);
+  await expect(writeWholeFile(link, 'new', false)).rejects.toThrow('EEXIST');
+  await writeWholeFile(link, 'new', true);
   expect(await readFile(file, 'utf8')).toBe('new');
   expect(await readdir(folder)).toEqual(['muster.yaml', 'shared.yaml']);
 });

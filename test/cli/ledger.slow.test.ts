@@ -22,7 +22,7 @@ beforeAll(async () => {
   const secrets = { signing: '', botToken: '', selfTest: '' };
   const table = 'muster-ledger';
   const environment = { prefix: 'muster', region: REGION, table, macKeyId: 'alias/muster-ledger', secrets };
-  ledger = createLedger({ ...environment, machines: '' });
+  ledger = createLedger({ ...environment, stateMachineArnPrefix: '' });
 }, 60_000);
 afterAll(async () => {
   vi.unstubAllEnvs();

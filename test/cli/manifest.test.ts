@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { buildManifest, SCOPES } from '../../cli/manifest.ts';
+import { buildManifest, SLACK_BOT_SCOPES } from '../../cli/manifest.ts';
 import { UsageError } from '../../cli/usage.ts';
 import { sampleWorkspace } from '../../sandbox/world/workspace.ts';
 import { CHAT } from '../../simulator/slack/methods/chat.ts';
@@ -44,7 +44,7 @@ test('YAML and JSON are the same manifest, with the URL for commands and for but
 });
 
 test('asks for the scopes that the simulated workspace grants, and no other', () => {
-  expect([...SCOPES].sort()).toEqual([...sampleWorkspace().scopes].sort());
+  expect([...SLACK_BOT_SCOPES].sort()).toEqual([...sampleWorkspace().scopes].sort());
 });
 
 test('asks for what its calls need, and for nothing else', () => {
@@ -65,7 +65,7 @@ test('asks for what its calls need, and for nothing else', () => {
       // By the kind of the channel: public or private (docs.slack.dev/reference/methods/conversations.info).
       method === 'conversations.info' ? ['channels:read', 'groups:read'] : scopes,
     );
-  expect([...SCOPES].sort()).toEqual([...new Set(['commands', ...needed])].sort());
+  expect([...SLACK_BOT_SCOPES].sort()).toEqual([...new Set(['commands', ...needed])].sort());
 });
 
 test('keeps to the lengths that Slack takes', () => {

@@ -24,9 +24,9 @@ const pairWith = (checks: readonly HealthCheck[], primary: string, secondary?: s
   );
 
 test('a calculated check has the flag’s check and the team’s own check of home', () => {
-  const found = (children: string[], needed = children.length) =>
+  const found = (children: string[], healthThreshold = children.length) =>
     pairWith(
-      [check('flag', { inverted: true }), check('own'), check('both', { calculated: { children, needed } })],
+      [check('flag', { inverted: true }), check('own'), check('both', { calculated: { children, healthThreshold } })],
       'both',
     );
   const stop = { strategy: 'stop', check: { id: 'flag' } };
@@ -43,11 +43,11 @@ const control = (id: string): string => `${PANEL}/routingcontrol/${id}`;
 const ENDPOINTS = ['us-east-1', 'us-west-2', 'eu-west-1', 'ap-northeast-1', 'ap-southeast-2'].map(
   (region) => `https://0abc.route53-recovery-cluster.${region}.amazonaws.com/v1`,
 );
-const CONTROLLED = ['home1', 'standby1'].map((id) => check(id, { control: control(id) }));
+const CONTROLLED = ['home1', 'standby1'].map((id) => check(id, { routingControlArn: control(id) }));
 const linesOf = (mover: StrategyDraft, controlClusters: readonly ControlCluster[] = []): string => {
   const traffic = {
     record: toKnownResult('shop.example.com'),
-    isCertified: false,
+    isRecordFromCertificate: false,
     names: [],
     zoneId: toKnownResult('Z0'),
     strategyDraft: mover,
@@ -64,9 +64,9 @@ test('routing controls are written, and their endpoints as soon as a source name
   expect(text).toContain(`home: ${control('home1')}\n`);
   expect(text).toContain(`standby: ${control('standby1')}\n`);
   expect(text).toMatch(/endpoints: # FILL IN: the five endpoints .*list-clusters --region us-west-2/);
-  const cluster = { arn: 'c', endpoints: ENDPOINTS, panels: [PANEL] };
+  const cluster = { arn: 'c', endpoints: ENDPOINTS, controlPanelArns: [PANEL] };
   expect(linesOf(mover, [cluster])).toContain(`endpoints: [${ENDPOINTS.join(', ')}]`);
-  expect(linesOf(mover, [{ ...cluster, panels: [] }])).toMatch(/endpoints: # FILL IN: .*there are: https/);
+  expect(linesOf(mover, [{ ...cluster, controlPanelArns: [] }])).toMatch(/endpoints: # FILL IN: .*there are: https/);
 });
 
 test('the control of a standby whose record set follows none is a question, with the others of the panel', () => {
@@ -95,5 +95,5 @@ test('Terraform state tells routing controls, calculated checks and the endpoint
     { control: control('home1'), calculated: undefined },
     { control: undefined, calculated: { children: ['flag', 'own'], needed: 2 } },
   ]);
-  expect(found.controlClusters.items).toEqual([{ arn, endpoints: ENDPOINTS, panels: [PANEL] }]);
+  expect(found.controlClusters.items).toEqual([{ arn, endpoints: ENDPOINTS, controlPanelArns: [PANEL] }]);
 });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { escapeRecordName, getHealthUrl, getHost } from '../../core/aws/alias.ts';
+import { escapeRecordName, getHealthUrl, getHostToResolve } from '../../core/aws/alias.ts';
 import { isUserFacingSet, summarizeRecordSet } from '../../core/aws/record-sets.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { getTrafficRules } from '../../core/traffic/kinds.ts';
-import { checkRouting } from '../../core/traffic/record/checks.ts';
+import { checkRoutingPolicy } from '../../core/traffic/record/checks.ts';
 import type { RecordTraffic } from '../../core/traffic/record/rules.ts';
 import { alias, aurora, draft, HOME, host, STANDBY, web } from './terraform-shapes.ts';
 
@@ -46,7 +46,7 @@ test('a wildcard is found as Route 53 lists it, and asked through the health add
   const app = getApp('record: "*.desk.example"\n      names: ["*.shop.desk.example"]');
   expect(isUserFacingSet(set('\\052.desk.example.', HOME), app.traffic.record)).toBe(true);
   expect(escapeRecordName(app.traffic.record)).toBe('\\052.desk.example');
-  expect([getHost(app), getHost(app, '*.shop.desk.example')]).toEqual([
+  expect([getHostToResolve(app), getHostToResolve(app, '*.shop.desk.example')]).toEqual([
     'app.desk.example',
     'muster-check.shop.desk.example',
   ]);
@@ -60,7 +60,7 @@ test('doctor compares traffic.routing with the record sets', () => {
   ];
   const check = (line: string, sets = pair) =>
     JSON.stringify(
-      checkRouting(
+      checkRoutingPolicy(
         getApp(`record: app.desk.example\n      ${line}`).traffic as RecordTraffic,
         sets.map(summarizeRecordSet),
       ),

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { rehearseNeeds } from '../../cli/rehearse-needs.ts';
+import { rehearseNeedsCommand } from '../../cli/rehearse-needs.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { isNamedInPlan, type Needs } from '../../sandbox/needs/needs.ts';
 import { planned } from '../core/fixture.ts';
@@ -8,7 +8,7 @@ afterEach(() => vi.restoreAllMocks());
 
 test('the example needs RDS, ECS and DynamoDB in the standby, and nothing at home', async () => {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
-  expect(await rehearseNeeds(['--json'])).toBe(0);
+  expect(await rehearseNeedsCommand(['--json'])).toBe(0);
   const { rows } = JSON.parse(log.mock.calls[0]?.[0]) as Needs;
   const list = (region: string, needed: boolean) =>
     rows.filter((row) => row.region === region && row.needed === needed).map(({ service }) => service);
@@ -21,7 +21,7 @@ test('the example needs RDS, ECS and DynamoDB in the standby, and nothing at hom
 
 test('an application that there is not is wrong usage', async () => {
   const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  expect(await rehearseNeeds(['--app', 'shp'])).toBe(2);
+  expect(await rehearseNeedsCommand(['--app', 'shp'])).toBe(2);
   expect(error.mock.calls.join()).toContain("did you mean 'shop'");
 });
 

@@ -12,7 +12,7 @@ import { config, ID, over } from '../core/messages-world.ts';
 const WHERE = ['--region', 'us-west-2', '--url', 'https://muster.lambda-url.us-west-2.on.aws/'];
 const streams = over();
 const history = { events: streams.events(), votes: streams.votes(), head: 'MAC' };
-const report = buildReport(streams.operation(), history, config, { findings: [], past: [] }, digest);
+const report = buildReport(streams.operation(), history, config, { findings: [], pastRuns: [] }, digest);
 
 let folder: string;
 let answer: CliResponse;

@@ -3,7 +3,7 @@ import { GetFunctionUrlConfigCommand, LambdaClient } from '@aws-sdk/client-lambd
 import { ListBucketsCommand, type ListBucketsCommandInput, S3Client } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSlackCaller } from '../../cli/doctor/slack-api.ts';
-import { getCheck } from '../../core/features/readiness/checks.ts';
+import { getReadinessCheck } from '../../core/features/readiness/checks.ts';
 import { STOP_CHECKS } from '../../core/traffic/stop/checks.ts';
 import { shop } from '../core/fixture.ts';
 import { runDoctor } from './doctor-checks.ts';
@@ -37,7 +37,7 @@ describe('a bucket in another region than muster.yaml says is a cross', () => {
 
   test('for a store', async () => {
     const data = [{ kind: 's3-bucket', home: 'zz-two', standby: 'zz-one' } as const];
-    expect(await runDoctor({ ...shop(), data }, [getCheck('buckets')])).toContainEqual(
+    expect(await runDoctor({ ...shop(), data }, [getReadinessCheck('buckets')])).toContainEqual(
       expect.objectContaining(finding),
     );
   });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { editConfig } from '../../cli/setup/edit-config.ts';
+import { fillInIdsAndProtect } from '../../cli/setup/edit-config.ts';
 import { ROOT } from '../contract/sources.ts';
 
 const done = readFileSync(`${ROOT}muster.yaml`, 'utf8').replace('Bo Larsen', 'Bö Larsen # was U0PLACEHOLDER1 🙂');
@@ -15,7 +15,7 @@ const IDS = [
   { path: ['slack', 'channel'], id: 'C0INCIDENT' },
   { path: ['people', 'bo', 'slack', 0], id: 'U0BO' },
 ];
-const edit = (file: string | Buffer, ids = IDS) => Buffer.from(editConfig(Buffer.from(file), ids));
+const edit = (file: string | Buffer, ids = IDS) => Buffer.from(fillInIdsAndProtect(Buffer.from(file), ids));
 
 describe('the ids and the protection change no other byte', () => {
   test.each<[string, (text: string) => string | Buffer]>([

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { vi } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { PromptCancelled } from '../../cli/questions.ts';
 import { setupCommand } from '../../cli/setup/setup.ts';
-import { type Secret, secretName } from '../../core/base/secrets.ts';
+import { type SecretKind, secretName } from '../../core/base/secrets.ts';
 import { LiveClock } from '../../sandbox/ports/clock.ts';
 import { slackPort } from '../../sandbox/ports/forward.ts';
 import { createWorld } from '../../sandbox/world/world.ts';
@@ -30,7 +30,7 @@ export async function openSetupWorld() {
   await mkdir(join(folder, 'node_modules/.bin'), { recursive: true });
   await writeFile(join(folder, 'node_modules/.bin/cdk'), CDK, { mode: 0o755 });
   await writeFile(join(folder, 'cdk.json'), '{}');
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   const artifacts = await loadArtifacts(config);
   const clock = new LiveClock(Date.now() - 60_000, SPEED);
   const timers = vi.spyOn(clock, 'after');
@@ -47,7 +47,7 @@ export async function openSetupWorld() {
       const run = JSON.parse(new TextDecoder().decode(request.body));
       stack.runs.push(run);
       if (stack.status === 0 && run.args.startsWith('deploy')) {
-        world.deployment.define(await loadConfig(file), artifacts, (name) => name === 'deploy-guard');
+        world.deployment.define(await loadConfigOrExample(file), artifacts, (name) => name === 'deploy-guard');
         stack.isThere = true;
       }
       return reply(String(stack.status));
@@ -108,7 +108,7 @@ export async function openSetupWorld() {
       (['signing', 'botToken'] as const).map((secret) =>
         world.services.secrets.valueIn(REGION, secretName('muster', secret)),
       ),
-    store: (secret: Secret, SecretString: string) =>
+    store: (secret: SecretKind, SecretString: string) =>
       world.endpoint.invoke(
         REGION,
         'secrets-manager',

@@ -103,9 +103,9 @@ export const toState = (parts: readonly Part[]) => ({
 });
 
 const ANSWERS = {
-  team: 'T0TEAM',
-  app: 'A0APP',
-  channel: 'C0CHANNEL',
+  slackTeamId: 'T0TEAM',
+  slackAppId: 'A0APP',
+  slackChannelId: 'C0CHANNEL',
   people: ['ana', 'bo', 'chen'].map((id) => ({ id, name: id, slack: [`U0${id.toUpperCase()}`] })),
 };
 

@@ -25,9 +25,9 @@ async function read(content: unknown): Promise<Inventory> {
 }
 
 const ANSWERS = {
-  team: 'T0TEAM',
-  app: 'A0APP',
-  channel: 'C0CHANNEL',
+  slackTeamId: 'T0TEAM',
+  slackAppId: 'A0APP',
+  slackChannelId: 'C0CHANNEL',
   people: ['ana', 'bo'].map((id) => ({ id, name: id, slack: [`U0${id.toUpperCase()}`] })),
 };
 

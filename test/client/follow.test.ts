@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Connection } from '../../client/connection.ts';
+import type { MusterConnection } from '../../client/connection.ts';
 import { runRemoteCommand } from '../../client/run.ts';
 import type { OperationOutcome } from '../../core/engine/ledger.ts';
 
@@ -31,7 +31,7 @@ async function watched(answers: readonly Answer[], json = false) {
   const asked: (string | null)[] = [];
   const [out, err]: [string[], string[]] = [[], []];
   let now_ms = Date.parse('2026-11-20T03:00:00Z');
-  const connection: Connection = {
+  const connection: MusterConnection = {
     url: new URL('https://abc.lambda-url.us-west-2.on.aws/'),
     region: 'us-west-2',
     credentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),

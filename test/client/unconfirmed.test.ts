@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import type { Connection } from '../../client/connection.ts';
+import type { MusterConnection } from '../../client/connection.ts';
 import { runRemoteCommand } from '../../client/run.ts';
 
 test('an input that ends before the dialog is confirmed sends nothing, and the person reads why', async () => {
   const view = { type: 'modal', callback_id: 'promote', submit: { type: 'plain_text', text: 'Ask' }, blocks: [] };
   let sent = 0;
-  const connection: Connection = {
+  const connection: MusterConnection = {
     url: new URL('https://abc.lambda-url.us-west-2.on.aws/'),
     region: 'us-west-2',
     credentials: async () => ({ accessKeyId: 'AKIA', secretAccessKey: 'any' }),

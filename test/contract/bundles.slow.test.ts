@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadConfig } from '../../cli/artifacts.ts';
+import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { BUNDLES } from '../../core/operations/functions.ts';
-import { withConfig } from '../../infra/bundles.ts';
+import { embedConfigInBundle } from '../../infra/bundles.ts';
 import { type Bundle, buildConfigured, buildLambdas } from '../../scripts/build.ts';
 import { ROOT } from './sources.ts';
 
@@ -19,7 +19,7 @@ let config: Config;
 let bundles: readonly Bundle[];
 
 beforeAll(async () => {
-  config = await loadConfig();
+  config = await loadConfigOrExample();
   folder = await mkdtemp(join(tmpdir(), 'muster-bundles-'));
   bundles = await buildConfigured(config, folder);
 });
@@ -149,7 +149,7 @@ test('a bundle gets its configuration where it is deployed, and only if it uses 
   const text = await readFile(join(folder, 'step.cjs'), 'utf8');
   expect(text.startsWith(`"use strict";const MUSTER_CONFIG=${JSON.stringify(config)};`)).toBe(true);
   expect(await readFile(join(folder, 'slack.cjs'), 'utf8')).not.toContain('MUSTER_CONFIG');
-  expect(withConfig('exports.a = MUSTER_CONFIG;', config)).toMatch(/^const MUSTER_CONFIG=/);
+  expect(embedConfigInBundle('exports.a = MUSTER_CONFIG;', config)).toMatch(/^const MUSTER_CONFIG=/);
 });
 
 test('every bundle that core/operations/functions.ts names has its source', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { KINDS } from '../../core/base/kinds.ts';
+import { OPERATION_KINDS } from '../../core/base/kinds.ts';
 import {
   COMMANDS,
   type CommandSpec,
@@ -8,8 +8,8 @@ import {
   formatHelp,
   parseCommand,
 } from '../../core/slack/commands.ts';
-import { isConfirmedChoice } from '../../core/slack/inbound.ts';
-import { HANDLERS } from '../../lambdas/functions/handlers.ts';
+import { needsConfirmationModal } from '../../core/slack/inbound.ts';
+import { COMMAND_HANDLERS } from '../../lambdas/functions/handlers.ts';
 import { imports, isTest, type Source, sources, withoutComments } from './sources.ts';
 
 /** A command is a row of core/slack/commands.ts, a handler and its messages: nothing else knows it by its name. */
@@ -17,14 +17,14 @@ const rows: readonly CommandSpec[] = COMMANDS;
 const names = rows.map((row) => row.name);
 
 test('every row has a handler of its own, in the file of its name, and no handler is without a row', () => {
-  expect(Object.keys(HANDLERS).sort()).toEqual([...names].sort());
+  expect(Object.keys(COMMAND_HANDLERS).sort()).toEqual([...names].sort());
   // Votes are judged by one function, whatever they are: they are handed on in one way.
   // The two moves only show their plan, and share that handler.
   const own = rows.flatMap(({ name, vote }) =>
     vote !== undefined || name === 'promote' || name === 'failback' ? [] : [name],
   );
-  expect(HANDLERS.failback).toBe(HANDLERS.promote);
-  expect(new Set(Object.values(HANDLERS)).size).toBe(own.length + 2);
+  expect(COMMAND_HANDLERS.failback).toBe(COMMAND_HANDLERS.promote);
+  expect(new Set(Object.values(COMMAND_HANDLERS)).size).toBe(own.length + 2);
   const table = sources().find(({ path }) => path === 'lambdas/functions/handlers.ts')?.text ?? '';
   for (const file of [...own, 'vote', 'show-plan']) {
     expect(table).toMatch(new RegExp(`from '\\.\\./(slack/commands|features/[a-z-]+)/${file}\\.ts'`));
@@ -53,14 +53,14 @@ describe.each(rows)('/dr $name', (row) => {
 
   test('opens its dialog, and no other', () => {
     expect([commandOpensModal(name), commandOpensModal(`  ${name.toUpperCase()} shop`)]).toEqual(
-      row.dialog === undefined && !(row.vote !== undefined && isConfirmedChoice(row.vote))
+      row.dialog === undefined && !(row.vote !== undefined && needsConfirmationModal(row.vote))
         ? [false, false]
         : [true, true],
     );
     if (row.dialog === undefined) return;
     expect(findCommandByModal(row.dialog)).toBe(row);
     // Refusals name the command that starts a kind of operation by the kind (core/engine/approvals.ts).
-    expect([row.dialog, KINDS]).toEqual([name, expect.arrayContaining([name])]);
+    expect([row.dialog, OPERATION_KINDS]).toEqual([name, expect.arrayContaining([name])]);
     expect(row.role).not.toBe('anyone');
   });
 

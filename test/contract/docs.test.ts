@@ -4,11 +4,11 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, statSync, writ
 import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { MOVING_KINDS } from '../../core/base/kinds.ts';
+import { APPLICATION_CHANGING_KINDS } from '../../core/base/kinds.ts';
 import type { Stream } from '../../core/base/streams.ts';
 import { VERSION } from '../../core/base/version.ts';
 import { createNextEvent, type LedgerEvent, serializeEvent } from '../../core/engine/ledger.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { listSteps } from '../../core/operations/registry.ts';
 import { COMMANDS } from '../../core/slack/commands.ts';
 import { configurationPage } from '../../scripts/configuration.ts';
@@ -48,7 +48,7 @@ describe('docs/steps.md', () => {
     expect(page).toBe(stepsPage(page));
   });
 
-  const steps = [...new Set(MOVING_KINDS.flatMap((kind) => listSteps(kind)).map(({ id }) => id))];
+  const steps = [...new Set(APPLICATION_CHANGING_KINDS.flatMap((kind) => listSteps(kind)).map(({ id }) => id))];
   test.each(steps)('%s: says what it does, how long it tries, and what to do by hand', (id) => {
     const [, text = ''] = page.split(`\n## ${id}\n`);
     const [, written = ''] = /^>.*\n\n([\s\S]*?)(?=\n## |$(?![\s\S]))/.exec(text) ?? [];
@@ -95,7 +95,7 @@ describe('the runbook', () => {
   test('every function that it names is deployed', () => {
     const named = [...runbook.matchAll(/(?:\/aws\/lambda\/|--function-name )muster-([a-z-]+)(?![a-z<-])/g)];
     expect(named.length).toBeGreaterThan(3);
-    const known = FUNCTIONS.map((spec) => spec.name);
+    const known = MAIN_FUNCTIONS.map((spec) => spec.name);
     for (const [, name = ''] of named) if (name !== 'step-') expect(known).toContain(name);
   });
 

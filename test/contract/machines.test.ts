@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import validate from 'asl-validator';
 import { describe, expect, test } from 'vitest';
-import { KINDS } from '../../core/base/kinds.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
-import { listSteps, STEPS } from '../../core/operations/registry.ts';
+import { OPERATION_KINDS } from '../../core/base/kinds.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { listSteps, STEP_DEFINITIONS } from '../../core/operations/registry.ts';
 import { compileMachine, machineFile } from '../../scripts/compile-machines.ts';
 import { parseDefinition } from '../../simulator/stepfunctions/definition.ts';
 import { type AslMachine, allStates, successors } from '../statemachines/asl.ts';
 
 const ROOT = new URL('../../', import.meta.url);
-const names = KINDS;
+const names = OPERATION_KINDS;
 
 test('every committed machine has a source', () => {
   const committed = readdirSync(new URL('statemachines/', ROOT)).filter((file) => file.endsWith('.asl.json'));
@@ -53,7 +53,7 @@ describe.each(names)('%s', (name) => {
       expect(state.Retry?.length, task).toBeGreaterThan(0);
       expect(state.Catch?.at(-1)?.ErrorEquals, task).toEqual(['States.ALL']);
       // Names that no function may have would fail on every attempt.
-      expect(FUNCTIONS.map((spec) => `\${Prefix}-${spec.name}`)).toContain(state.Parameters?.FunctionName);
+      expect(MAIN_FUNCTIONS.map((spec) => `\${Prefix}-${spec.name}`)).toContain(state.Parameters?.FunctionName);
     }
   });
 
@@ -97,7 +97,7 @@ test('each step has a folder that says what it is, and one that does it', () => 
   const foldersIn = (module: string): string[] =>
     readdirSync(new URL(module, ROOT), { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [one.name] : []));
   // A team's own steps differ only in their point, so they share a folder.
-  const ids = [...new Set(STEPS.map(({ id, point }) => (point === undefined ? id : 'own')))].sort();
+  const ids = [...new Set(STEP_DEFINITIONS.map(({ id, point }) => (point === undefined ? id : 'own')))].sort();
   expect(foldersIn('core/steps/').sort()).toEqual(ids);
   expect(foldersIn('lambdas/steps/').sort()).toEqual(ids);
 });

@@ -24,5 +24,13 @@ export function statusOf(given: StatusScene = {}, cfg: Config = config): Applica
   if (app === undefined) throw new Error('no shop');
   const { recent = [], url, details, records, ledgerError, now = '2026-11-20T23:14:10.000Z' } = given;
   const topology = given.topology ?? topologyOf(given.scene, cfg);
-  return buildApplicationStatus(app, cfg, { topology, recent, url, details, records, ledgerError, now });
+  return buildApplicationStatus(app, cfg, {
+    topology,
+    recentOperations: recent,
+    messageUrl: url,
+    details,
+    records,
+    ledgerError,
+    now,
+  });
 }

@@ -1,7 +1,7 @@
 import type { DatabaseObserved } from '../../core/aws/topology.ts';
 import { known } from '../../core/base/observed.ts';
 import { hashTerms } from '../../core/engine/terms.ts';
-import { forDirection } from '../../core/plan/direction.ts';
+import { orientAppForMove } from '../../core/plan/direction.ts';
 import { planFailback } from '../../core/plan/failback.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import {
@@ -58,4 +58,4 @@ export function plannedHome(change: Partial<Topology> = {}, app = shop(), terms 
 }
 
 /** The application as a step sees it on the way home. */
-export const shopHome = (app = shop()) => forDirection(app, { from: STANDBY });
+export const shopHome = (app = shop()) => orientAppForMove(app, { from: STANDBY });

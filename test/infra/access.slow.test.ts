@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import { AwsSolutionsChecks } from 'cdk-nag';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { createMusterApp } from '../../infra/muster-app.ts';
 import { ELSEWHERE, inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
@@ -18,7 +18,7 @@ let own: Templates;
 let moved: Templates;
 
 beforeAll(async () => {
-  const base = await loadConfig();
+  const base = await loadConfigOrExample();
   await loadArtifacts(base);
   config = inAnotherAccount(base);
   own = await synthesize(base);
@@ -74,7 +74,7 @@ describe('the stack of another account', () => {
   });
 
   test('has a role for each function that works on its applications, and for no other', () => {
-    const working = FUNCTIONS.map(({ name }) => name).filter((name) =>
+    const working = MAIN_FUNCTIONS.map(({ name }) => name).filter((name) =>
       rightsOf(own.muster, name).some((one) => JSON.stringify(one).match(/shop|route53:|"\*"/)),
     );
     expect([...there().access.roleNames].sort()).toEqual(working.map(roleOf).sort());
@@ -84,7 +84,7 @@ describe('the stack of another account', () => {
   test('every grant there is one that the function’s own role would have if the application lived here', () => {
     const text = (value: unknown): string =>
       JSON.stringify(value).replaceAll(ELSEWHERE.id, ACCOUNT).replace('Z0SHOPELSEWHERE', 'Z0SHOPEXAMPLE');
-    for (const name of FUNCTIONS.map((spec) => spec.name)) {
+    for (const name of MAIN_FUNCTIONS.map((spec) => spec.name)) {
       for (const grant of there().access.role(roleOf(name))?.grants ?? []) {
         const same = rightsOf(own.muster, name).find((one) => one.Sid === grant.Sid);
         expect(list(same?.Action ?? []), `${name} ${grant.Sid}`).toEqual(list(grant.Action));
@@ -116,10 +116,13 @@ describe('the stack of another account', () => {
   test('leaves cdk-nag nothing to find, like every other stack', () => {
     const outdir = mkdtempSync(join(tmpdir(), 'muster-synth-'));
     try {
-      const { app, others } = createMusterApp(config, { outdir, context: { 'aws:cdk:disable-asset-staging': true } });
+      const { app, otherAccounts } = createMusterApp(config, {
+        outdir,
+        context: { 'aws:cdk:disable-asset-staging': true },
+      });
       const findings = () => new AwsSolutionsChecks().validateScope(app).violations.map((one) => one.ruleName);
       expect(findings()).toEqual([]);
-      const [other] = others;
+      const [other] = otherAccounts;
       if (other === undefined) throw new Error('there is no stack for the other account');
       new CfnSecret(other.access, 'Another', {});
       expect(findings()).toEqual(['AwsSolutions-SMG4']);
@@ -135,7 +138,7 @@ describe('the stack of another account', () => {
 
 describe('in Muster’s own account', () => {
   test('a function may assume its role there, and has no right to the application itself', () => {
-    for (const name of FUNCTIONS.map((spec) => spec.name)) {
+    for (const name of MAIN_FUNCTIONS.map((spec) => spec.name)) {
       const grants = moved.muster.grantsOf(`muster-${name}`);
       const assumes = grants.filter((one) => list(one.Action).includes('sts:AssumeRole'));
       const role = roleOf(name);
@@ -147,7 +150,7 @@ describe('in Muster’s own account', () => {
   });
 
   test('every function’s role has the name that the other account trusts', () => {
-    for (const { name } of FUNCTIONS) {
+    for (const { name } of MAIN_FUNCTIONS) {
       expect(moved.muster.roleNameOf(`muster-${name}`)).toBe(roleOf(name));
       expect(roleOf(name).length).toBeLessThanOrEqual(64);
     }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { App, Stack } from 'aws-cdk-lib';
 import { CfnTopic } from 'aws-cdk-lib/aws-sns';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { loadConfig } from '../../cli/artifacts.ts';
+import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import { addMuster } from '../../infra/add-muster.ts';
 import { createMusterApp } from '../../infra/muster-app.ts';
 import { packagePath } from '../../infra/package-path.ts';
@@ -18,7 +18,7 @@ let alone: Readonly<Record<string, object>>;
 let recommended: Readonly<Record<string, unknown>>;
 beforeAll(async () => {
   await buildDeployed();
-  const { app } = createMusterApp(await loadConfig(), { outdir: join(folder, 'alone') });
+  const { app } = createMusterApp(await loadConfigOrExample(), { outdir: join(folder, 'alone') });
   alone = templatesIn(app);
   recommended = recommendedBy(app);
 });

@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { changeShop } from '../../sandbox/rehearsal/scenarios/aws.ts';
 import { synthesize, type Template } from './template.ts';
 
@@ -12,7 +12,7 @@ let without: Template;
 let asked: Template;
 
 beforeAll(async () => {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   await loadArtifacts(config);
   without = (await synthesize(config)).muster;
   const alarmed = changeShop(config, (shop) => ({ ...shop, alarms: ['shop-canary'] }));

@@ -6,7 +6,7 @@ import { Validations } from 'aws-cdk-lib';
 import { CfnSecret } from 'aws-cdk-lib/aws-secretsmanager';
 import { AwsSolutionsChecks } from 'cdk-nag';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { RUNBOOK_HEADINGS, toHeadingAnchor } from '../../infra/constructs/alarms.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
@@ -19,7 +19,7 @@ let templates: Templates;
 let all: readonly Template[];
 
 beforeAll(async () => {
-  config = await loadConfig();
+  config = await loadConfigOrExample();
   await loadArtifacts(config);
   templates = await synthesize(config);
   all = everyTemplate(templates);

@@ -1,5 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { FLAG_ENDPOINT } from '../../core/operations/functions.ts';
+import { FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
 import type { Resource, Template, Templates } from './template.ts';
 
 /**
@@ -104,7 +104,7 @@ function stopRows(stop: Template): readonly string[] {
   const options = (Type === 'HTTPS' ? 1 : 0) + (interval_s === 10 ? 1 : 0);
   const price = ({ base, option }: { base: number; option: number }): number => base + options * option;
   const runs = (MONTH_S / Number(interval_s)) * CHECKERS;
-  const gbSeconds = runs * ENDPOINT_RUN_S * (FLAG_ENDPOINT.memory_mb / 1024);
+  const gbSeconds = runs * ENDPOINT_RUN_S * (FLAG_ENDPOINT_FUNCTION.memory_mb / 1024);
   const compute = runs * USD.perRun + gbSeconds * USD.perGbSecond;
   const ms = ENDPOINT_RUN_S * 1000;
   return [
@@ -116,7 +116,7 @@ function stopRows(stop: Template): readonly string[] {
     ),
     row(
       'Endpoint of `stop`, Lambda',
-      `${(CHECKERS / Number(interval_s)).toFixed(1)} requests a second: ${(runs / 1e6).toFixed(1)} million runs of ${ms} ms at ${FLAG_ENDPOINT.memory_mb} MB`,
+      `${(CHECKERS / Number(interval_s)).toFixed(1)} requests a second: ${(runs / 1e6).toFixed(1)} million runs of ${ms} ms at ${FLAG_ENDPOINT_FUNCTION.memory_mb} MB`,
       '0.20 a million runs, 0.0000133334 a GB-s',
       usd(compute),
     ),

@@ -1,4 +1,4 @@
-import { SECRETS, type Secret, secretName } from '../../core/base/secrets.ts';
+import { SECRET_NAME_SUFFIXES, type SecretKind, secretName } from '../../core/base/secrets.ts';
 import { listDependentActions } from '../../infra/grants/dependent.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import type { CallRecord } from '../../simulator/aws/faults.ts';
@@ -147,7 +147,7 @@ const RIGHTS: Readonly<Record<string, Rights>> = {
   },
   'secrets-manager:GetSecretValue': (input, _, known) => {
     const arns = { signing: known.signingArn, botToken: known.botTokenArn, selfTest: known.selfTestArn };
-    const secrets = Object.keys(SECRETS) as Secret[];
+    const secrets = Object.keys(SECRET_NAME_SUFFIXES) as SecretKind[];
     const which = secrets.find((secret) => secretName('muster', secret) === input['SecretId']);
     return [ask('secretsmanager:GetSecretValue', which === undefined ? text(input['SecretId']) : arns[which])];
   },

@@ -3,15 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { App, Stack } from 'aws-cdk-lib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { loadConfig } from '../../cli/artifacts.ts';
+import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { bundleCode } from '../../infra/constructs/code.ts';
+import { writeFunctionAsset } from '../../infra/constructs/code.ts';
 import { buildDeployed } from '../../scripts/build.ts';
 
 const outdir = mkdtempSync(join(tmpdir(), 'muster-code-'));
 let config: Config;
 beforeAll(async () => {
-  config = await loadConfig();
+  config = await loadConfigOrExample();
   await buildDeployed();
 });
 afterAll(() => rmSync(outdir, { recursive: true }));
@@ -20,21 +20,21 @@ const stack = () => new Stack(new App({ outdir }), 'Functions');
 const folders = () => readdirSync(join(outdir, 'functions')).toSorted();
 
 test('a function’s code is one whole file, and two synths of the same configuration share it', () => {
-  bundleCode(stack(), 'notify', config);
+  writeFunctionAsset(stack(), 'notify', config);
   const [first, ...more] = folders();
   expect(more).toEqual([]);
   expect(readdirSync(join(outdir, 'functions', first ?? ''))).toEqual(['index.cjs']);
   const text = readFileSync(join(outdir, 'functions', first ?? '', 'index.cjs'), 'utf8');
   expect(text).toContain(JSON.stringify(config));
-  bundleCode(stack(), 'notify', config);
+  writeFunctionAsset(stack(), 'notify', config);
   expect(folders()).toEqual([first]);
   // The other synth may still be reading the first one's file.
-  bundleCode(stack(), 'notify', { ...config, account: '111122223333' });
+  writeFunctionAsset(stack(), 'notify', { ...config, account: '111122223333' });
   expect(folders()).toHaveLength(2);
 });
 
 test('a bundle that is not built is named, with the command that builds it', () => {
-  expect(() => bundleCode(stack(), 'unknown', config)).toThrow(
+  expect(() => writeFunctionAsset(stack(), 'unknown', config)).toThrow(
     'the bundle unknown is not built: run `npm run build` first',
   );
 });

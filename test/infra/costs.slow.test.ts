@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { ROOT } from '../contract/sources.ts';
 import { type Bill, billOf, sumOf } from './bill.ts';
 import { synthesize } from './template.ts';
@@ -10,7 +10,7 @@ let idle: readonly string[];
 let page: string;
 
 beforeAll(async () => {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   await loadArtifacts(config);
   bill = billOf(await synthesize(config), config);
   page = await readFile(`${ROOT}docs/costs.md`, 'utf8');

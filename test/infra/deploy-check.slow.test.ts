@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { createMusterApp } from '../../infra/muster-app.ts';
 
@@ -29,7 +29,7 @@ function synth(config: Config, context: Readonly<Record<string, string>> = {}) {
 let config: Config;
 let made: ReturnType<typeof synth>;
 beforeAll(async () => {
-  config = await loadConfig();
+  config = await loadConfigOrExample();
   await loadArtifacts(config);
   made = synth(config);
 }, 120_000);

@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { type Resource, synthesize, type Template } from './template.ts';
 
@@ -14,7 +14,7 @@ const OF_FUNCTIONS = ['ReservedConcurrentExecutions', 'Timeout'];
 
 let stacks: readonly (readonly [string, Template | undefined])[];
 beforeAll(async () => {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   await loadArtifacts(config);
   const { muster, stop, homes } = await synthesize(config);
   const [there] = [...(await synthesize(inAnotherAccount(config))).others.values()];
@@ -29,7 +29,7 @@ beforeAll(async () => {
 /** The deployment makes ids up from a path; the path is what a person reads. */
 const plain = (text: string): string => text.replace(/(?<=[a-z])[0-9A-F]{8}(?=\b|\.)/g, '');
 
-const NAMES = FUNCTIONS.map(({ name }) => name);
+const NAMES = MAIN_FUNCTIONS.map(({ name }) => name);
 
 /** Returns the text of a resource, with `<it>` for its function. Resources with the same text are listed together. */
 function said({ Type, Properties = {}, DeletionPolicy }: Resource): { readonly of?: string; readonly text: string } {

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../cli/artifacts.ts';
+import { loadConfigOrExample } from '../../cli/artifacts.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { getCrossAccountGrants } from '../../infra/grants.ts';
 import { ELSEWHERE } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 
 test('commands may see a flag only where it alone shows whether people have moved the application', async () => {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   const { shop } = config.applications;
   if (shop?.traffic.strategy !== 'stop') throw new Error('shop has a flag');
   const seen = (changes: Partial<typeof shop>) => {

@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { withIsolation } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import { evaluate, list, type Statement } from './policy-evaluator.ts';
@@ -8,7 +8,7 @@ import { statementsOf, synthesize, type Template } from './template.ts';
 let plain: Template;
 let isolated: Template;
 beforeAll(async () => {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   await loadArtifacts(config);
   plain = (await synthesize(config)).muster;
   isolated = (await synthesize(withIsolation('shop')(config))).muster;

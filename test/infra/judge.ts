@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { CONDITIONS, conditionsOf, named, PATTERNS, shapeOf } from './granted-widely.ts';
 import { type Asked, evaluate, like, list, type Statement } from './policy-evaluator.ts';
 
@@ -50,7 +50,7 @@ function unusedOf(name: string, roles: readonly Held[]): readonly string[] {
 const excusedOf = (name: string): readonly string[] =>
   EXCUSES.filter(({ of }) => of.includes(name)).flatMap(({ parts }) => parts);
 
-const NAMES = FUNCTIONS.map((spec) => spec.name);
+const NAMES = MAIN_FUNCTIONS.map((spec) => spec.name);
 const EXCUSES = [
   ...readFileSync(new URL('unused-grants.md', import.meta.url), 'utf8').matchAll(
     /^(all|[a-z].*):\n\n((?:- `.*`\n)+)/gm,

@@ -2,14 +2,14 @@ import { App, CfnResource, Stack } from 'aws-cdk-lib';
 import { Template } from 'aws-cdk-lib/assertions';
 import { ServicePrincipal } from 'aws-cdk-lib/aws-iam';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { withUsage } from '../../cli/usage.ts';
+import { withUsageErrors } from '../../cli/usage.ts';
 import { createRole } from '../../infra/constructs/policy.ts';
 import { arn } from '../../infra/deployment-target.ts';
 import type { Grant } from '../../infra/grants/grant.ts';
 import {
   findTemplateLimitProblem,
   NO_CDK_RESOURCE_LIMIT,
-  requireWithinLimits,
+  requireWithinTemplateLimits,
   shortenTemplate,
 } from '../../infra/limits.ts';
 
@@ -37,8 +37,8 @@ test.each([
   const stack = new Stack(app, 'muster');
   for (let nth = 0; nth < count; nth += 1)
     new CfnResource(stack, `Part${nth}`, { type: 'Custom::Part', properties: { Text: 'x'.repeat(size) } });
-  const status = await withUsage('package', '', async () => {
-    requireWithinLimits(app.synth().stacks);
+  const status = await withUsageErrors('package', '', async () => {
+    requireWithinTemplateLimits(app.synth().stacks);
     return 0;
   });
   expect(status).toBe(2);

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
-import { FLAG_ENDPOINT } from '../../core/operations/functions.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
+import { FLAG_ENDPOINT_FUNCTION } from '../../core/operations/functions.ts';
 import { createWorld, type World } from '../../sandbox/world/world.ts';
 import { VirtualClock } from '../../simulator/clock.ts';
 
@@ -13,16 +13,16 @@ let world: World;
 let clock: VirtualClock;
 
 beforeEach(async () => {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   const artifacts = await loadArtifacts(config);
   clock = new VirtualClock(START_MS);
   world = createWorld({ config, seed: 'own-functions', clock, artifacts });
   world.lambda.define(REGION, {
     name: 'flag',
-    source: artifacts.bundles[FLAG_ENDPOINT.bundle] ?? '',
+    source: artifacts.bundles[FLAG_ENDPOINT_FUNCTION.bundle] ?? '',
     handler: 'index.handler',
-    timeout_s: FLAG_ENDPOINT.timeout_s,
-    memory_mb: FLAG_ENDPOINT.memory_mb,
+    timeout_s: FLAG_ENDPOINT_FUNCTION.timeout_s,
+    memory_mb: FLAG_ENDPOINT_FUNCTION.memory_mb,
     retries: 0,
     maximumAge_s: 60,
     environment: { FLAG_BUCKET: FLAG.bucket, FLAG_KEY: FLAG.key },

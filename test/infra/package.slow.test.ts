@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { KINDS } from '../../core/base/kinds.ts';
-import { AWAIT_CHECK, FLAG_ENDPOINT, FUNCTIONS } from '../../core/operations/functions.ts';
+import { OPERATION_KINDS } from '../../core/base/kinds.ts';
+import { AWAIT_CHECK_FUNCTION, FLAG_ENDPOINT_FUNCTION, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { type PackagedStack, writePackage } from '../../infra/terraform/package.ts';
 import { ROOT } from '../contract/sources.ts';
 import { unzip } from './unzip.ts';
@@ -18,9 +18,13 @@ let bundles: readonly string[];
 let stacks: readonly PackagedStack[];
 
 beforeAll(async () => {
-  config = await loadConfig();
+  config = await loadConfigOrExample();
   const built = (await loadArtifacts(config)).bundles;
-  bundles = [...new Set([...FUNCTIONS, FLAG_ENDPOINT, AWAIT_CHECK].map(({ bundle }) => built[bundle] ?? ''))];
+  bundles = [
+    ...new Set(
+      [...MAIN_FUNCTIONS, FLAG_ENDPOINT_FUNCTION, AWAIT_CHECK_FUNCTION].map(({ bundle }) => built[bundle] ?? ''),
+    ),
+  ];
   writePackage(config, out);
   stacks = JSON.parse(readFileSync(join(out, 'stacks.json'), 'utf8')).stacks;
 });
@@ -58,18 +62,21 @@ describe('a package', () => {
     expect([...packed].sort()).toEqual(bundles.toSorted());
   });
 
-  test.each(KINDS)('has the definition of the state machine %s, which its template reads from the bucket', (kind) => {
-    const [muster] = stacks as [PackagedStack];
-    const machine = Object.values<{
-      Properties?: { StateMachineName?: string; DefinitionS3Location: { Bucket: unknown; Key: string } };
-    }>(templateOf(muster).Resources).find(({ Properties }) => Properties?.StateMachineName === `muster-${kind}`);
-    const { Bucket, Key } = machine?.Properties?.DefinitionS3Location ?? {};
-    expect(Bucket).toEqual({ 'Fn::Sub': `\${CodeBucket}` });
-    expect(muster.code).toContain(`code/${Key}`);
-    expect(readFileSync(join(out, `code/${Key}`), 'utf8')).toBe(
-      readFileSync(join(ROOT, `statemachines/${kind}.asl.json`), 'utf8'),
-    );
-  });
+  test.each(OPERATION_KINDS)(
+    'has the definition of the state machine %s, which its template reads from the bucket',
+    (kind) => {
+      const [muster] = stacks as [PackagedStack];
+      const machine = Object.values<{
+        Properties?: { StateMachineName?: string; DefinitionS3Location: { Bucket: unknown; Key: string } };
+      }>(templateOf(muster).Resources).find(({ Properties }) => Properties?.StateMachineName === `muster-${kind}`);
+      const { Bucket, Key } = machine?.Properties?.DefinitionS3Location ?? {};
+      expect(Bucket).toEqual({ 'Fn::Sub': `\${CodeBucket}` });
+      expect(muster.code).toContain(`code/${Key}`);
+      expect(readFileSync(join(out, `code/${Key}`), 'utf8')).toBe(
+        readFileSync(join(ROOT, `statemachines/${kind}.asl.json`), 'utf8'),
+      );
+    },
+  );
 
   test('can be opened by others', ({ skip }) => {
     const archive = stacks.flatMap(({ code }) => code).find((file) => file.endsWith('.zip')) ?? '';

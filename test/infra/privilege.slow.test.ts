@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { STREAM_READERS } from '../../infra/grants.ts';
 import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
@@ -31,7 +31,7 @@ const recordings = new Map<string, Recording>();
 const templates = new Map<string, Templates>();
 
 beforeAll(async () => {
-  const base = await loadConfig();
+  const base = await loadConfigOrExample();
   await loadArtifacts(base);
   // From the end: the tests of the scenarios keep what they play, from the beginning.
   for (const scenario of SCENARIOS.toReversed()) {
@@ -126,7 +126,7 @@ const hasGroups = ({ groups }: Recording['config']): boolean => Object.keys(grou
 /** Every role of each function, with what all scenarios needed of it: configurations that make the same role are one. */
 function heldRoles(): ReadonlyMap<string, readonly Held[]> {
   const held = new Map(
-    FUNCTIONS.map(({ name }) => [
+    MAIN_FUNCTIONS.map(({ name }) => [
       name,
       new Map<string, { statements: readonly Statement[]; needed: Map<string, Asked> }>(),
     ]),
@@ -136,7 +136,7 @@ function heldRoles(): ReadonlyMap<string, readonly Held[]> {
     const found = templatesOf(recording);
     const known = knownOf(found.muster);
     const roles = rolesOf(found);
-    for (const { name } of FUNCTIONS) {
+    for (const { name } of MAIN_FUNCTIONS) {
       for (const account of [undefined, ...found.others.keys()]) {
         const statements = roles(name, account);
         const key = JSON.stringify(statements);
@@ -178,7 +178,7 @@ describe('AWS would allow every call', () => {
 });
 
 describe('no unneeded right is granted', () => {
-  const functions = FUNCTIONS.map(({ name }) => name);
+  const functions = MAIN_FUNCTIONS.map(({ name }) => name);
   const rolesNow = (name: string): readonly Held[] => {
     held ??= heldRoles();
     return held.get(name) ?? [];

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import type { Artifacts } from '../../sandbox/world/deployment.ts';
@@ -33,7 +33,7 @@ const PREFIX = 'muster-';
  * sandbox, this translation): a run that was played already, here or by the tests of the scenarios, is not played again.
  */
 export async function recordedNeeds(scenario: Scenario): Promise<Recording> {
-  const { config, artifacts } = await loadScenario(await loadConfig(), scenario, 'direct');
+  const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const kept = read(fileOf(scenario));
   if (kept?.stamp === stampOf(config, artifacts)) return { config, needed: kept.needed };
   const { world } = await rehearsed({ scenario, seed: SEED, config, artifacts });

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { DEPENDENT_ACTIONS } from '../../infra/grants/dependent.ts';
 import { getFunctionGrants } from '../../infra/grants.ts';
@@ -14,7 +14,7 @@ let muster: Template;
 let all: readonly Template[];
 
 beforeAll(async () => {
-  config = await loadConfig();
+  config = await loadConfigOrExample();
   await loadArtifacts(config);
   const templates = await synthesize(config);
   muster = templates.muster;
@@ -75,7 +75,7 @@ describe('rights', () => {
   });
 
   test('only approve writes votes, and beside them it may only abort', () => {
-    const writers = FUNCTIONS.flatMap(({ name }) =>
+    const writers = MAIN_FUNCTIONS.flatMap(({ name }) =>
       muster
         .grantsOf(`muster-${name}`)
         .filter((one) => one.Sid === 'LedgerAppend')
@@ -89,7 +89,7 @@ describe('rights', () => {
   });
 
   test('only preflight and the steps with a call that nothing brings back may verify MACs, with the key that signs them', () => {
-    const verifiers = FUNCTIONS.flatMap(({ name }) =>
+    const verifiers = MAIN_FUNCTIONS.flatMap(({ name }) =>
       muster
         .grantsOf(`muster-${name}`)
         .filter((one) => list(one.Action).includes('kms:VerifyMac'))
@@ -110,7 +110,7 @@ describe('rights', () => {
   test('only one role can delete clusters, those of each application’s home; no role can delete a record, and four can delete the flag, which routes users back', () => {
     const deletes = (name: string): readonly string[] =>
       muster.grantsOf(`muster-${name}`).flatMap((one) => list(one.Action).filter((action) => /delete/i.test(action)));
-    const found = FUNCTIONS.flatMap(({ name }) => deletes(name).map((action) => `${name} ${action}`));
+    const found = MAIN_FUNCTIONS.flatMap(({ name }) => deletes(name).map((action) => `${name} ${action}`));
     expect(found).toEqual([
       'reconciler s3:DeleteObject',
       'released s3:DeleteObject',
@@ -140,14 +140,14 @@ describe('rights', () => {
   });
 
   test('a function with an action also has the other rights that AWS checks of its caller', () => {
-    const lacking = FUNCTIONS.flatMap(({ name }) => {
+    const lacking = MAIN_FUNCTIONS.flatMap(({ name }) => {
       const granted = muster.grantsOf(`muster-${name}`).flatMap((one) => list(one.Action));
       return DEPENDENT_ACTIONS.filter(({ action }) => granted.includes(action)).flatMap(({ action, needs }) =>
         needs.filter((one) => !granted.includes(one)).map((one) => `${name} may ${action} and not ${one}`),
       );
     });
     expect(lacking).toEqual([]);
-    const users = FUNCTIONS.filter(({ name }) =>
+    const users = MAIN_FUNCTIONS.filter(({ name }) =>
       muster.grantsOf(`muster-${name}`).some((one) => list(one.Action).includes(DEPENDENT_ACTIONS[0].action)),
     );
     expect(users.map(({ name }) => name)).toEqual(expect.arrayContaining(['step-close', 'released', 'reconciler']));
@@ -159,7 +159,7 @@ describe('rights', () => {
   });
 
   test('a function without a line in infra/grants.ts is refused', () => {
-    const [spec] = FUNCTIONS;
+    const [spec] = MAIN_FUNCTIONS;
     if (spec === undefined) throw new Error('there are no functions');
     const secretArns = { signing: '', botToken: '', selfTest: '' };
     const own = { secretArns, macKeyArn: '', dataKeyArn: '', streamArn: '', archiveArn: '', droppedQueueArn: '' };

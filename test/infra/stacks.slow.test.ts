@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { listInvokedFunctions } from '../../infra/constructs/machine.ts';
 import { createMusterApp } from '../../infra/muster-app.ts';
 import { createWorld } from '../../sandbox/world/world.ts';
@@ -16,7 +16,7 @@ let muster: Template;
 let all: readonly Template[];
 
 beforeAll(async () => {
-  config = await loadConfig();
+  config = await loadConfigOrExample();
   await loadArtifacts(config);
   const templates = await synthesize(config);
   muster = templates.muster;
@@ -29,9 +29,9 @@ describe('functions', () => {
   test('there is one for each line of core/operations/functions.ts, with its limits', () => {
     const functions = muster.ofType('AWS::Lambda::Function').map(({ Properties }) => Properties);
     expect(functions.map((one) => one.FunctionName).sort()).toEqual(
-      FUNCTIONS.map(({ name }) => `muster-${name}`).sort(),
+      MAIN_FUNCTIONS.map(({ name }) => `muster-${name}`).sort(),
     );
-    for (const spec of FUNCTIONS) {
+    for (const spec of MAIN_FUNCTIONS) {
       const found = functions.find((one) => one.FunctionName === `muster-${spec.name}`);
       expect(found).toMatchObject({ Timeout: spec.timeout_s, MemorySize: spec.memory_mb, Handler: 'index.handler' });
       expect(found.ReservedConcurrentExecutions).toBe(spec.reservedConcurrency);
@@ -64,7 +64,7 @@ describe('functions', () => {
 
   test('every log group is cleared in time', () => {
     const groups = everywhere('AWS::Logs::LogGroup');
-    expect(groups.length).toBeGreaterThan(FUNCTIONS.length);
+    expect(groups.length).toBeGreaterThan(MAIN_FUNCTIONS.length);
     for (const { Properties } of groups) expect(Properties.RetentionInDays).toBe(90);
   });
 
@@ -75,7 +75,7 @@ describe('functions', () => {
       clock: new VirtualClock(0),
       artifacts: await loadArtifacts(config),
     });
-    for (const { name } of FUNCTIONS) {
+    for (const { name } of MAIN_FUNCTIONS) {
       const inSandbox = await world.lambda.service.operations['GetFunctionConfiguration']?.(
         { FunctionName: `muster-${name}` },
         {
@@ -156,7 +156,7 @@ describe('what calls functions', () => {
     for (const one of toFunctions) expect(JSON.stringify(one)).toMatch(/"DependsOn":[^\]]*"UndeliveredFunction/);
     expect(configs.length).toBeGreaterThan(4);
     for (const one of configs) {
-      const spec = FUNCTIONS.find(({ name }) => `muster-${name}` === one.FunctionName);
+      const spec = MAIN_FUNCTIONS.find(({ name }) => `muster-${name}` === one.FunctionName);
       expect(one.MaximumRetryAttempts).toBe(spec?.retries);
       expect(one.MaximumEventAgeInSeconds).toBe(spec?.maximumAge_s);
       const to = one.DestinationConfig.OnFailure.Destination;
@@ -168,7 +168,7 @@ describe('what calls functions', () => {
     const definition = JSON.stringify(JSON.parse(await readFile(`${ROOT}statemachines/promote.asl.json`, 'utf8')));
     const called = listInvokedFunctions(definition);
     expect(called).toContain('step-promote-database');
-    expect(called.filter((name) => !FUNCTIONS.some((spec) => spec.name === name))).toEqual([]);
+    expect(called.filter((name) => !MAIN_FUNCTIONS.some((spec) => spec.name === name))).toEqual([]);
     const invoke = statements().find((one) => list(one.Resource).some((arn) => arn.endsWith('muster-step-verify')));
     expect(
       list(invoke?.Resource ?? [])
@@ -191,13 +191,17 @@ describe('what calls functions', () => {
   });
 
   test('schedules and rules stand where core/operations/functions.ts has them', () => {
-    const scheduled = FUNCTIONS.flatMap(({ name, schedule }) => (schedule === undefined ? [] : [[name, schedule]]));
+    const scheduled = MAIN_FUNCTIONS.flatMap(({ name, schedule }) =>
+      schedule === undefined ? [] : [[name, schedule]],
+    );
     expect(
       muster
         .ofType('AWS::Scheduler::Schedule')
         .map(({ Properties }) => [Properties.Name.replace('muster-', ''), Properties.ScheduleExpression]),
     ).toEqual(scheduled);
-    const watched = FUNCTIONS.flatMap(({ onExecution }) => (onExecution === undefined ? [] : [onExecution]));
+    const watched = MAIN_FUNCTIONS.flatMap(({ onExecutionStatuses }) =>
+      onExecutionStatuses === undefined ? [] : [onExecutionStatuses],
+    );
     const rules = muster.ofType('AWS::Events::Rule').map(({ Properties }) => Properties.EventPattern.detail.status);
     expect(rules).toEqual(watched);
   });

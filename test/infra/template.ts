@@ -130,7 +130,7 @@ async function synthesizeNow(config: Config): Promise<Synthesized> {
   const { createMusterApp } = await import('../../infra/muster-app.ts');
   const outdir = mkdtempSync(join(tmpdir(), 'muster-synth-'));
   try {
-    const { app, muster, stop, homes, others } = createMusterApp(config, {
+    const { app, muster, stop, homes, otherAccounts } = createMusterApp(config, {
       outdir,
       context: { '@aws-cdk/core:validateAgainstDefaultRules': true, 'aws:cdk:disable-asset-staging': true },
     });
@@ -145,7 +145,7 @@ async function synthesizeNow(config: Config): Promise<Synthesized> {
       muster: of(muster),
       stop: perhaps(stop),
       homes: homes.map(of),
-      others: others.map((each) => [each.access.account, { access: of(each.access), stop: perhaps(each.stop) }]),
+      others: otherAccounts.map((each) => [each.access.account, { access: of(each.access), stop: perhaps(each.stop) }]),
     };
   } finally {
     rmSync(outdir, { recursive: true });

@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { withOptionalParts } from './optional-parts.ts';
 import { everyTemplate, type Resource, synthesize } from './template.ts';
 
@@ -50,7 +50,7 @@ function findRefused({ Type, Properties = {} }: Resource): readonly string[] {
 
 let resources: readonly Resource[];
 beforeAll(async () => {
-  const example = await loadConfig();
+  const example = await loadConfigOrExample();
   await loadArtifacts(example);
   const templates = await synthesize(withOptionalParts(example));
   resources = everyTemplate(templates).flatMap((template) => Object.values(template.resources));

@@ -21,7 +21,7 @@ export const ENVIRONMENT: Environment = {
   table: 'muster-ledger',
   macKeyId: 'alias/muster-ledger',
   secrets: { signing: '', botToken: '', selfTest: '' },
-  machines: '',
+  stateMachineArnPrefix: '',
 };
 
 export interface MemoryLedger extends Ledger {

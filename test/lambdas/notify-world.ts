@@ -3,7 +3,7 @@ import { createStreamNames, type Stream } from '../../core/base/streams.ts';
 import type { EventData, LedgerRecord } from '../../core/engine/ledger.ts';
 import type { Ledger } from '../../lambdas/engine/ledger.ts';
 import { redrawFindings } from '../../lambdas/features/findings/publish.ts';
-import { MESSAGE_PARTS } from '../../lambdas/functions/message-parts.ts';
+import { FEATURE_MESSAGE_HOOKS } from '../../lambdas/functions/message-parts.ts';
 import { publishOperation } from '../../lambdas/slack/notify/publish.ts';
 import type { PublishDependencies, PublishedState } from '../../lambdas/slack/notify/publish-context.ts';
 import type { OperationUpdate } from '../../lambdas/slack/notify/stream-updates.ts';
@@ -84,7 +84,7 @@ export class NotifyWorld {
       now: () => clock.now_ms(),
       sleep: (delay_ms) => clock.sleep(delay_ms),
       publishedCache,
-      parts: MESSAGE_PARTS,
+      featureHooks: FEATURE_MESSAGE_HOOKS,
     };
   }
 

@@ -4,7 +4,7 @@ import https from 'node:https';
 import { Readable } from 'node:stream';
 import { vi } from 'vitest';
 import { createHandler } from '../../lambdas/slack/receiver/handler.ts';
-import type { UrlEvent } from '../../lambdas/slack/receiver/verify.ts';
+import type { FunctionUrlEvent } from '../../lambdas/slack/receiver/verify.ts';
 
 /** The receiver with everything around it played: time, Secrets Manager, Lambda and Slack's Web API. */
 export const SECRET = 'a-signing-secret-of-slack-000000';
@@ -81,7 +81,7 @@ export class SlackWorld {
     return this.sent.filter((sent) => sent.host.startsWith(host));
   }
 
-  answer(event: UrlEvent) {
+  answer(event: FunctionUrlEvent) {
     return this.handler(event, {});
   }
 
@@ -109,7 +109,7 @@ export interface EventOptions {
   readonly isSelfTest?: boolean;
 }
 
-export function signedEvent(body: string, options: EventOptions = {}): UrlEvent {
+export function signedEvent(body: string, options: EventOptions = {}): FunctionUrlEvent {
   const timestamp_s = options.timestamp_s ?? Math.floor(Date.now() / 1000);
   return {
     requestContext: { http: { method: 'POST' } },

@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { vi } from 'vitest';
-import type { Connection, Credentials } from '../../client/connection.ts';
+import type { Credentials, MusterConnection } from '../../client/connection.ts';
 import { runRemoteCommand } from '../../client/run.ts';
 import type { CliResponse, InboundRequest, SignedRequest, SubmissionResponse } from '../../core/slack/inbound.ts';
 import { isSignedWith } from '../../simulator/aws/wire/signature.ts';
@@ -70,7 +70,7 @@ export async function typed(api: Api, keys: Keys, id: string, text: string, answ
   const { arn: userArn, ...credentials } = keys[id] ?? { arn: '', accessKeyId: id, secretAccessKey: '' };
   const [lines, sent]: [string[], string[]] = [[], []];
   let nth = 0;
-  const connection: Connection = {
+  const connection: MusterConnection = {
     url: new URL('https://api.lambda-url.us-west-2.on.aws/'),
     region: 'us-west-2',
     credentials: async () => credentials,

@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { groupBy } from '../../core/base/group-by.ts';
 import type { Stream } from '../../core/base/streams.ts';
 import type { LedgerRecord } from '../../core/engine/ledger.ts';
-import { describeChainFault, parseEvent } from '../../core/engine/stored.ts';
-import { toExportLine } from '../../core/features/report/export.ts';
+import { describeChainFault, parseStoredEvent } from '../../core/engine/stored.ts';
+import { toLedgerExportLine } from '../../core/features/report/export.ts';
 import { loadConfigFile } from '../../infra/config-file.ts';
 import { queryHistory } from '../../lambdas/features/report/history.ts';
 import { queryReport } from '../../lambdas/features/report/report.ts';
@@ -24,7 +24,7 @@ const stored = read('ledger.jsonl')
   .trim()
   .split('\n')
   .map((line) => JSON.parse(line) as Pick<LedgerRecord, 'body' | 'mac'>);
-const records = stored.map((one): LedgerRecord => ({ ...one, event: parseEvent(one.body) }));
+const records = stored.map((one): LedgerRecord => ({ ...one, event: parseStoredEvent(one.body) }));
 const ledger = memoryLedger({
   now: () => '',
   streams: new Map(groupBy(records, ({ event }) => event.stream as Stream)),
@@ -65,7 +65,7 @@ describe('a ledger of events of version 2', () => {
     const secret = /"(token|nonce)":"[^"]*"/g;
     const plain = (text: string): unknown => JSON.parse(text.replaceAll(secret, '"$1":"[redacted]"'));
     for (const record of records) {
-      expect(JSON.parse(toExportLine(record))).toEqual({ ...(plain(record.body) as object), mac: record.mac });
+      expect(JSON.parse(toLedgerExportLine(record))).toEqual({ ...(plain(record.body) as object), mac: record.mac });
     }
   });
 

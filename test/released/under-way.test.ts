@@ -5,7 +5,7 @@ import type { DatabaseObserved } from '../../core/aws/topology.ts';
 import { groupBy } from '../../core/base/group-by.ts';
 import { known } from '../../core/base/observed.ts';
 import type { Stream } from '../../core/base/streams.ts';
-import { parseEvent } from '../../core/engine/stored.ts';
+import { parseStoredEvent } from '../../core/engine/stored.ts';
 import { loadConfigFile } from '../../infra/config-file.ts';
 import { runStep } from '../../lambdas/engine/runner/run.ts';
 import { promoteDatabase } from '../../lambdas/steps/promote-database/step.ts';
@@ -22,7 +22,7 @@ function leftAt(time: string) {
     .trim()
     .split('\n')
     .map((line) => JSON.parse(line) as { readonly body: string; readonly mac: string })
-    .map((one) => ({ ...one, event: parseEvent(one.body) }))
+    .map((one) => ({ ...one, event: parseStoredEvent(one.body) }))
     .filter(({ event }) => event.at <= time);
   return new Map(groupBy(records, ({ event }) => event.stream as Stream));
 }
@@ -33,7 +33,7 @@ async function goOn(time: string, seen: DatabaseObserved) {
   const called: unknown[] = [];
   const step = {
     ...promoteDatabase,
-    observe: async () => ({ database: known(seen), home: undefined }),
+    observe: async () => ({ database: known(seen), homeFence: undefined }),
     perform: async (action: unknown) => {
       called.push(action);
     },

@@ -2,9 +2,9 @@ import { type HealthCheckConfig, type ResourceRecordSet, Route53Client } from '@
 import { describe, expect, test } from 'vitest';
 import { adoptRecord } from '../../cli/adopt-record/adopt.ts';
 import { loadArtifacts } from '../../cli/artifacts.ts';
-import { withTarget } from '../../core/aws/record-moves.ts';
-import { AWAIT_CHECK } from '../../core/operations/functions.ts';
-import { diffRecordSets, listPairSets } from '../../core/traffic/stop/pair.ts';
+import { withRecordTarget } from '../../core/aws/record-moves.ts';
+import { AWAIT_CHECK_FUNCTION } from '../../core/operations/functions.ts';
+import { buildFailoverPairSets, diffRecordSets } from '../../core/traffic/stop/pair.ts';
 import { outage } from '../../sandbox/application/user.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
 import { setStage } from './world.ts';
@@ -36,7 +36,7 @@ async function beforeAdoption(seed: string, check: Partial<HealthCheckConfig> = 
       ({ Name }: ResourceRecordSet) => Name === `${configured.record}.`,
     );
   const change = (Changes: unknown) => call('ChangeResourceRecordSets', { HostedZoneId, ChangeBatch: { Changes } });
-  const simple = withTarget({ Name: configured.record, Type: 'A' }, configured.home, configured);
+  const simple = withRecordTarget({ Name: configured.record, Type: 'A' }, configured.home, configured);
   change(diffRecordSets(readSets(), [simple]));
   await stage.pass(180);
   const createCheck = (CallerReference: string, HealthCheckConfig: HealthCheckConfig): string =>
@@ -85,7 +85,7 @@ async function beforeAdoption(seed: string, check: Partial<HealthCheckConfig> = 
 describe('from a simple record to the failover pair', () => {
   test('users fail if the pair is written while its check is new', async () => {
     const { traffic, readSets, change, failed_s } = await beforeAdoption('1');
-    change(diffRecordSets(readSets(), listPairSets(traffic, traffic.healthCheckId)));
+    change(diffRecordSets(readSets(), buildFailoverPairSets(traffic, traffic.healthCheckId)));
     expect(await failed_s()).toBeGreaterThan(0);
   });
 
@@ -93,7 +93,7 @@ describe('from a simple record to the failover pair', () => {
     const { world, traffic, readSets, change, adopt, lines, failed_s } = await beforeAdoption(seed);
     const before = readSets();
     expect(await adopt()).toBe(0);
-    expect(diffRecordSets(readSets(), listPairSets(traffic, traffic.healthCheckId))).toEqual([]);
+    expect(diffRecordSets(readSets(), buildFailoverPairSets(traffic, traffic.healthCheckId))).toEqual([]);
     expect(world.route53.healthy(traffic.healthCheckId, world.clock.now_ms())).toBe(true);
     expect(await failed_s()).toBe(0);
     expect(await adopt()).toBe(0);
@@ -189,9 +189,9 @@ test.each<[string, (at: Before) => Promise<unknown>, string]>([
 
 describe('the stack Stop', () => {
   async function askAwaitCheck({ world, config, play }: Before, RequestType: string, HealthCheckId: string) {
-    const source = (await loadArtifacts(config, 'direct')).bundles[AWAIT_CHECK.bundle] ?? '';
+    const source = (await loadArtifacts(config, 'direct')).bundles[AWAIT_CHECK_FUNCTION.bundle] ?? '';
     const { constants = {} } = await loadArtifacts(config, 'direct');
-    world.lambda.define(REGION, { ...AWAIT_CHECK, source, constants, handler: 'index.handler' });
+    world.lambda.define(REGION, { ...AWAIT_CHECK_FUNCTION, source, constants, handler: 'index.handler' });
     const answers: unknown[] = [];
     world.updates.respond = ({ body }) => {
       answers.push(JSON.parse(new TextDecoder().decode(body)));
@@ -199,7 +199,7 @@ describe('the stack Stop', () => {
     };
     const event = { RequestType, ResponseURL: `https://${world.updates.host}/1`, LogicalResourceId: 'CheckHasData' };
     await play(() =>
-      world.lambda.invoke(REGION, AWAIT_CHECK.name, { ...event, ResourceProperties: { HealthCheckId } }),
+      world.lambda.invoke(REGION, AWAIT_CHECK_FUNCTION.name, { ...event, ResourceProperties: { HealthCheckId } }),
     );
     return answers;
   }
@@ -209,7 +209,7 @@ describe('the stack Stop', () => {
     const { traffic, change, readSets, failed_s } = at;
     const answers = await askAwaitCheck(at, 'Create', traffic.healthCheckId);
     expect(answers).toMatchObject([{ Status: 'SUCCESS', PhysicalResourceId: 'CheckHasData' }]);
-    change(diffRecordSets(readSets(), listPairSets(traffic, traffic.healthCheckId)));
+    change(diffRecordSets(readSets(), buildFailoverPairSets(traffic, traffic.healthCheckId)));
     expect(await failed_s()).toBe(0);
   });
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { NOT_LISTED } from '../../lambdas/slack/receiver/texts.ts';
+import { NOT_LISTED_TEXT } from '../../lambdas/slack/receiver/texts.ts';
 import { ANA, BO, CHEN, DEE, HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../sandbox/rehearsal/refused.ts';
 import type { World } from '../../sandbox/world/world.ts';
@@ -89,7 +89,7 @@ describe('at the buttons', () => {
     expect(byPeople(world)).toBe(before.invocations);
     // A stranger is refused before: Slack shows the error beside the button.
     if (user === 'U0STRANGER') expect(result.notices.join()).toContain('403');
-    else expect(result.all).toContain(NOT_LISTED);
+    else expect(result.all).toContain(NOT_LISTED_TEXT);
   });
 
   test('an unlisted account that reaches approve directly leaves no event either', async () => {
@@ -168,7 +168,7 @@ describe('at the dialogs of the buttons', () => {
     for (const [, user] of [OUTSIDERS[1], OUTSIDERS[5]]) {
       const { result, refusals } = await expectOnlyRefusals(pending, () => click(pending, user, button));
       expect(result.dialog).toBe('');
-      expect(result.all).toContain(NOT_LISTED);
+      expect(result.all).toContain(NOT_LISTED_TEXT);
       expect(refusals).toEqual([]);
     }
   });

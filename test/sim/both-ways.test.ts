@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { SdkTransport } from '../../cli/built.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { anotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
@@ -17,7 +17,7 @@ function callOf({ userAgent: _, input, ...call }: CallRecord): object {
 
 /** All that a run leaves behind, in the order in which it happened. */
 async function play(scenario: Scenario, seed: string, way: SdkTransport) {
-  const { config, artifacts } = await loadScenario(await loadConfig(), scenario, way);
+  const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, way);
   const { result, world } = await rehearsed({ scenario, seed, config, artifacts });
   return {
     result,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import { formatNoReturn } from '../../core/engine/format/acts.ts';
 import { ANA, HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../sandbox/rehearsal/refused.ts';
@@ -82,7 +82,7 @@ test('a plan that was read before a deployment is not asked for after it: nothin
       seen.push(JSON.stringify(await ana.submit()));
     },
   };
-  const { config, artifacts } = await loadScenario(await loadConfig(), scenario, 'direct');
+  const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const { world, result } = await rehearsed({ scenario, seed: '1', config, artifacts });
   expect(world.updates.deployed).toEqual([{ ok: true }]);
   expect(seen.join()).toMatch(refusalOf('draft-gone'));

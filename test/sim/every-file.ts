@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, vi } from 'vitest';
-import { loadScenario } from '../../cli/artifacts.ts';
+import { loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { ownScenarios } from '../../sandbox/rehearsal/scenarios/own.ts';
@@ -38,7 +38,11 @@ const PREVENTING = [
 
 /** Throws where a rule of every run is broken. */
 async function play(config: Config, scenario: Scenario, application: string): Promise<void> {
-  const { result } = await rehearsed({ scenario, seed: '1', ...(await loadScenario(config, scenario, 'direct')) });
+  const { result } = await rehearsed({
+    scenario,
+    seed: '1',
+    ...(await loadScenarioDeployment(config, scenario, 'direct')),
+  });
   const { outcome, prevented = [], steps, channel } = result;
   const said = [...steps.map(({ id, ...step }) => `${id} ${step.outcome}: ${step.detail}`), channel.at(-1)?.text];
   if (outcome === 'succeeded') return;

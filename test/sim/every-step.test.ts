@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { StepId } from '../../core/engine/steps.ts';
-import { STEPS } from '../../core/operations/registry.ts';
+import { STEP_DEFINITIONS } from '../../core/operations/registry.ts';
 import { CHEN, confirmRetry, press, runningOperation, STANDBY, watchFor } from '../../sandbox/rehearsal/actions.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
@@ -51,7 +51,8 @@ const READS = /^(Describe|List|Get|Head|Query$|Scan$|BatchGet|Lookup|Test)/;
 /** Muster's own storage and plumbing. */
 const OWN = /^(dynamodb|kms|lambda|sfn|sts|secrets-manager|cloudwatch-logs)$/;
 
-const stepIn = (name: string): StepId | undefined => STEPS.find(({ id }) => name === `muster-step-${id}`)?.id;
+const stepIn = (name: string): StepId | undefined =>
+  STEP_DEFINITIONS.find(({ id }) => name === `muster-step-${id}`)?.id;
 const isChange = ({ service, action }: FaultPoint): boolean => !READS.test(action) && !OWN.test(service);
 
 /** Returns the step that makes this call, the first time that it makes one of this kind. */
@@ -137,7 +138,7 @@ async function retryWhenAsked(world: World): Promise<void> {
 }
 
 async function play(scenario: Scenario, onStart: (world: World) => void) {
-  const loaded = await loadScenario(await loadConfig(), scenario, 'direct');
+  const loaded = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   return rehearsed({ scenario, seed: 'every-step', ...loaded, onStart });
 }
 
@@ -154,7 +155,7 @@ describe('a step that is called twice changes nothing the second time', () => {
   });
 
   test('every step of the registry was', () => {
-    expect(STEPS.map(({ id }) => id).filter((id) => !reached.has(id))).toEqual([]);
+    expect(STEP_DEFINITIONS.map(({ id }) => id).filter((id) => !reached.has(id))).toEqual([]);
   });
 });
 

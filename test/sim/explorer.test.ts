@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { loadConfig } from '../../cli/artifacts.ts';
-import { createPlayer } from '../../cli/explore-pool.ts';
+import { loadConfigOrExample } from '../../cli/artifacts.ts';
+import { createInProcessPlayer } from '../../cli/explore-pool.ts';
 import { rehearseCommand } from '../../cli/rehearse.ts';
 import { parseRun } from '../../sandbox/explorer/run.ts';
 
@@ -19,7 +19,7 @@ describe('runs that once failed', () => {
     test(name, { tags: isQuick ? 'theme' : [] }, async () => {
       const parsed = parseRun(run);
       if (typeof parsed === 'string') throw new Error(parsed);
-      const player = createPlayer({ config: await loadConfig(), application: 'shop', isOwn: false });
+      const player = createInProcessPlayer({ config: await loadConfigOrExample(), application: 'shop', isOwn: false });
       expect(await player.play(parsed)).toEqual([]);
     });
   }

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import type { RehearsalResult } from '../../sandbox/rehearsal/result.ts';
@@ -17,7 +17,7 @@ import { eventsOf } from './world.ts';
 let config: Config;
 let artifacts: Artifacts;
 beforeAll(async () => {
-  config = await loadConfig();
+  config = await loadConfigOrExample();
   artifacts = await loadArtifacts(config, 'direct');
 });
 

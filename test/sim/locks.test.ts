@@ -12,7 +12,7 @@ test('the requester reads the locks first and gives a reason, and a later lock i
     reason: 'the provider has set the date',
     locks: [{ by: 'bo' }, { by: 'chen' }],
   });
-  expect(operation?.request.lockedSince).toMatchObject([{ by: 'bo', reason: 'not before Monday' }]);
+  expect(operation?.request.locksSinceRequest).toMatchObject([{ by: 'bo', reason: 'not before Monday' }]);
   const events = world
     .ledger()
     .get(world.streams.lock('shop'))

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatMeasuredDowntime } from '../../core/slack/messages/measured.ts';
-import { totalOutage_s } from '../../core/steps/report/outage.ts';
+import { getTotalOutage_s } from '../../core/steps/report/outage.ts';
 import { outage as outageOfUsers } from '../../sandbox/application/user.ts';
 import { play } from './runs.ts';
 
@@ -18,7 +18,7 @@ test.each([
   const outage = measured?.outage;
   if (outage == null || truth_s === null || trueLoss_s === null)
     throw new Error(`not measured: ${JSON.stringify([measured, truth_s, trueLoss_s])}`);
-  const said_s = totalOutage_s(outage);
+  const said_s = getTotalOutage_s(outage);
   if (scenario === 'planned') {
     expect([outage.bound, rpo_s, trueLoss_s]).toEqual(['at-most', 0, 0]);
     const { application } = world.applications.find(({ name }) => name === 'shop') ?? {};

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadScenario } from '../../cli/artifacts.ts';
+import { loadScenarioDeployment } from '../../cli/artifacts.ts';
 import { ownScenarios } from '../../sandbox/rehearsal/scenarios/own.ts';
 import { alias, aurora, draft, failover, HOME, host, STANDBY, web } from '../cli/terraform-shapes.ts';
 import { rehearsed } from './rehearsed.ts';
@@ -17,7 +17,11 @@ test("a wildcard before the regions' own names is rehearsed as the failover pair
   const config = readText(text);
   const scenario = ownScenarios(config, 'desk').find(({ name }) => name === 'planned');
   if (scenario === undefined) throw new Error('every application has the scenario planned');
-  const { result } = await rehearsed({ scenario, seed: '1', ...(await loadScenario(config, scenario, 'direct')) });
+  const { result } = await rehearsed({
+    scenario,
+    seed: '1',
+    ...(await loadScenarioDeployment(config, scenario, 'direct')),
+  });
   const pair = (primary: string) => [
     { Failover: 'PRIMARY', AliasTarget: { DNSName: `${primary}.desk.example.` } },
     { Failover: 'SECONDARY', AliasTarget: { DNSName: 'other.desk.example.' } },

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { stringify } from 'yaml';
-import { loadScenario } from '../../cli/artifacts.ts';
+import { loadScenarioDeployment } from '../../cli/artifacts.ts';
 import { rehearseCommand } from '../../cli/rehearse.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { ownScenarios } from '../../sandbox/rehearsal/scenarios/own.ts';
@@ -14,7 +14,7 @@ import { fileOf, TILL } from './small-file.ts';
 async function play(config: Config, name: string, application = 'till') {
   const scenario = ownScenarios(config, application).find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`there is no ${name}`);
-  return rehearsed({ scenario, seed: '1', ...(await loadScenario(config, scenario, 'direct')) });
+  return rehearsed({ scenario, seed: '1', ...(await loadScenarioDeployment(config, scenario, 'direct')) });
 }
 
 const verifying = (urls: object) => ({ ...TILL, verify: { ...TILL.verify, ...urls } });

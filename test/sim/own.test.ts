@@ -2,7 +2,7 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
-import { loadScenario } from '../../cli/artifacts.ts';
+import { loadScenarioDeployment } from '../../cli/artifacts.ts';
 import { readConfig } from '../../cli/config-file.ts';
 import { rehearseCommand } from '../../cli/rehearse.ts';
 import type { Config } from '../../core/base/config/schema.ts';
@@ -43,7 +43,11 @@ describe('a team rehearses its own applications', () => {
     expect(isExample(config)).toBe(false);
     const scenario = ownScenarios(config, application).find((one) => one.name === name);
     if (scenario === undefined) throw new Error(`there is no ${name}`);
-    const { result } = await rehearsed({ scenario, seed: '1', ...(await loadScenario(config, scenario, 'direct')) });
+    const { result } = await rehearsed({
+      scenario,
+      seed: '1',
+      ...(await loadScenarioDeployment(config, scenario, 'direct')),
+    });
     expect([result.outcome, result.world.trafficRegion]).toEqual(['succeeded', region]);
   });
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { homeRegionLost, planned } from '../../sandbox/rehearsal/scenarios/basic.ts';
 import type { World } from '../../sandbox/world/world.ts';
@@ -55,7 +55,7 @@ test.each([
   [planned, 0],
   [homeRegionLost, SILENCE_S],
 ])('$name: people wait for what home takes to answer, and little more', async (scenario, silence_s) => {
-  const { config, artifacts } = await loadScenario(await loadConfig(), scenario, 'direct');
+  const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const { result, world } = await rehearsed({ scenario, seed: '1', config, artifacts });
   const operation = world.operation(result.operation ?? '');
   if (operation === undefined) throw new Error('there was no operation');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { ANA } from '../../sandbox/rehearsal/actions.ts';
 import type { RehearsalResult } from '../../sandbox/rehearsal/result.ts';
@@ -23,7 +23,7 @@ interface Run {
 }
 
 async function run(scenario: Scenario): Promise<Run> {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   const played = await rehearsed({
     scenario,
     seed: 'people',
@@ -106,7 +106,7 @@ test('two accounts of one person are one vote', async () => {
 });
 
 test('a forged approval moves no database: the step is paused before the call, says so, and Abort ends it', async () => {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   const artifacts = await loadArtifacts(config);
   const { result, world } = await rehearsed({ scenario: forgedVote, seed: 'people', config, artifacts });
   const operation = requested(world);

@@ -1,11 +1,11 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import type { CheckId } from '../../core/base/readiness-ids.ts';
+import type { ReadinessCheckId } from '../../core/base/readiness-ids.ts';
 import { HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { KEY_ID } from '../../sandbox/world/seed.ts';
 import { ACCOUNT, type World } from '../../sandbox/world/world.ts';
 
 /** What the checks must find of the shop once `plantFaults` has been there, each with what it must say that fixes it. */
-export const FOUND: Readonly<Partial<Record<CheckId, string>>> = {
+export const FOUND: Readonly<Partial<Record<ReadinessCheckId, string>>> = {
   'health-check':
     'aws route53 update-health-check --health-check-id 5d1f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f --failure-threshold 3',
   'kms-keys': 'aws kms enable-key --region us-west-2',
@@ -30,7 +30,7 @@ export const FOUND: Readonly<Partial<Record<CheckId, string>>> = {
 const OPERATOR = { name: 'operator', region: undefined };
 
 /** And of the blog, as `faultyBlog` describes it, after `plantInBlog`. */
-export const FOUND_IN_BLOG: Readonly<Partial<Record<CheckId, string>>> = {
+export const FOUND_IN_BLOG: Readonly<Partial<Record<ReadinessCheckId, string>>> = {
   'record-sets':
     'aws route53 list-resource-record-sets --hosted-zone-id Z0SHOPEXAMPLE --start-record-name blog.example.com',
   'engine-versions': 'aws rds modify-db-cluster --region us-west-2 --db-cluster-identifier blog-usw2 --engine-version',

@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { CHECK_IDS } from '../../core/base/readiness-ids.ts';
+import { READINESS_CHECK_IDS } from '../../core/base/readiness-ids.ts';
 import type { ReadinessFinding } from '../../core/engine/readiness.ts';
 import { ANA, approve, askInDialog, BO, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { hasField, isChecking, offers } from '../../sandbox/rehearsal/seen.ts';
@@ -135,5 +135,5 @@ test('every check finds a fault that was planted: the rest of them in another ap
     'own-steps',
     'read-replica',
   ];
-  expect(planted.toSorted()).toEqual([...CHECK_IDS].toSorted());
+  expect(planted.toSorted()).toEqual([...READINESS_CHECK_IDS].toSorted());
 }, 120_000);

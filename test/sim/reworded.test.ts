@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { beforeAll, expect, test } from 'vitest';
-import { loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { RehearsalResult } from '../../sandbox/rehearsal/result.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { buildLambdas } from '../../scripts/build.ts';
@@ -57,7 +57,7 @@ const PLAYED = ['failover-hangs', 'abort-before-no-return', 'snapshot-fails', 'c
 test.each(PLAYED)('%s goes the same way when every stored sentence is another', async (name) => {
   const scenario = [...PROMOTE_SCENARIOS, ...FAILBACK_SCENARIOS, ...DRILL_SCENARIOS].find((one) => one.name === name);
   if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
-  const { config, artifacts } = await loadScenario(await loadConfig(), scenario, 'direct');
+  const { config, artifacts } = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const { result } = await rehearsed({ scenario, seed: '1', config, artifacts });
   const other = await rehearsed({ scenario, seed: '1', config, artifacts: { ...artifacts, bundles: others } });
   expect(happened(other.result)).toEqual(happened(result));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type LoadedDeployment, loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { type LoadedDeployment, loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { OperationOutcome } from '../../core/engine/ledger.ts';
 import type { RehearsalResult } from '../../sandbox/rehearsal/result.ts';
@@ -50,7 +50,7 @@ export async function play(name: string, seed = '1'): Promise<Run> {
 
 /** One that is in no list. */
 export async function playScenario(scenario: Scenario, seed: string): Promise<Run & LoadedDeployment> {
-  const loaded = await loadScenario(await loadConfig(), scenario, 'direct');
+  const loaded = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
   const app = loaded.config.applications[scenario.application];
   if (app === undefined) throw new Error(`there is no application ${scenario.application}`);
   return { ...(await rehearsed({ scenario, seed, ...loaded })), ...loaded, app };

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { stepTitle } from '../../core/engine/format/text.ts';
+import { getStepTitle } from '../../core/engine/format/text.ts';
 import { offers } from '../../sandbox/rehearsal/seen.ts';
 import { TerminalUser } from '../../sandbox/world/terminal.ts';
 import { renderMessage } from '../../simulator/slack/render.ts';
@@ -34,7 +34,7 @@ describe('requests, plans, reports and the history agree with what happens', () 
       .filter(({ step, outcome }) => outcome !== 'not-needed' && !step.endsWith('-approval'))
       .toSorted((a, b) => Date.parse(a.endedAt ?? '') - Date.parse(b.endedAt ?? ''));
     const planned = [...err.matchAll(/^\d+\. (.+?), us-/gm)].map(([, title]) => title);
-    return { planned: [...new Set(planned)], ran: ran.map(({ step }) => stepTitle(step)) };
+    return { planned: [...new Set(planned)], ran: ran.map(({ step }) => getStepTitle(step)) };
   };
 
   test('a forced plan lists the steps that run, and no other', async () => {

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { RecordSetChange } from '../../core/aws/record-moves.ts';
-import { forDirection } from '../../core/plan/direction.ts';
+import { orientAppForMove } from '../../core/plan/direction.ts';
 import { getTrafficMove, getTrafficRules } from '../../core/traffic/kinds.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { allowTraffic } from '../../infra/grants/traffic-kinds.ts';
@@ -44,13 +44,13 @@ async function setUp(variant: ShopVariant) {
         .catch((error: AwsError) => no(error.code));
   const calls = fakeAws(Object.fromEntries(Object.entries(CALLS).map(([name, [service]]) => [name, send(service)])));
   const getMove = (isWayHome: boolean, earlier: readonly RecordSetChange[] = []): UserMove => ({
-    operation: 'promote-shop-1',
-    configured: app,
+    operationId: 'promote-shop-1',
+    configuredApp: app,
     isWayHome,
     readEarlierMoves: async () => earlier,
   });
   const away = getTrafficClient(app);
-  const back = getTrafficClient(forDirection(app, { from: app.standby }));
+  const back = getTrafficClient(orientAppForMove(app, { from: app.standby }));
   const observeAway = () => play(away.observe(getMove(false), FIRST_TRY));
   const observeBack = ({ changes }: SwitchState) => {
     const earlier = changes.flatMap(({ change }) => change.sets ?? []);
@@ -113,7 +113,7 @@ describe.each(TRAFFIC_VARIANTS)('the strategy %s', (_, variant) => {
     expect(await locateUsers()).toEqual(users);
 
     world.rules.pop();
-    await apply(await play(away.observeEarly({ ...getMove(false), operation: 'promote-shop-0' })));
+    await apply(await play(away.observeEarlySwitch({ ...getMove(false), operationId: 'promote-shop-0' })));
     const adopted = await observeAway();
     expect([adopted.isSet, listMoving(adopted), await locateUsers()]).toEqual([true, [], [app.standby]]);
   });
@@ -122,9 +122,9 @@ describe.each(TRAFFIC_VARIANTS)('the strategy %s', (_, variant) => {
     const { app, away, calls, getMove, apply, locateUsers, listGranted, readSets, play } = await setUp(variant);
     const before = [await locateUsers(), await readSets()];
     calls.length = 0;
-    const early = await play(away.observeEarly(getMove(false)));
+    const early = await play(away.observeEarlySwitch(getMove(false)));
     await apply(early);
-    expect((await play(away.observeEarly(getMove(false)))).changes).toEqual([]);
+    expect((await play(away.observeEarlySwitch(getMove(false)))).changes).toEqual([]);
     expect(listGranted('routeAway')).toEqual(expect.arrayContaining(listActions(calls)));
     expect(await locateUsers()).toEqual([app.standby]);
     calls.length = 0;

@@ -1,4 +1,4 @@
-import { loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { Config, TrafficConfig } from '../../core/base/config/schema.ts';
 import { applicationState } from '../../sandbox/ports/state.ts';
 import { byControls } from '../../sandbox/rehearsal/scenarios/arc.ts';
@@ -33,7 +33,11 @@ export const TRAFFIC_VARIANTS = Object.values(VARIANTS).flatMap((variants) => Ob
 
 /** A world in which a test moves the shop without an operation. The rules of every run would not allow that. */
 export async function createUnwatchedWorld({ config: change, shape }: ShopVariant) {
-  const { config, artifacts } = await loadScenario(await loadConfig(), { name: 'by hand', config: change }, 'direct');
+  const { config, artifacts } = await loadScenarioDeployment(
+    await loadConfigOrExample(),
+    { name: 'by hand', config: change },
+    'direct',
+  );
   const clock = new VirtualClock(Date.parse('2026-11-20T02:54:00Z'));
   const changes = shape === undefined ? {} : { records: { shop: shape } };
   const world = createWorld({ config, seed: '1', clock, artifacts, changes });

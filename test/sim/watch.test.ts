@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadArtifacts, loadConfig } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { LOSSES } from '../../sandbox/watch/losses.ts';
 import { playBlips, playLoss } from '../../sandbox/watch/play.ts';
 
@@ -7,7 +7,7 @@ import { playBlips, playLoss } from '../../sandbox/watch/play.ts';
 let options: Omit<Parameters<typeof playLoss>[0], 'seed'>;
 
 beforeAll(async () => {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   options = { config, application: 'shop', artifacts: await loadArtifacts(config, 'direct') };
 });
 

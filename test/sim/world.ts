@@ -1,4 +1,4 @@
-import { loadArtifacts, loadConfig, loadScenario } from '../../cli/artifacts.ts';
+import { loadArtifacts, loadConfigOrExample, loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import type { LedgerEvent } from '../../core/engine/ledger.ts';
 import type { Allowance } from '../../sandbox/rehearsal/invariants/rule.ts';
@@ -29,13 +29,13 @@ export interface Stage {
 /** Built once for a test file. */
 let built: Promise<{ readonly config: Config; readonly artifacts: Artifacts }> | undefined;
 async function build(): Promise<{ readonly config: Config; readonly artifacts: Artifacts }> {
-  const config = await loadConfig();
+  const config = await loadConfigOrExample();
   return { config, artifacts: await loadArtifacts(config, 'direct') };
 }
 
 async function changed(base: Config, change: (config: Config) => Config) {
   const noPeople = { name: 'changed', says: '', application: 'shop', people: async () => undefined };
-  return loadScenario(base, { ...noPeople, config: change }, 'direct');
+  return loadScenarioDeployment(base, { ...noPeople, config: change }, 'direct');
 }
 
 /**

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { step } from '../../core/operations/flow.ts';
-import { FUNCTIONS } from '../../core/operations/functions.ts';
-import { OPERATIONS } from '../../core/operations/registry.ts';
+import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
+import { OPERATION_DEFINITIONS } from '../../core/operations/registry.ts';
 import { prewarm } from '../../core/steps/prewarm/definition.ts';
 import { verify } from '../../core/steps/verify/definition.ts';
 import { compileStateMachine } from '../../statemachines/compile.ts';
 import { PROMOTE_STEPS } from '../core/step-ids.ts';
 import { type AslMachine, type AslState, allStates, choose } from './asl.ts';
 
-const compiled = (flow = OPERATIONS.promote.flow): AslMachine =>
-  JSON.parse(JSON.stringify(compileStateMachine({ ...OPERATIONS.promote, flow }))) as AslMachine;
+const compiled = (flow = OPERATION_DEFINITIONS.promote.flow): AslMachine =>
+  JSON.parse(JSON.stringify(compileStateMachine({ ...OPERATION_DEFINITIONS.promote, flow }))) as AslMachine;
 const PROMOTE = compiled();
 const STATES = new Map(allStates(PROMOTE));
 const TOGETHER: Readonly<Record<string, readonly (readonly string[])[]>> = {
@@ -173,7 +173,7 @@ describe('the approval', () => {
 
 test('a step gets the operation, its own name and ten seconds more than its function', () => {
   for (const id of WORK) {
-    const spec = FUNCTIONS.find((each) => each.name === `step-${id}`);
+    const spec = MAIN_FUNCTIONS.find((each) => each.name === `step-${id}`);
     expect(state(id).Parameters).toEqual({
       FunctionName: `\${Prefix}-step-${id}`,
       Payload: { 'operation.$': '$$.Execution.Input.operation', step: id },

@@ -2,14 +2,14 @@ import { afterAll, vi } from 'vitest';
 import { unknown } from '../../core/base/observed.ts';
 import { createStreamNames, type Stream } from '../../core/base/streams.ts';
 import { countExtensions, MAX_EXTENSIONS } from '../../core/engine/extension.ts';
-import { findGap } from '../../core/engine/folds/interruption.ts';
+import { findUnsettledInterruption } from '../../core/engine/folds/interruption.ts';
 import { createNextEvent, type LedgerRecord, type NewEvent, serializeEvent } from '../../core/engine/ledger.ts';
 import { foldOperation, getCurrentRound, type Operation } from '../../core/engine/operation.ts';
 import type { StepInput } from '../../core/engine/protocol.ts';
-import { readOnly } from '../../core/engine/step-definition.ts';
+import { describeReadOnlyStep } from '../../core/engine/step-definition.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { createTerms } from '../../core/engine/terms.ts';
-import { OPERATIONS } from '../../core/operations/registry.ts';
+import { OPERATION_DEFINITIONS } from '../../core/operations/registry.ts';
 import { PAGE_FORMATTERS } from '../../core/slack/messages/page.ts';
 import { ownCapacity, ownReady, ownServed } from '../../core/steps/own/definition.ts';
 import type { Ledger } from '../../lambdas/engine/ledger.ts';
@@ -103,7 +103,7 @@ const isReal = (id: StepId): id is RealId => id in REAL;
 const LONGEST_MINUTES = 120;
 const SYNC_S = 23.5 * 3600;
 const machineOf = (kind: 'promote' | 'failback'): object =>
-  JSON.parse(JSON.stringify(compileStateMachine(OPERATIONS[kind])).replaceAll('$' + '{Prefix}', 'muster'));
+  JSON.parse(JSON.stringify(compileStateMachine(OPERATION_DEFINITIONS[kind])).replaceAll('$' + '{Prefix}', 'muster'));
 
 afterAll(() => vi.restoreAllMocks());
 
@@ -186,7 +186,10 @@ export async function play(day: Day) {
   const madeUp = (id: RealId): Step<null, string> => {
     const real = REAL[id];
     return {
-      definition: { ...real.definition, describe: ({ to }) => readOnly(to, 'whatever the application has') },
+      definition: {
+        ...real.definition,
+        describe: ({ to }) => describeReadOnlyStep(to, 'whatever the application has'),
+      },
       limit_s: real.limit_s,
       atLimit: real.atLimit,
       ...('pollInterval_s' in real ? { pollInterval_s: real.pollInterval_s } : {}),
@@ -275,7 +278,7 @@ export async function play(day: Day) {
   everySecond();
   // The reconciler writes as seldom as it may, because each event costs this test time.
   const reconcile = (): void => {
-    if (findGap(operation(), new Date(now_ms() + 10_000).toISOString()) !== undefined)
+    if (findUnsettledInterruption(operation(), new Date(now_ms() + 10_000).toISOString()) !== undefined)
       put(names.op(ID), { type: 'reconciler-ran', by: 'muster:reconciler', data: {} });
     sfn.clock.after(10_000, reconcile);
   };

@@ -1,15 +1,15 @@
 import { type Arn, type AwsNameKind, isStandbyOnly, normalizeAwsName, parseArnOfKind } from './aws-names.ts';
 import { isRegion } from './regions.ts';
-import { getValueAt, isMapping, type Mapping, type Path } from './values-at.ts';
+import { getValueAt, isMapping, type KeyPath, type Mapping } from './values-at.ts';
 
-export interface ResolvedName {
+export interface ResolvedAwsName {
   readonly value: string;
   /** What to correct if the value names something other than the key means. */
   readonly fix: string | undefined;
 }
 
 /** Returns the name for a key, even if people pasted the ARN. `root` is everything that they typed. */
-export function resolveName(kind: AwsNameKind, input: string, path: Path, root: Mapping): ResolvedName {
+export function resolveAwsName(kind: AwsNameKind, input: string, path: KeyPath, root: Mapping): ResolvedAwsName {
   const arn = parseArnOfKind(kind, input);
   const value = normalizeAwsName(kind, arn?.name ?? input);
   // The principals of people may come from any account.
@@ -23,12 +23,12 @@ export function resolveName(kind: AwsNameKind, input: string, path: Path, root: 
   return { value, fix };
 }
 
-function getMappingAt(root: Mapping, path: Path): Mapping {
+function getMappingAt(root: Mapping, path: KeyPath): Mapping {
   const found = getValueAt(root, path);
   return isMapping(found) ? found : {};
 }
 
-function listAllowedRegions(kind: AwsNameKind, path: Path, parent: Mapping, app: Mapping): readonly unknown[] {
+function listAllowedRegions(kind: AwsNameKind, path: KeyPath, parent: Mapping, app: Mapping): readonly unknown[] {
   const side = path.find((key) => key === 'home' || key === 'standby');
   if (side !== undefined) return [app[String(side)]];
   if (parent['region'] !== undefined) return [parent['region']];
@@ -42,19 +42,19 @@ function getConfiguredAccount({ account }: Mapping, root: Mapping): unknown {
 function findLocationMismatch(
   { region, account }: Arn,
   regions: readonly unknown[],
-  ownAccount: unknown,
+  configuredAccount: unknown,
 ): string | undefined {
   if (region !== '' && regions.length > 0 && !regions.includes(region)) {
     return `this ARN is of ${region}: name one in ${regions.join(' or ')}`;
   }
-  if (account === '' || typeof ownAccount !== 'string' || account === ownAccount) return undefined;
-  return `this ARN is of account ${account}: name one in ${ownAccount}`;
+  if (account === '' || typeof configuredAccount !== 'string' || account === configuredAccount) return undefined;
+  return `this ARN is of account ${account}: name one in ${configuredAccount}`;
 }
 
 /** The ARN of an ECS service also names its cluster, and that of a rule its event bus. */
-function findParentMismatch({ parent: within }: Arn, parent: Mapping): string | undefined {
-  if (within === undefined) return undefined;
-  const input = String(parent[within.key] ?? 'default');
-  if (input === within.name || input.endsWith(`/${within.name}`)) return undefined;
-  return `this ARN is of the ${within.key} '${within.name}', not '${input.split('/').at(-1)}': correct one of them`;
+function findParentMismatch({ parent: arnParent }: Arn, parent: Mapping): string | undefined {
+  if (arnParent === undefined) return undefined;
+  const configuredParent = String(parent[arnParent.key] ?? 'default');
+  if (configuredParent === arnParent.name || configuredParent.endsWith(`/${arnParent.name}`)) return undefined;
+  return `this ARN is of the ${arnParent.key} '${arnParent.name}', not '${configuredParent.split('/').at(-1)}': correct one of them`;
 }

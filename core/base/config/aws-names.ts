@@ -129,7 +129,7 @@ const NAMING_RULES = {
 export type AwsNameKind = keyof typeof NAMING_RULES;
 
 /** `part` turns the parts of the ARN into groups: region, account, parent, and name. */
-const arnPattern = (
+const buildArnPattern = (
   { name, arn: [service, resourcePrefix], parentKey }: NamingRule,
   wrapPart: (pattern: string) => string = (pattern) => pattern,
 ): string =>
@@ -146,7 +146,7 @@ export const awsNameSchema = (kind: AwsNameKind) => {
     v.string(message),
     v.trim(),
     v.nonEmpty(message),
-    v.regex(new RegExp(`^(?:${prefix}${naming.name}|${arnPattern(naming)})$`), message),
+    v.regex(new RegExp(`^(?:${prefix}${naming.name}|${buildArnPattern(naming)})$`), message),
     v.metadata({ kind }),
   );
 };
@@ -173,9 +173,10 @@ export interface Arn {
 /** Returns the parts of an ARN of this kind, or undefined if it belongs to something else. */
 export function parseArnOfKind(kind: AwsNameKind, input: string): Arn | undefined {
   const naming: NamingRule = NAMING_RULES[kind];
-  const match = new RegExp(`^${arnPattern(naming, (wrapPart) => `(${wrapPart})`)}$`).exec(input);
+  const match = new RegExp(`^${buildArnPattern(naming, (partPattern) => `(${partPattern})`)}$`).exec(input);
   if (match === null) return undefined;
   const [, region = '', account = '', parent = '', name = ''] = match;
-  const within = naming.parentKey === undefined || parent === '' ? undefined : { key: naming.parentKey, name: parent };
-  return { region, account, name, parent: within };
+  const arnParent =
+    naming.parentKey === undefined || parent === '' ? undefined : { key: naming.parentKey, name: parent };
+  return { region, account, name, parent: arnParent };
 }

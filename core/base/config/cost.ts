@@ -1,7 +1,8 @@
 import * as v from 'valibot';
-import { FIGURES, type FigureName, findFigureProblems } from './figures.ts';
+import { COST_FIGURES, type CostFigureName, findFigureProblems } from './figures.ts';
 
-const figureSchema = (name: FigureName) => v.optional(v.number(`write a number (${FIGURES[name].description})`));
+const figureSchema = (name: CostFigureName) =>
+  v.optional(v.number(`write a number (${COST_FIGURES[name].description})`));
 
 /** The figures for the cost of an outage and of the standby. figures.ts checks them. */
 export const Cost = v.strictObject({
@@ -19,7 +20,7 @@ export const Cost = v.strictObject({
   outagesPerYear: figureSchema('outagesPerYear'),
   years: figureSchema('years'),
   avoided: figureSchema('avoided'),
-} satisfies Record<FigureName, unknown>);
+} satisfies Record<CostFigureName, unknown>);
 
 export const checkCostFigures = (cost: v.InferOutput<typeof Cost> | undefined) =>
   cost === undefined

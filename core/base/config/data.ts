@@ -30,6 +30,6 @@ const Store = v.variant(
 );
 
 /** An empty list means that the application stores nothing outside its database. */
-export const Data = v.pipe(v.array(Store), v.maxLength(50, 'name at most 50 stores'));
+export const DataStores = v.pipe(v.array(Store), v.maxLength(50, 'name at most 50 stores'));
 
 export type StoreConfig = v.InferOutput<typeof Store>;

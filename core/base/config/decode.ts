@@ -2,7 +2,7 @@ import { FILE_LIMITS, formatTooLarge } from '../file-limits.ts';
 import type { Result } from '../result.ts';
 import type { ConfigProblem } from './problem.ts';
 
-export const TOO_LARGE_PROBLEM: ConfigProblem = {
+export const CONFIG_TOO_LARGE_PROBLEM: ConfigProblem = {
   key: '(the file)',
   value: '',
   line: undefined,
@@ -11,7 +11,7 @@ export const TOO_LARGE_PROBLEM: ConfigProblem = {
 
 /** The text of a file that editors, Windows and PowerShell save in different encodings. Line ends become `\n`. */
 export function decodeConfigFile(file: string | Uint8Array): Result<string, ConfigProblem> {
-  if (file.length > FILE_LIMITS.config_bytes) return { ok: false, failure: TOO_LARGE_PROBLEM };
+  if (file.length > FILE_LIMITS.config_bytes) return { ok: false, failure: CONFIG_TOO_LARGE_PROBLEM };
   if (typeof file === 'string') return checkDecodedText(file, 'type it again: it was lost when the file was saved');
   const encoding = detectEncoding(file);
   try {

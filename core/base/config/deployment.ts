@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { booleanSchema, patternSchema, textSchema, Url } from './values.ts';
+import { booleanSchema, HttpsUrl, patternSchema, textSchema } from './values.ts';
 
 /**
  * Tags in the form that the stack's services accept (CloudFormation user guide, "Resource tag"): no `aws:`, and 50 in
@@ -26,7 +26,7 @@ export const Deployment = v.strictObject({
     v.pipe(textSchema('an e-mail address'), v.email("write an e-mail address, such as 'ops@example.com'")),
   ),
   /** The address of docs/operate.md for people who get an alarm. */
-  runbookUrl: v.optional(Url),
+  runbookUrl: v.optional(HttpsUrl),
   /** Creates a CloudWatch dashboard that shows whether Muster works. */
   dashboard: v.optional(booleanSchema, true),
   /** Keeps one receiver warm, at about the price of a small machine (docs/costs.md). Changing it changes the request URL. */

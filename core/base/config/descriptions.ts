@@ -1,7 +1,7 @@
 import { ARMED_SECTION } from './armed.ts';
 import { COMPUTE_SECTIONS, PER_REGION_LABEL } from './descriptions-compute.ts';
 import { REMINDERS_SECTION } from './descriptions-reminders.ts';
-import { FIGURES } from './figures.ts';
+import { COST_FIGURES } from './figures.ts';
 
 /** A mapping of `muster.yaml`. `{home,standby}` in a key stands for both. */
 interface Section {
@@ -11,7 +11,7 @@ interface Section {
   readonly containerKeys?: Readonly<Record<string, string>>;
 }
 
-const APPROVAL = {
+const APPROVAL_KEY_DESCRIPTIONS = {
   people:
     'Number of different people who must approve. A number that the listed approvers cannot reach is an error. With 1, one person moves the application alone: `muster doctor`, the dialog and the message warn of it.',
   requesterCounts:
@@ -28,7 +28,7 @@ const APPROVAL = {
  * The descriptions of each key of `muster.yaml` in editors and in docs/configuration.md. `npm run schema` copies them
  * into muster.schema.json. A path in docs/ becomes a link on the page.
  */
-export const SECTIONS: Readonly<Record<string, Section>> = {
+export const CONFIG_SECTIONS: Readonly<Record<string, Section>> = {
   '': {
     description: 'The configuration of Muster.',
     keys: {
@@ -105,7 +105,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     description:
       'Who must approve a promote, a failback or the end of a fence. Default: 2 people, and the request counts.',
     keys: {
-      ...APPROVAL,
+      ...APPROVAL_KEY_DESCRIPTIONS,
       alone_after_minutes:
         'Switches off the rule of two people if no one answers. After so many minutes without any answer, one approver may approve a promote alone (`approve-alone`), with a reason and the region typed. Everyone is paged. 10 to 120, less than twice `expires_minutes`, and only with `paging`. Never for a failback, a deletion, an unfence or a drill.',
     },
@@ -114,7 +114,7 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
     description:
       "Who must approve that a failback deletes home's stale database. Default: 2 people, and the request does not count.",
     keys: {
-      ...APPROVAL,
+      ...APPROVAL_KEY_DESCRIPTIONS,
       people:
         'Number of different people who must approve. A number that the listed approvers cannot reach is an error. With 1, `muster doctor` warns.',
       requesterCounts:
@@ -365,6 +365,6 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
   'applications.<name>.cost': {
     description:
       'Figures for `npx muster cost`: money in one currency of your choice, shares from 0 to 1. `npx muster cost --help` explains them.',
-    keys: Object.fromEntries(Object.entries(FIGURES).map(([name, { description }]) => [name, description])),
+    keys: Object.fromEntries(Object.entries(COST_FIGURES).map(([name, { description }]) => [name, description])),
   },
 };

@@ -1,21 +1,21 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { Hostname, integerSchema, Name, patternSchema, textSchema, Url } from './values.ts';
+import { Hostname, HttpsUrl, integerSchema, patternSchema, ShortName, textSchema } from './values.ts';
 
 const SmokeTest = v.variant(
   'kind',
   [
     v.strictObject({
       kind: v.literal('http'),
-      name: Name,
-      url: Url,
+      name: ShortName,
+      url: HttpsUrl,
       status: v.optional(integerSchema(100, 599), 200),
       contains: v.optional(textSchema('words that the answer must contain')),
       within_ms: v.optional(integerSchema(1, 30_000), 5_000),
     }),
     v.strictObject({
       kind: v.literal('lambda'),
-      name: Name,
+      name: ShortName,
       /**
        * A function in the standby region. Muster calls it with `{ "drill": "<operation>" }`. The test fails if the
        * function throws.

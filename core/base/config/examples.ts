@@ -1,7 +1,8 @@
-import { type Entries, isRequired, type Schema } from './schema-parts.ts';
+import { isRequired, type Schema, type SchemaEntries } from './schema-parts.ts';
 
-const ELB = 'arn:aws:elasticloadbalancing';
-const CONTROL = 'arn:aws:route53-recovery-control::111122223333:controlpanel/0123abcd/routingcontrol';
+const ELB_ARN_PREFIX = 'arn:aws:elasticloadbalancing';
+const ROUTING_CONTROL_ARN_PREFIX =
+  'arn:aws:route53-recovery-control::111122223333:controlpanel/0123abcd/routingcontrol';
 
 /** A value for each required key, by the end of its path. The longer end wins. Mappings are made from their keys. */
 const EXAMPLES: Readonly<Record<string, string>> = {
@@ -35,9 +36,9 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   roleName: 'shop-scheduler',
   uuid: '0d2f6a3e-6f0e-4d0b-9f57-0a1b2c3d4e5f',
   globalDatastore: 'ldgnf-shop',
-  arn: `${ELB}:us-west-2:111122223333:listener/app/shop/50dc6c49/f2f7dc8e`,
-  activeTargetGroupArn: `${ELB}:us-west-2:111122223333:targetgroup/shop-web/73e2d6bc`,
-  listeners: `[${ELB}:us-east-1:111122223333:listener/app/shop/50dc6c49/f2f7dc8e]`,
+  arn: `${ELB_ARN_PREFIX}:us-west-2:111122223333:listener/app/shop/50dc6c49/f2f7dc8e`,
+  activeTargetGroupArn: `${ELB_ARN_PREFIX}:us-west-2:111122223333:targetgroup/shop-web/73e2d6bc`,
+  listeners: `[${ELB_ARN_PREFIX}:us-east-1:111122223333:listener/app/shop/50dc6c49/f2f7dc8e]`,
   record: 'shop.example.com',
   hostedZoneId: 'Z0123456789ABC',
   ttl_s: '60',
@@ -50,8 +51,8 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   healthCheckId: 'abcdef11-2222-3333-4444-555555fedcba',
   interval_s: '10',
   threshold: '1',
-  'controls.home': `${CONTROL}/1111aaaa`,
-  'controls.standby': `${CONTROL}/2222bbbb`,
+  'controls.home': `${ROUTING_CONTROL_ARN_PREFIX}/1111aaaa`,
+  'controls.standby': `${ROUTING_CONTROL_ARN_PREFIX}/2222bbbb`,
   endpoints: '[https://0123abcd.route53-recovery-cluster.us-west-2.amazonaws.com/v1, ...]',
   healthUrl: 'https://shop.example.com/healthz',
   resolvers: '[1.1.1.1, 8.8.8.8]',
@@ -79,7 +80,9 @@ export function formatExample(schema: Schema, path: readonly string[]): string |
   return `{ ${required.map(([key, entry]) => `${key}: ${formatExample(entry, [...path, key]) ?? '...'}`).join(', ')} }`;
 }
 
-function formatFirstDefault(entries: Entries): string | undefined {
-  const found = Object.entries(entries).find(([, entry]) => ['number', 'boolean'].includes(typeof entry.default));
-  return found && `{ ${found[0]}: ${found[1].default} }`;
+function formatFirstDefault(entries: SchemaEntries): string | undefined {
+  const entryWithDefault = Object.entries(entries).find(([, entry]) =>
+    ['number', 'boolean'].includes(typeof entry.default),
+  );
+  return entryWithDefault && `{ ${entryWithDefault[0]}: ${entryWithDefault[1].default} }`;
 }

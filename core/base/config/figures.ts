@@ -8,7 +8,7 @@ const MAX_COUNT = 1e12;
 const defineFigure = (description: string, max: number): FigureSpec => ({ description, max });
 
 /** Every figure is between 0 and `max`. Shares are from 0 to 1. */
-export const FIGURES = {
+export const COST_FIGURES = {
   annualRevenue: defineFigure('revenue of a year', MAX_MONEY),
   incidentHours: defineFigure('hours without service', 8_760),
   recoveryHours: defineFigure('hours after it in which less is earned than usual', 8_760),
@@ -25,9 +25,9 @@ export const FIGURES = {
   avoided: defineFigure('share of them that a standby ends within minutes', 1),
 } as const satisfies Record<string, FigureSpec>;
 
-export type FigureName = keyof typeof FIGURES;
-export type Figures = { readonly [Name in FigureName]?: number | undefined };
-export const FIGURE_NAMES = Object.keys(FIGURES) as readonly FigureName[];
+export type CostFigureName = keyof typeof COST_FIGURES;
+export type CostFigures = { readonly [Name in CostFigureName]?: number | undefined };
+export const COST_FIGURE_NAMES = Object.keys(COST_FIGURES) as readonly CostFigureName[];
 
 /** Figures that only make sense together. A part without any of its figures costs nothing. */
 const OUTAGE_FIGURE_GROUPS = [
@@ -35,17 +35,17 @@ const OUTAGE_FIGURE_GROUPS = [
   ['recoveryHours', 'recoveryPenalty'],
   ['tickets', 'ticketCost'],
   ['churn', 'customers', 'lifetimeValue'],
-] as const satisfies readonly (readonly FigureName[])[];
+] as const satisfies readonly (readonly CostFigureName[])[];
 const STANDBY_FIGURES = [
   'singleRegionMonthly',
   'multiRegionMonthly',
   'outagesPerYear',
   'years',
   'avoided',
-] as const satisfies readonly FigureName[];
+] as const satisfies readonly CostFigureName[];
 
 export interface FigureProblem {
-  readonly name: FigureName;
+  readonly name: CostFigureName;
   /** The rest of a sentence that begins with the figure's name. */
   readonly problem: string;
 }
@@ -53,22 +53,22 @@ export interface FigureProblem {
 /**
  * Returns the figures that are missing, negative or absurd, each with what to write. Empty if the figures are usable.
  */
-export function findFigureProblems(figures: Figures): readonly FigureProblem[] {
-  const outOfRange = FIGURE_NAMES.flatMap((name): FigureProblem[] => {
+export function findFigureProblems(figures: CostFigures): readonly FigureProblem[] {
+  const rangeProblems = COST_FIGURE_NAMES.flatMap((name): FigureProblem[] => {
     const value = figures[name];
-    const { description, max } = FIGURES[name];
+    const { description, max } = COST_FIGURES[name];
     if (value === undefined || (Number.isFinite(value) && value >= 0 && value <= max)) return [];
     const maxText = max === 1 ? "1, as a share: 5 % is '0.05'" : String(max);
     return [{ name, problem: `is ${value}: write a number from 0 to ${maxText} (${description})` }];
   });
-  const groups: readonly (readonly FigureName[])[] = [...OUTAGE_FIGURE_GROUPS, STANDBY_FIGURES];
-  const incomplete = groups.flatMap((group) => {
+  const groups: readonly (readonly CostFigureName[])[] = [...OUTAGE_FIGURE_GROUPS, STANDBY_FIGURES];
+  const missingFigureProblems = groups.flatMap((group) => {
     const presentNames = group.filter((name) => figures[name] !== undefined);
     // An outage without its revenue and hours is none.
     if (presentNames.length === 0 && group !== OUTAGE_FIGURE_GROUPS[0]) return [];
     return group
       .filter((name) => figures[name] === undefined)
-      .map((name) => ({ name, problem: `is missing (${FIGURES[name].description})` }));
+      .map((name) => ({ name, problem: `is missing (${COST_FIGURES[name].description})` }));
   });
-  return [...outOfRange, ...incomplete];
+  return [...rangeProblems, ...missingFigureProblems];
 }

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { booleanSchema, patternSchema, TargetGroup } from './values.ts';
+import { booleanSchema, patternSchema, TargetGroupArnSchema } from './values.ts';
 
 /**
  * A listener in the standby region that points elsewhere while the region stands by, such as to a maintenance page. Its
@@ -7,9 +7,9 @@ import { booleanSchema, patternSchema, TargetGroup } from './values.ts';
  * check the targets of a group that no rule uses (Elastic Load Balancing, "Health checks for your target groups",
  * `Target.NotInUse`).
  */
-export const Listener = v.strictObject({
+export const StandbyListener = v.strictObject({
   arn: patternSchema(/^arn:aws[\w-]*:elasticloadbalancing:[a-z0-9-]+:\d{12}:listener\//, "a listener's ARN"),
-  activeTargetGroupArn: TargetGroup,
+  activeTargetGroupArn: TargetGroupArnSchema,
   /**
    * Until a promote, its default action is a fixed response. Users whose home is silent are led to it at once: nothing
    * that they do there can reach a database.

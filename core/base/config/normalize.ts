@@ -1,21 +1,21 @@
-import { findNearest } from '../nearest.ts';
-import { resolveName } from './arns.ts';
+import { findNearestWord } from '../nearest.ts';
+import { resolveAwsName } from './arns.ts';
 import type { AwsNameKind } from './aws-names.ts';
 import { formatExample } from './examples.ts';
 import { suggestRegionFix } from './regions.ts';
-import type { Contradiction } from './schema.ts';
-import { type Entries, isRequired, type Schema } from './schema-parts.ts';
-import { isMapping, type Mapping, type Path } from './values-at.ts';
+import type { KeyProblem } from './schema.ts';
+import { isRequired, type Schema, type SchemaEntries } from './schema-parts.ts';
+import { isMapping, type KeyPath, type Mapping } from './values-at.ts';
 import { IN_TYPOGRAPHIC_QUOTES } from './wrong-value.ts';
 import { RETYPE_SPACES_FIX, UNICODE_SPACE } from './yaml-errors.ts';
 
 export interface NormalizedInput {
   /** The value that the schema expects, if the typed one has a single meaning. */
   readonly value: unknown;
-  readonly problems: readonly Contradiction[];
-  readonly warnings: readonly Contradiction[];
+  readonly problems: readonly KeyProblem[];
+  readonly warnings: readonly KeyProblem[];
   /** Returns the path as it was typed, for a key that `value` corrects. */
-  originalPath(path: Path): Path;
+  toOriginalPath(path: KeyPath): KeyPath;
 }
 
 /**
@@ -24,35 +24,36 @@ export interface NormalizedInput {
  */
 export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
   const root = isMapping(raw) ? raw : {};
-  const problems: Contradiction[] = [];
-  const warnings: Contradiction[] = [];
+  const problems: KeyProblem[] = [];
+  const warnings: KeyProblem[] = [];
   const misspeltKeys = new Map<string, string>();
 
-  /** `keys` is the part of `path` that the schema names. */
-  const normalizeValue = (at: Schema, value: unknown, path: Path, keys: readonly string[]): unknown => {
+  /** `schemaPath` is the part of `path` that the schema names. */
+  const normalizeValue = (at: Schema, value: unknown, path: KeyPath, schemaPath: readonly string[]): unknown => {
     if (at.wrapped?.type === 'strict_object' && value === false)
       problems.push({ path, value, fix: 'remove this key: it takes a mapping of keys, and may be left out' });
-    if (at.wrapped !== undefined) return normalizeValue(at.wrapped, value, path, keys);
+    if (at.wrapped !== undefined) return normalizeValue(at.wrapped, value, path, schemaPath);
     // `database: none` is short for `database: { kind: none }`.
     if (
       typeof value === 'string' &&
       typeof at.key === 'string' &&
       findMatchingVariant(at, { [at.key]: value }) !== undefined
     )
-      return normalizeValue(at, { [at.key]: value }, path, keys);
+      return normalizeValue(at, { [at.key]: value }, path, schemaPath);
     const { item, value: valueSchema } = at;
     if (Array.isArray(value)) {
       return item === undefined
         ? value
-        : value.map((child, index) => normalizeValue(item, child, [...path, index], keys));
+        : value.map((child, index) => normalizeValue(item, child, [...path, index], schemaPath));
     }
     if (isMapping(value)) {
       if (at.type === 'record' && valueSchema !== undefined)
-        return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], keys));
+        return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], schemaPath));
       const corrected = correctKeys(at, value, path);
       const entries = findMatchingVariant(at, corrected)?.entries ?? {};
       for (const [key, entry] of Object.entries(entries)) {
-        const example = isRequired(entry) && !Object.hasOwn(corrected, key) && formatExample(entry, [...keys, key]);
+        const example =
+          isRequired(entry) && !Object.hasOwn(corrected, key) && formatExample(entry, [...schemaPath, key]);
         if (example)
           problems.push({
             path: [...path, key],
@@ -61,10 +62,10 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
           });
       }
       return mapValues(corrected, (child, key) =>
-        entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...keys, key]),
+        entries[key] === undefined ? child : normalizeValue(entries[key], child, [...path, key], [...schemaPath, key]),
       );
     }
-    const example = at.type === 'strict_object' && formatExample(at, keys);
+    const example = at.type === 'strict_object' && formatExample(at, schemaPath);
     if (example) problems.push({ path, value, fix: `write a mapping of keys, such as \`${example}\`` });
     if (typeof value !== 'string') return value;
     if (IN_TYPOGRAPHIC_QUOTES.test(value))
@@ -74,13 +75,13 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
     const resolved =
       kind === 'region'
         ? { value, fix: suggestRegionFix(value.trim(), root['newRegions']) }
-        : resolveName(kind, value.trim(), path, root);
+        : resolveAwsName(kind, value.trim(), path, root);
     if (resolved.fix !== undefined) problems.push({ path, value, fix: resolved.fix });
     return resolved.value;
   };
 
   /** With every misspelt key as it should be, and without those that Muster does not know. */
-  const correctKeys = (at: Schema, value: Mapping, path: Path): Mapping => {
+  const correctKeys = (at: Schema, value: Mapping, path: KeyPath): Mapping => {
     const variant = findMatchingVariant(at, value);
     // `kind: ECS`: which keys belong there is not known.
     if (variant === undefined && typeof at.key === 'string' && Object.hasOwn(value, at.key)) return value;
@@ -94,19 +95,19 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
           intendedKey === undefined ? explainUnknownKey(key, child, entries, at) : `did you mean '${intendedKey}'?`;
         problems.push({ path: [...path, key], value: child, fix });
         if (intendedKey === undefined) return [];
-        misspeltKeys.set(pathKey([...path, intendedKey]), key);
+        misspeltKeys.set(toPathKey([...path, intendedKey]), key);
         return [[intendedKey, child]];
       }),
     );
   };
 
   const value = normalizeValue(schema as Schema, raw, [], []);
-  const originalPath = (path: Path): Path =>
-    path.map((key, at) => misspeltKeys.get(pathKey(path.slice(0, at + 1))) ?? key);
-  return { value, problems, warnings, originalPath };
+  const toOriginalPath = (path: KeyPath): KeyPath =>
+    path.map((key, at) => misspeltKeys.get(toPathKey(path.slice(0, at + 1))) ?? key);
+  return { value, problems, warnings, toOriginalPath };
 }
 
-const pathKey = (path: Path): string => JSON.stringify(path);
+const toPathKey = (path: KeyPath): string => JSON.stringify(path);
 const mapValues = (mapping: Mapping, change: (value: unknown, key: string) => unknown): Mapping =>
   Object.fromEntries(Object.entries(mapping).map(([key, value]) => [key, change(value, key)]));
 
@@ -127,7 +128,7 @@ function findMatchingVariant(schema: Schema, value: Mapping): Schema | undefined
   );
 }
 
-const getAllEntries = ({ wrapped, entries, options = [] }: Schema): Entries =>
+const getAllEntries = ({ wrapped, entries, options = [] }: Schema): SchemaEntries =>
   wrapped === undefined
     ? (entries ?? Object.assign({}, ...options.map((option) => option.entries)))
     : getAllEntries(wrapped);
@@ -139,18 +140,18 @@ function findNearestKey(input: string, missingKeys: readonly string[]): string |
   return (
     missingKeys.find((key) => toLetters(key) === toLetters(input)) ??
     missingKeys.find((key) => getStem(key) === getStem(input)) ??
-    findNearest(input, missingKeys)
+    findNearestWord(input, missingKeys)
   );
 }
 
-function explainUnknownKey(key: string, value: unknown, entries: Entries, at: Schema): string {
+function explainUnknownKey(key: string, value: unknown, entries: SchemaEntries, nodeSchema: Schema): string {
   if (UNICODE_SPACE.test(key)) return RETYPE_SPACES_FIX;
   if (/^\d+$/.test(key) && value === null) return 'write numbers without commas: 12000000, and 0.25 with a point';
-  const { key: kindKey, options = [] } = at.wrapped ?? at;
-  const other = options.find((option) => Object.hasOwn(option.entries ?? {}, key));
-  if (typeof kindKey === 'string' && other !== undefined)
-    return `remove this key: \`${kindKey}: ${entries[kindKey]?.literal}\` does not have it, \`${kindKey}: ${other.entries?.[kindKey]?.literal}\` does`;
+  const { key: kindKey, options = [] } = nodeSchema.wrapped ?? nodeSchema;
+  const variantWithKey = options.find((option) => Object.hasOwn(option.entries ?? {}, key));
+  if (typeof kindKey === 'string' && variantWithKey !== undefined)
+    return `remove this key: \`${kindKey}: ${entries[kindKey]?.literal}\` does not have it, \`${kindKey}: ${variantWithKey.entries?.[kindKey]?.literal}\` does`;
   // The line may have too few spaces at its beginning.
-  const owner = Object.entries(entries).find(([, schema]) => Object.hasOwn(getAllEntries(schema), key))?.[0];
-  return `remove this key: Muster does not know it${owner === undefined ? '' : ` here. It belongs to '${owner}'`}`;
+  const parentKey = Object.entries(entries).find(([, schema]) => Object.hasOwn(getAllEntries(schema), key))?.[0];
+  return `remove this key: Muster does not know it${parentKey === undefined ? '' : ` here. It belongs to '${parentKey}'`}`;
 }

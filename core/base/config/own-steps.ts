@@ -3,17 +3,17 @@ import { awsNameSchema } from './aws-names.ts';
 import { booleanSchema, integerSchema, textSchema } from './values.ts';
 
 /** The points of a move at which a team may add a step, in their order. */
-export const OWN_POINTS = ['capacity', 'ready', 'served'] as const;
-export type OwnPoint = (typeof OWN_POINTS)[number];
+export const OWN_STEP_POINTS = ['capacity', 'ready', 'served'] as const;
+export type OwnStepPoint = (typeof OWN_STEP_POINTS)[number];
 
 const MOVES = ['promote', 'failback'] as const;
 
 /** With these limits a decision still fits on a phone. */
-const singleLineSchema = (description: string, max: number) =>
+const singleLineSchema = (description: string, maxLength: number) =>
   v.pipe(
     textSchema(description),
     v.check((value) => !/\p{Cc}/u.test(value), `write ${description} on one line`),
-    v.maxLength(max, `write at most ${max} characters`),
+    v.maxLength(maxLength, `write at most ${maxLength} characters`),
   );
 
 const OwnStep = v.strictObject({

@@ -1,4 +1,4 @@
-import { findNearest } from '../nearest.ts';
+import { findNearestWord } from '../nearest.ts';
 
 /** "AWS Regions" (docs.aws.amazon.com/global-infrastructure), November 2026, without the isolated ones. */
 export const REGIONS: readonly string[] = [
@@ -22,7 +22,7 @@ export const isRegion = (name: unknown, newRegions: unknown): name is string =>
  */
 export function suggestRegionFix(name: string, newRegions: unknown): string | undefined {
   if (isRegion(name, newRegions)) return undefined;
-  const suggestion = findNearest(name, REGIONS);
+  const suggestion = findNearestWord(name, REGIONS);
   const newRegionHint = REGION_PATTERN.test(name)
     ? ` If AWS has it by now, add 'newRegions: [${name}]' at the top.`
     : '';

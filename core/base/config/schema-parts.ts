@@ -5,12 +5,12 @@ export interface Schema {
   readonly wrapped?: Schema;
   readonly item?: Schema;
   readonly value?: Schema;
-  readonly entries?: Entries;
+  readonly entries?: SchemaEntries;
   readonly key?: unknown;
   readonly options?: readonly Schema[];
   readonly literal?: unknown;
   readonly default?: unknown;
 }
-export type Entries = Readonly<Record<string, Schema>>;
+export type SchemaEntries = Readonly<Record<string, Schema>>;
 
 export const isRequired = ({ type }: Schema): boolean => !['optional', 'exact_optional', 'nullish'].includes(type);

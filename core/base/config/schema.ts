@@ -1,44 +1,44 @@
 import * as v from 'valibot';
 import type { OperationKind } from '../kinds.ts';
-import { CHECK_IDS } from '../readiness-ids.ts';
+import { READINESS_CHECK_IDS } from '../readiness-ids.ts';
 import { Armed } from './armed.ts';
 import { awsNameSchema } from './aws-names.ts';
 import { Cache } from './cache.ts';
 import { Cost } from './cost.ts';
-import { Data } from './data.ts';
+import { DataStores } from './data.ts';
 import { Database } from './database.ts';
 import { Deployment } from './deployment.ts';
 import { Drill } from './drill.ts';
-import { Drills, EveryDays } from './drills.ts';
-import { FenceAtHome, Listener } from './listeners.ts';
+import { DrillIntervalDays, DrillReminders } from './drills.ts';
+import { FenceAtHome, StandbyListener } from './listeners.ts';
 import { OwnSteps } from './own-steps.ts';
 import { REGION_PATTERN } from './regions.ts';
 import { Service } from './services.ts';
 import { Traffic } from './traffic.ts';
 import {
-  Address,
   booleanSchema,
+  HttpsUrl,
   integerSchema,
-  Name,
   Principal,
   patternSchema,
   perSide,
   Region,
+  ResolverAddress,
+  ShortName,
   SlackUser,
   textSchema,
-  Url,
 } from './values.ts';
 import { Worker } from './workers.ts';
 
 const Verify = v.strictObject({
-  healthUrl: Url,
-  writeUrl: v.optional(Url),
+  healthUrl: HttpsUrl,
+  writeUrl: v.optional(HttpsUrl),
   /**
    * The header in which the application names the region that serves. It shows where users are, whatever addresses a
    * load balancer or a CDN has at the moment.
    */
   regionHeader: v.optional(patternSchema(/^[A-Za-z0-9-]+$/, "an HTTP header's name, such as 'x-region'")),
-  resolvers: v.pipe(v.array(Address), v.minLength(1, 'name at least one resolver')),
+  resolvers: v.pipe(v.array(ResolverAddress), v.minLength(1, 'name at least one resolver')),
   inARow: v.optional(integerSchema(1, 20), 3),
   every_s: v.optional(integerSchema(1, 60), 2),
   /** If the verification has not passed after this time, people are asked. */
@@ -83,7 +83,7 @@ const Readiness = v.strictObject({
   leaveOut: v.optional(
     v.array(
       v.strictObject({
-        check: v.picklist(CHECK_IDS, "write the name of a check, as 'muster readiness' shows it"),
+        check: v.picklist(READINESS_CHECK_IDS, "write the name of a check, as 'muster readiness' shows it"),
         why: textSchema('why it is meant to be so'),
       }),
     ),
@@ -100,11 +100,11 @@ const ApplicationSchema = v.strictObject({
    */
   account: v.optional(v.strictObject({ id: AccountId, externalId: ExternalId })),
   database: Database,
-  data: v.optional(Data),
+  data: v.optional(DataStores),
   services: v.pipe(v.array(Service), v.maxLength(50, 'name at most 50 services')),
   workers: v.optional(v.pipe(v.array(Worker), v.maxLength(50, 'name at most 50 workers')), []),
   caches: v.optional(v.pipe(v.array(Cache), v.maxLength(20, 'name at most 20 caches'))),
-  listener: v.optional(Listener),
+  listener: v.optional(StandbyListener),
   fence: v.optional(FenceAtHome),
   traffic: Traffic,
   steps: v.optional(OwnSteps),
@@ -144,7 +144,7 @@ const ApplicationSchema = v.strictObject({
    */
   restartTasks: v.optional(booleanSchema, false),
   /** Days between rehearsals of this application, if they differ from `drills.every_days`. */
-  rehearseEvery_days: v.optional(EveryDays),
+  rehearseEvery_days: v.optional(DrillIntervalDays),
 });
 
 const Person = v.strictObject({
@@ -189,7 +189,7 @@ const PromoteApproval = v.strictObject({
 
 const WAVES_EXAMPLE = '[[identity], [shop, blog]]';
 const Wave = v.pipe(
-  v.array(Name, `write each wave as a list of applications, such as ${WAVES_EXAMPLE}`),
+  v.array(ShortName, `write each wave as a list of applications, such as ${WAVES_EXAMPLE}`),
   v.minLength(1, 'name an application in this wave, or remove the wave'),
 );
 const Waves = v.pipe(
@@ -235,7 +235,7 @@ export const ConfigSchema = v.strictObject({
     approverGroup: v.optional(patternSchema(/^S[A-Z0-9]{2,}$/, "a Slack user group's id, such as 'S024BE7LH'")),
     onCallGroup: v.optional(patternSchema(/^S[A-Z0-9]{2,}$/, "a Slack user group's id, such as 'S024BE7LH'")),
   }),
-  people: v.record(Name, Person),
+  people: v.record(ShortName, Person),
   /** The command line, for when Slack does not answer. */
   breakGlass: v.optional(BreakGlass),
   /** Where Muster pages approvers who do not answer in Slack. */
@@ -252,10 +252,10 @@ export const ConfigSchema = v.strictObject({
     {},
   ),
   /** When Muster reminds people to rehearse. */
-  drills: v.optional(Drills, {}),
-  applications: v.record(Name, ApplicationSchema),
+  drills: v.optional(DrillReminders, {}),
+  applications: v.record(ShortName, ApplicationSchema),
   /** Applications that move by one decision, in waves. */
-  groups: v.optional(v.record(Name, Waves)),
+  groups: v.optional(v.record(ShortName, Waves)),
 });
 
 type ParsedConfig = v.InferOutput<typeof ConfigSchema>;
@@ -279,7 +279,7 @@ export type ListenerConfig = NonNullable<ApplicationConfig['listener']>;
 export type CapacityConfig = ServiceConfig['active'];
 
 /** Keys that are each well-formed and contradict one another. */
-export interface Contradiction {
+export interface KeyProblem {
   readonly path: readonly PropertyKey[];
   readonly value: unknown;
   readonly fix: string;

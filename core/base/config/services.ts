@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { booleanSchema, integerSchema, Name, TargetGroup } from './values.ts';
+import { booleanSchema, integerSchema, ShortName, TargetGroupArnSchema } from './values.ts';
 
 const Capacity = v.pipe(
   v.strictObject({ min: integerSchema(0, 10_000), desired: integerSchema(0, 10_000), max: integerSchema(0, 10_000) }),
@@ -10,11 +10,11 @@ const Capacity = v.pipe(
 const EcsTarget = v.strictObject({
   cluster: awsNameSchema('ecsCluster'),
   service: awsNameSchema('ecsService'),
-  targetGroupArn: v.optional(TargetGroup),
+  targetGroupArn: v.optional(TargetGroupArnSchema),
 });
-const GroupTarget = v.strictObject({
+const AutoScalingGroupTarget = v.strictObject({
   group: awsNameSchema('autoScalingGroup'),
-  targetGroupArn: v.optional(TargetGroup),
+  targetGroupArn: v.optional(TargetGroupArnSchema),
 });
 
 const capacities = {
@@ -28,7 +28,7 @@ export const Service = v.variant(
   [
     v.strictObject({
       kind: v.literal('ecs'),
-      name: Name,
+      name: ShortName,
       home: EcsTarget,
       standby: EcsTarget,
       ...capacities,
@@ -38,7 +38,13 @@ export const Service = v.variant(
        */
       worker: v.optional(booleanSchema, false),
     }),
-    v.strictObject({ kind: v.literal('ec2'), name: Name, home: GroupTarget, standby: GroupTarget, ...capacities }),
+    v.strictObject({
+      kind: v.literal('ec2'),
+      name: ShortName,
+      home: AutoScalingGroupTarget,
+      standby: AutoScalingGroupTarget,
+      ...capacities,
+    }),
   ],
   "write 'ecs' or 'ec2'",
 );

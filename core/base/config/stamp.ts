@@ -1,4 +1,4 @@
-import { canonicalJson } from '../canonical.ts';
+import { toCanonicalJson } from '../canonical.ts';
 import type { Config } from './schema.ts';
 
 /** An environment of a function is at most 4 KB (Lambda developer guide, "Lambda quotas"). */
@@ -31,7 +31,7 @@ export function listChangedSections(deployedStamp: string | undefined, config: C
 }
 
 const stampSections = (parts: readonly (readonly [string, unknown])[]): string =>
-  parts.flatMap(([name, value]) => (value === undefined ? [] : [`${name}:${fnv1a(canonicalJson(value))}`])).join(' ');
+  parts.flatMap(([name, value]) => (value === undefined ? [] : [`${name}:${fnv1a(toCanonicalJson(value))}`])).join(' ');
 
 function fnv1a(text: string): string {
   let sum = 0x811c9dc5;

@@ -20,7 +20,7 @@ export const Region = v.pipe(
   patternSchema(REGION_PATTERN, "an AWS region, such as 'us-west-2'"),
   v.metadata({ kind: 'region' }),
 );
-export const Name = patternSchema(
+export const ShortName = patternSchema(
   /^[a-z][a-z0-9-]{0,30}$/,
   "a short name: lower-case letters, digits and '-', such as 'shop'",
 );
@@ -28,14 +28,14 @@ export const SlackUser = patternSchema(
   /^[UW][A-Z0-9]{2,}$/,
   "a Slack user id, such as 'U024BE7LH' (profile, 'Copy member ID')",
 );
-export const Url = patternSchema(/^https:\/\/[^\s/]+\/?\S*$/, "an address that starts with 'https://'");
+export const HttpsUrl = patternSchema(/^https:\/\/[^\s/]+\/?\S*$/, "an address that starts with 'https://'");
 /** Route 53 ends names with a dot. */
 export const Hostname = v.pipe(
   patternSchema(/^(?=.{4,254}$)([A-Za-z0-9_-]+\.)+[A-Za-z]{2,}\.?$/, "a host name, such as 'shop.example.com'"),
   v.transform((name) => name.replace(/\.$/, '')),
 );
-export const TargetGroup = patternSchema(/^arn:aws[\w-]*:elasticloadbalancing:/, "a target group's ARN");
-export const Address = v.union(
+export const TargetGroupArnSchema = patternSchema(/^arn:aws[\w-]*:elasticloadbalancing:/, "a target group's ARN");
+export const ResolverAddress = v.union(
   [v.pipe(v.string(), v.trim(), v.ipv4()), v.pipe(v.string(), v.trim(), v.ipv6())],
   "write a resolver's address, such as '1.1.1.1'",
 );

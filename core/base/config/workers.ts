@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { awsNameSchema } from './aws-names.ts';
-import { Name, perSide } from './values.ts';
+import { perSide, ShortName } from './values.ts';
 
 /** A resource that works by itself and must be enabled in one region only. */
 export const Worker = v.variant(
@@ -8,14 +8,14 @@ export const Worker = v.variant(
   [
     v.strictObject({
       kind: v.literal('eventbridge-rule'),
-      name: Name,
+      name: ShortName,
       ...perSide(
         v.strictObject({ name: awsNameSchema('rule'), bus: v.optional(awsNameSchema('eventBus'), 'default') }),
       ),
     }),
     v.strictObject({
       kind: v.literal('schedule'),
-      name: Name,
+      name: ShortName,
       ...perSide(
         v.strictObject({
           name: awsNameSchema('schedule'),
@@ -30,7 +30,7 @@ export const Worker = v.variant(
     }),
     v.strictObject({
       kind: v.literal('event-source-mapping'),
-      name: Name,
+      name: ShortName,
       ...perSide(v.strictObject({ uuid: awsNameSchema('eventSourceMapping') })),
     }),
   ],

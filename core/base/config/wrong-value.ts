@@ -23,7 +23,7 @@ function suggestNotation(type: string, input: unknown): string | undefined {
     return isStringOrNumber(input) || typeof input === 'boolean' ? 'in quotation marks' : undefined;
   if (typeof input !== 'string') return undefined;
   if (TYPOGRAPHIC_QUOTES.test(input)) return "with straight quotation marks (') or none";
-  const isNumber = ['number', 'literal'].includes(type) && /^\s*\d+(\.\d+)?\s*$/.test(input);
-  const isBoolean = type === 'boolean' && /^(true|false)$/.test(input);
-  return isNumber || isBoolean ? 'without quotation marks' : undefined;
+  const isQuotedNumber = ['number', 'literal'].includes(type) && /^\s*\d+(\.\d+)?\s*$/.test(input);
+  const isQuotedBoolean = type === 'boolean' && /^(true|false)$/.test(input);
+  return isQuotedNumber || isQuotedBoolean ? 'without quotation marks' : undefined;
 }

@@ -12,12 +12,12 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { groupBy } from '../group-by.ts';
-import { findNearest } from '../nearest.ts';
+import { findNearestWord } from '../nearest.ts';
 import type { Result } from '../result.ts';
 import type { ConfigProblem } from './problem.ts';
-import { isMapping, type Path } from './values-at.ts';
+import { isMapping, type KeyPath } from './values-at.ts';
 import { explainYamlError } from './yaml-errors.ts';
-import { findExceededLimit, isTooDeep, TOO_DEEP_FIX } from './yaml-limits.ts';
+import { findExceededLimit, isNestedTooDeep, TOO_DEEP_FIX } from './yaml-limits.ts';
 
 /** The values of a YAML file, and where each was written. */
 export interface YamlFile {
@@ -25,11 +25,11 @@ export interface YamlFile {
   /** Problems that do not prevent checking the rest. */
   readonly problems: readonly ConfigProblem[];
   /** Returns the line of the key or list item, or else of its parent. Undefined for the whole file. */
-  findLine(path: Path): number | undefined;
+  findLine(path: KeyPath): number | undefined;
   /** Returns a value that is no text as it was typed. YAML reads `012345678901` as a different number. */
-  getSourceText(path: Path): string | undefined;
+  getSourceText(path: KeyPath): string | undefined;
   /** Returns what `muster discover` asks for at an empty key, after `# FILL IN:`. Undefined for all other values. */
-  getFillInHint(path: Path): string | undefined;
+  getFillInHint(path: KeyPath): string | undefined;
 }
 
 /** More uses of anchors than any real file has. Without a limit, a file of a few lines could fill the memory. */
@@ -39,11 +39,11 @@ const MAX_ALIASES = 10_000;
 export function readYaml(text: string): Result<YamlFile, readonly ConfigProblem[]> {
   const exceededLimit = findExceededLimit(text);
   if (exceededLimit !== undefined) return toFailure(exceededLimit.line, exceededLimit.fix);
-  const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, uniqueKeys: false, merge: true });
+  const lineCounter = new LineCounter();
+  const document = parseDocument(text, { lineCounter, uniqueKeys: false, merge: true });
   const findNodeLine = (node: unknown): number | undefined => {
     const offset = isNode(node) ? node.range?.[0] : undefined;
-    return offset === undefined ? undefined : lines.linePos(offset).line;
+    return offset === undefined ? undefined : lineCounter.linePos(offset).line;
   };
   // The others follow from the first.
   const [error] = [...document.errors, ...document.warnings];
@@ -51,16 +51,16 @@ export function readYaml(text: string): Result<YamlFile, readonly ConfigProblem[
     const { line, fix } = explainYamlError(error, text);
     return toFailure(line, `this is not YAML: ${fix}`);
   }
-  const aliases = findUndefinedAliases(document, findNodeLine);
-  if (aliases.length > 0) return { ok: false, failure: aliases };
+  const aliasProblems = listUndefinedAliasProblems(document, findNodeLine);
+  if (aliasProblems.length > 0) return { ok: false, failure: aliasProblems };
   try {
     const value: unknown = document.toJS({ maxAliasCount: MAX_ALIASES });
     if (value === null) return toFailure(undefined, "the file is empty: 'npx muster init' writes one");
     if (!isMapping(value)) return toFailure(undefined, "write a mapping of keys, as 'npx muster init' does");
-    if (isTooDeep(value)) return toFailure(undefined, TOO_DEEP_FIX);
+    if (isNestedTooDeep(value)) return toFailure(undefined, TOO_DEEP_FIX);
     const file: YamlFile = {
       value,
-      problems: findDuplicateKeys(document.contents, findNodeLine),
+      problems: listDuplicateKeyProblems(document.contents, findNodeLine),
       findLine: (path) => {
         for (let length = path.length; length > 0; length -= 1) {
           const line = findNodeLine(findEntryAt(document, path.slice(0, length))?.key);
@@ -87,7 +87,7 @@ export function readYaml(text: string): Result<YamlFile, readonly ConfigProblem[
   }
 }
 
-const fileProblem = (line: number | undefined, fix: string): ConfigProblem => ({
+const createFileProblem = (line: number | undefined, fix: string): ConfigProblem => ({
   key: '(the file)',
   value: '',
   line,
@@ -96,34 +96,34 @@ const fileProblem = (line: number | undefined, fix: string): ConfigProblem => ({
 
 const toFailure = (line: number | undefined, fix: string): Result<never, readonly ConfigProblem[]> => ({
   ok: false,
-  failure: [fileProblem(line, fix)],
+  failure: [createFileProblem(line, fix)],
 });
 
 /** Aliases (`*name`) without an anchor (`&name`) before them. */
-function findUndefinedAliases(
+function listUndefinedAliasProblems(
   document: Document,
   findNodeLine: (node: unknown) => number | undefined,
 ): readonly ConfigProblem[] {
-  const anchors = new Map<string, number>();
+  const anchorEndOffsets = new Map<string, number>();
   const problems: ConfigProblem[] = [];
   visit(document, {
     Node: (_, node) => {
       if (!isAlias(node)) {
         // An anchor names a whole value, so it can be used only after the end of that value.
-        if (node.anchor !== undefined) anchors.set(node.anchor, node.range?.[1] ?? 0);
+        if (node.anchor !== undefined) anchorEndOffsets.set(node.anchor, node.range?.[1] ?? 0);
         return;
       }
-      if ((anchors.get(node.source) ?? Number.POSITIVE_INFINITY) <= (node.range?.[0] ?? 0)) return;
-      const nearestAnchor = findNearest(
+      if ((anchorEndOffsets.get(node.source) ?? Number.POSITIVE_INFINITY) <= (node.range?.[0] ?? 0)) return;
+      const nearestAnchor = findNearestWord(
         node.source,
-        [...anchors.keys()].filter((name) => name !== node.source),
+        [...anchorEndOffsets.keys()].filter((name) => name !== node.source),
       );
       const advice =
         nearestAnchor === undefined
           ? 'put the text into quotation marks if it only begins with *'
           : `did you mean *${nearestAnchor}?`;
       problems.push(
-        fileProblem(findNodeLine(node), `there is no anchor &${node.source} before *${node.source}: ${advice}`),
+        createFileProblem(findNodeLine(node), `there is no anchor &${node.source} before *${node.source}: ${advice}`),
       );
     },
   });
@@ -131,38 +131,39 @@ function findUndefinedAliases(
 }
 
 /** YAML takes the last one, people may read the first. */
-function findDuplicateKeys(
+function listDuplicateKeyProblems(
   node: unknown,
   findNodeLine: (node: unknown) => number | undefined,
-  path: Path = [],
+  path: KeyPath = [],
 ): ConfigProblem[] {
-  if (isSeq(node)) return node.items.flatMap((item, index) => findDuplicateKeys(item, findNodeLine, [...path, index]));
+  if (isSeq(node))
+    return node.items.flatMap((item, index) => listDuplicateKeyProblems(item, findNodeLine, [...path, index]));
   if (!isMap(node)) return [];
   return node.items.flatMap((pair) => {
     const { key, value } = pair;
-    const keyPath = [...path, keyName(key)];
-    const [first] = indexByKey(node).get(keyName(key)) ?? [];
-    const nestedProblems = findDuplicateKeys(value, findNodeLine, keyPath);
+    const keyPath = [...path, getKeyName(key)];
+    const [first] = indexByKey(node).get(getKeyName(key)) ?? [];
+    const nestedProblems = listDuplicateKeyProblems(value, findNodeLine, keyPath);
     // `{ revenue: 12,000,000 }` has two keys `000` without a value. Another check refuses them as keys.
-    if (first === pair || keyName(key) === MERGE_KEY || value === null) return nestedProblems;
+    if (first === pair || getKeyName(key) === MERGE_KEY || value === null) return nestedProblems;
     const lines = [first?.key, key].map(findNodeLine).join(' and ');
     return [
       ...nestedProblems,
-      fileProblem(findNodeLine(key), `${keyPath.join('.')} is there twice, in lines ${lines}: remove one`),
+      createFileProblem(findNodeLine(key), `${keyPath.join('.')} is there twice, in lines ${lines}: remove one`),
     ];
   });
 }
 
 const MERGE_KEY = '<<';
 /** The parser makes a symbol of the merge key. */
-const keyName = (key: unknown): string => (isScalar(key) && typeof key.value === 'symbol' ? MERGE_KEY : String(key));
+const getKeyName = (key: unknown): string => (isScalar(key) && typeof key.value === 'symbol' ? MERGE_KEY : String(key));
 
-const INDEXES = new WeakMap<YAMLMap, ReadonlyMap<string, readonly Pair[]>>();
+const keyIndexCache = new WeakMap<YAMLMap, ReadonlyMap<string, readonly Pair[]>>();
 
 /** Returns the entries of a mapping by key. A search for each key would take minutes in a very long mapping. */
 function indexByKey(map: YAMLMap): ReadonlyMap<string, readonly Pair[]> {
-  const index = INDEXES.get(map) ?? groupBy(map.items, ({ key }) => keyName(key));
-  INDEXES.set(map, index);
+  const index = keyIndexCache.get(map) ?? groupBy(map.items, ({ key }) => getKeyName(key));
+  keyIndexCache.set(map, index);
   return index;
 }
 
@@ -173,7 +174,7 @@ interface Entry {
 }
 
 /** Returns the nodes of a key and its value, through aliases and merge keys. */
-export const findEntryAt = (document: Document, path: Path): Entry | undefined =>
+export const findEntryAt = (document: Document, path: KeyPath): Entry | undefined =>
   path.reduce<Entry | undefined>((parent, key) => parent && findChildEntry(document, parent.value, String(key)), {
     key: undefined,
     value: document.contents,
@@ -188,9 +189,9 @@ function findChildEntry(document: Document, parent: unknown, name: string): Entr
   }
   if (!isMap(node)) return undefined;
   const listEntries = (key: string): readonly Entry[] => indexByKey(node).get(key) ?? [];
-  const merged = listEntries(MERGE_KEY).flatMap(({ value }) => (isSeq(value) ? value.items : [value]));
+  const mergeSources = listEntries(MERGE_KEY).flatMap(({ value }) => (isSeq(value) ? value.items : [value]));
   return (
     listEntries(name).at(-1) ??
-    merged.map((source) => findChildEntry(document, source, name)).find((entry) => entry !== undefined)
+    mergeSources.map((source) => findChildEntry(document, source, name)).find((entry) => entry !== undefined)
   );
 }

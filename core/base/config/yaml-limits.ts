@@ -18,10 +18,10 @@ export function findExceededLimit(
   text: string,
 ): { readonly line: number | undefined; readonly fix: string } | undefined {
   const parser = new Parser();
-  let count = 0;
+  let valueCount = 0;
   for (const lexeme of new Lexer().lex(text)) {
-    if (VALUE_TOKENS.has(CST.tokenType(lexeme) ?? '')) count += 1;
-    if (count > FILE_LIMITS.values) return { line: undefined, fix: TOO_MANY_VALUES_FIX };
+    if (VALUE_TOKENS.has(CST.tokenType(lexeme) ?? '')) valueCount += 1;
+    if (valueCount > FILE_LIMITS.values) return { line: undefined, fix: TOO_MANY_VALUES_FIX };
     Array.from(parser.next(lexeme));
     // The stack also holds the document, and a scalar at its top.
     if (parser.stack.length <= FILE_LIMITS.levels + 1) continue;
@@ -32,11 +32,11 @@ export function findExceededLimit(
 }
 
 /** Aliases add levels that the text does not show. */
-export function isTooDeep(value: object): boolean {
-  let level = new Set([value]);
-  for (let depth = 0; depth < FILE_LIMITS.levels && level.size > 0; depth += 1) {
-    const children: readonly unknown[] = [...level].flatMap((child) => Object.values(child));
-    level = new Set(children.filter((child) => typeof child === 'object' && child !== null));
+export function isNestedTooDeep(value: object): boolean {
+  let valuesAtDepth = new Set([value]);
+  for (let depth = 0; depth < FILE_LIMITS.levels && valuesAtDepth.size > 0; depth += 1) {
+    const children: readonly unknown[] = [...valuesAtDepth].flatMap((child) => Object.values(child));
+    valuesAtDepth = new Set(children.filter((child) => typeof child === 'object' && child !== null));
   }
-  return level.size > 0;
+  return valuesAtDepth.size > 0;
 }

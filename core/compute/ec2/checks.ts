@@ -1,21 +1,21 @@
 import * as v from 'valibot';
 import { SIDES } from '../../base/side.ts';
 import { formatCount } from '../../base/units.ts';
-import { checkEach, pass, type ReadinessCheck, unlessAbsent } from '../../checks/check.ts';
+import { checkEach, ignoreAbsent, pass, type ReadinessCheck } from '../../checks/check.ts';
 import { listSchema } from '../../checks/response-schemas.ts';
 import { checkScaling, type LoadReader, SCALING_CHECK, SERVICES_CHECK } from '../checks.ts';
 import { listAutoScalingGroups, readAutoScalingGroup } from './checks/groups.ts';
-import { images, launchTemplates, quotas } from './checks/launch.ts';
+import { ec2ImagesCheck, ec2QuotasCheck, launchTemplatesCheck } from './checks/launch.ts';
 import { listSuspendedProcesses, parseGroupScheduledAction } from './scaling.ts';
 
-const groups: ReadinessCheck = {
+const autoScalingGroupsCheck: ReadinessCheck = {
   ...SERVICES_CHECK,
   run: ({ app, read }) =>
     checkEach(
       SIDES.flatMap((side) => listAutoScalingGroups(app, side)),
-      async (regional) => {
-        const { Instances, DesiredCapacity } = await readAutoScalingGroup(read, regional);
-        return pass(`${regional.label}: ${Instances.length} of ${formatCount(DesiredCapacity, 'instance')}`);
+      async (regionalGroup) => {
+        const { Instances, DesiredCapacity } = await readAutoScalingGroup(read, regionalGroup);
+        return pass(`${regionalGroup.label}: ${Instances.length} of ${formatCount(DesiredCapacity, 'instance')}`);
       },
     ),
 };
@@ -30,13 +30,13 @@ const ScheduledAction = v.object({
   DesiredCapacity: optionalNumber,
 });
 
-const scaling: ReadinessCheck = {
+const ec2ScalingCheck: ReadinessCheck = {
   ...SCALING_CHECK,
   run: ({ app, read }) =>
-    checkEach(listAutoScalingGroups(app, 'standby'), async (regional) => {
-      const { service, region } = regional;
+    checkEach(listAutoScalingGroups(app, 'standby'), async (regionalGroup) => {
+      const { service, region } = regionalGroup;
       const { group } = service.standby;
-      const { SuspendedProcesses } = await readAutoScalingGroup(read, regional);
+      const { SuspendedProcesses } = await readAutoScalingGroup(read, regionalGroup);
       const actions = await read({
         action: 'autoscaling:DescribeScheduledActions',
         region,
@@ -51,15 +51,23 @@ const scaling: ReadinessCheck = {
     }),
 };
 
-export const EC2_CHECKS: readonly ReadinessCheck[] = [groups, launchTemplates, images, quotas, scaling];
+export const EC2_CHECKS: readonly ReadinessCheck[] = [
+  autoScalingGroupsCheck,
+  launchTemplatesCheck,
+  ec2ImagesCheck,
+  ec2QuotasCheck,
+  ec2ScalingCheck,
+];
 
-export const EC2_LOAD: LoadReader = {
-  readCount: async (read, app, name) => {
-    const sides = SIDES.flatMap((side) => listAutoScalingGroups(app, side)).filter(
+export const EC2_LOAD_READER: LoadReader = {
+  readDesiredCount: async (read, app, name) => {
+    const regionalGroups = SIDES.flatMap((side) => listAutoScalingGroups(app, side)).filter(
       ({ service }) => service.name === name,
     );
-    const found = await Promise.all(sides.map((regional) => unlessAbsent(readAutoScalingGroup(read, regional))));
-    return Math.max(...found.map((group) => group?.DesiredCapacity ?? 0));
+    const describedGroups = await Promise.all(
+      regionalGroups.map((regionalGroup) => ignoreAbsent(readAutoScalingGroup(read, regionalGroup))),
+    );
+    return Math.max(...describedGroups.map((group) => group?.DesiredCapacity ?? 0));
   },
-  readShare: null,
+  readGrowthShareInQuota: null,
 };

@@ -1,7 +1,7 @@
-import type { ScheduledObserved } from '../../aws/topology.ts';
+import type { ScheduledActionObserved } from '../../aws/topology.ts';
 
 /** All processes of an EC2 Auto Scaling group (User Guide, "Suspend-resume processes"). */
-export const GROUP_PROCESSES = [
+export const AUTO_SCALING_PROCESSES = [
   'AZRebalance',
   'AddToLoadBalancer',
   'AlarmNotification',
@@ -13,12 +13,12 @@ export const GROUP_PROCESSES = [
   'Terminate',
 ] as const;
 /** The processes that start instances by themselves. A warm pool grows by `Launch` when the count goes down. */
-export const STARTING_PROCESSES = ['AZRebalance', 'AlarmNotification', 'Launch', 'ScheduledActions'] as const;
+export const INSTANCE_STARTING_PROCESSES = ['AZRebalance', 'AlarmNotification', 'Launch', 'ScheduledActions'] as const;
 
 export const listSuspendedProcesses = (
   processes: readonly { readonly ProcessName?: string | undefined }[] | undefined,
 ): readonly string[] =>
-  GROUP_PROCESSES.filter((name) => processes?.some((suspended) => suspended.ProcessName === name) === true);
+  AUTO_SCALING_PROCESSES.filter((name) => processes?.some((suspended) => suspended.ProcessName === name) === true);
 
 /** A scheduled action of a group, as EC2 Auto Scaling answers it. */
 export const parseGroupScheduledAction = (
@@ -31,7 +31,7 @@ export const parseGroupScheduledAction = (
     readonly MaxSize?: number | undefined;
     readonly DesiredCapacity?: number | undefined;
   },
-): ScheduledObserved => ({
+): ScheduledActionObserved => ({
   service,
   name: action.ScheduledActionName ?? '',
   when: action.Recurrence ?? action.StartTime?.toISOString() ?? '',

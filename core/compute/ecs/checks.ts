@@ -1,52 +1,52 @@
 import { checkEach, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { SERVICES_CHECK } from '../checks.ts';
-import { addressRanges } from './checks/address-ranges.ts';
-import { caches } from './checks/caches.ts';
-import { capacityProviders } from './checks/capacity-providers.ts';
-import { databaseProxies } from './checks/database-proxies.ts';
-import { deployments } from './checks/deployments.ts';
-import { homeReferences } from './checks/home-references.ts';
-import { images } from './checks/images.ts';
-import { parameters } from './checks/parameters.ts';
-import { queues } from './checks/queues.ts';
-import { quotas } from './checks/quotas.ts';
-import { roles } from './checks/roles.ts';
-import { scaling, scalingTargets } from './checks/scaling.ts';
-import { secrets } from './checks/secrets.ts';
+import { addressRangesCheck } from './checks/address-ranges.ts';
+import { cachesCheck } from './checks/caches.ts';
+import { capacityProvidersCheck } from './checks/capacity-providers.ts';
+import { databaseProxiesCheck } from './checks/database-proxies.ts';
+import { deploymentsCheck } from './checks/deployments.ts';
+import { homeReferencesCheck } from './checks/home-references.ts';
+import { ecsImagesCheck } from './checks/images.ts';
+import { parametersCheck } from './checks/parameters.ts';
+import { queuesCheck } from './checks/queues.ts';
+import { ecsQuotasCheck } from './checks/quotas.ts';
+import { taskRolesCheck } from './checks/roles.ts';
+import { ecsScalingCheck, scalingTargetsCheck } from './checks/scaling.ts';
+import { secretsCheck } from './checks/secrets.ts';
 import { listEcsServices, readEcsService } from './checks/services.ts';
-import { targetGroups } from './checks/target-groups.ts';
-import { userPools } from './checks/user-pools.ts';
-import { zones } from './checks/zones.ts';
+import { targetGroupsCheck } from './checks/target-groups.ts';
+import { userPoolsCheck } from './checks/user-pools.ts';
+import { subnetZonesCheck } from './checks/zones.ts';
 
-const services: ReadinessCheck = {
+const ecsServicesCheck: ReadinessCheck = {
   ...SERVICES_CHECK,
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app), async (regional) => {
-      const { runningCount, desiredCount, schedulingStrategy } = await readEcsService(read, regional);
-      const state = pass(`${regional.label}: ${runningCount} of ${desiredCount} running`);
-      if (schedulingStrategy !== 'DAEMON' || regional.side !== 'home') return state;
+    checkEach(listEcsServices(app), async (regionalService) => {
+      const { runningCount, desiredCount, schedulingStrategy } = await readEcsService(read, regionalService);
+      const countOutcome = pass(`${regionalService.label}: ${runningCount} of ${desiredCount} running`);
+      if (schedulingStrategy !== 'DAEMON' || regionalService.side !== 'home') return countOutcome;
       const fix = 'a forced promote cannot fence it: be ready to stop it by hand, or make it a REPLICA service';
-      return [state, warn(`daemon ${regional.id}`, `${regional.label} is a DAEMON service`, fix)];
+      return [countOutcome, warn(`daemon ${regionalService.id}`, `${regionalService.label} is a DAEMON service`, fix)];
     }),
 };
 
 export const ECS_CHECKS: readonly ReadinessCheck[] = [
-  services,
-  scalingTargets,
-  homeReferences,
-  images,
-  secrets,
-  parameters,
-  roles,
-  quotas,
-  zones,
-  queues,
-  userPools,
-  databaseProxies,
-  caches,
-  targetGroups,
-  capacityProviders,
-  deployments,
-  scaling,
-  addressRanges,
+  ecsServicesCheck,
+  scalingTargetsCheck,
+  homeReferencesCheck,
+  ecsImagesCheck,
+  secretsCheck,
+  parametersCheck,
+  taskRolesCheck,
+  ecsQuotasCheck,
+  subnetZonesCheck,
+  queuesCheck,
+  userPoolsCheck,
+  databaseProxiesCheck,
+  cachesCheck,
+  targetGroupsCheck,
+  capacityProvidersCheck,
+  deploymentsCheck,
+  ecsScalingCheck,
+  addressRangesCheck,
 ];

@@ -5,30 +5,30 @@ import { ECS_SCRIPT } from './script.ts';
 
 export const createEcsRules = (service: ServiceOfKind<'ecs'>): ComputeRules => ({
   title: 'ECS',
-  unit: 'task',
+  countNoun: 'task',
   calls: {
     scale: ['application-autoscaling:RegisterScalableTarget', 'ecs:UpdateService'],
     // RegisterScalableTarget suspends scaling too.
     suspend: [],
     restart: ['ecs:UpdateService', 'ecs:StopTask'],
   },
-  startingParts: ECS_SUSPEND_FLAGS,
-  hasSeparateBounds: true,
+  scalingPartsToSuspend: ECS_SUSPEND_FLAGS,
+  hasSeparateBoundsApi: true,
   listScaleCommands: (side, region, { min, desired, max }) => {
     const target = service[side];
-    const state = ECS_SUSPEND_FLAGS.map((name) => `${name}=${desired === 0}`).join();
+    const suspendedState = ECS_SUSPEND_FLAGS.map((name) => `${name}=${desired === 0}`).join();
     // Bounds before the count, or scaling undoes it.
     return [
-      `aws application-autoscaling register-scalable-target --region ${region} --service-namespace ecs --resource-id ${shellQuote(`service/${target.cluster}/${target.service}`)} --scalable-dimension ecs:service:DesiredCount --min-capacity ${min} --max-capacity ${max} --suspended-state ${state}`,
-      `${formatUpdate(target, region)} --desired-count ${desired} --query 'service.[desiredCount,runningCount]'`,
+      `aws application-autoscaling register-scalable-target --region ${region} --service-namespace ecs --resource-id ${shellQuote(`service/${target.cluster}/${target.service}`)} --scalable-dimension ecs:service:DesiredCount --min-capacity ${min} --max-capacity ${max} --suspended-state ${suspendedState}`,
+      `${formatUpdateServiceCommand(target, region)} --desired-count ${desired} --query 'service.[desiredCount,runningCount]'`,
     ];
   },
   listRestartCommands: (side, region) => [
-    `${formatUpdate(service[side], region)} --force-new-deployment --query service.serviceName`,
+    `${formatUpdateServiceCommand(service[side], region)} --force-new-deployment --query service.serviceName`,
   ],
   getScriptValues: (side) => ({ CLUSTER: service[side].cluster, SERVICE: service[side].service }),
   script: ECS_SCRIPT,
 });
 
-const formatUpdate = ({ cluster, service }: ServiceOfKind<'ecs'>['home'], region: string): string =>
+const formatUpdateServiceCommand = ({ cluster, service }: ServiceOfKind<'ecs'>['home'], region: string): string =>
   `aws ecs update-service --region ${region} --cluster ${shellQuote(cluster)} --service ${shellQuote(service)}`;

@@ -1,4 +1,4 @@
-import type { ScheduledObserved } from '../../aws/topology.ts';
+import type { ScheduledActionObserved } from '../../aws/topology.ts';
 
 /** The switches of Application Auto Scaling (API reference, SuspendedState). */
 export const ECS_SUSPEND_FLAGS = [
@@ -21,7 +21,7 @@ export const parseEcsScheduledAction = (
       | { readonly MinCapacity?: number | undefined; readonly MaxCapacity?: number | undefined }
       | undefined;
   },
-): ScheduledObserved => ({
+): ScheduledActionObserved => ({
   service,
   name: action.ScheduledActionName ?? '',
   when: action.Schedule ?? '',

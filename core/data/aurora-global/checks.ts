@@ -4,7 +4,7 @@ import { SIDES } from '../../base/side.ts';
 import { formatCount } from '../../base/units.ts';
 import { checkEach, fail, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
-import { readCluster } from './checks/clusters.ts';
+import { readAuroraCluster } from './checks/clusters.ts';
 import { engineVersions } from './checks/engine-versions.ts';
 import { instanceClass } from './checks/instance-class.ts';
 import { kmsKeys } from './checks/kms-keys.ts';
@@ -15,7 +15,7 @@ const GlobalCluster = v.object({
   GlobalClusterMembers: v.optional(v.array(Member), []),
 });
 
-const globalCluster: ReadinessCheck = {
+const globalClusterCheck: ReadinessCheck = {
   id: null,
   title: 'The global cluster and its members',
   why: 'A promote moves the writer from home’s member of the global cluster to the standby’s.',
@@ -42,22 +42,25 @@ const globalCluster: ReadinessCheck = {
           'fix database in muster.yaml, or add the cluster',
         ),
       ];
-    const writer = members.find(({ IsWriter }) => IsWriter)?.DBClusterArn.split(':')[3];
-    const state = pass(
-      `${name}: ${Status}, ${writer === undefined ? 'no writer' : `writer in ${writer}`}, ${formatCount(members.length, 'member')}`,
+    const writerRegion = members.find(({ IsWriter }) => IsWriter)?.DBClusterArn.split(':')[3];
+    const passOutcome = pass(
+      `${name}: ${Status}, ${writerRegion === undefined ? 'no writer' : `writer in ${writerRegion}`}, ${formatCount(members.length, 'member')}`,
     );
-    const writerWarning = writer === undefined ? `${name} has no writer` : `the writer of ${name} is in ${writer}`;
-    return writer === app.home ? [state] : [state, warn('away', writerWarning, 'nothing, if it was moved on purpose')];
+    const writerWarning =
+      writerRegion === undefined ? `${name} has no writer` : `the writer of ${name} is in ${writerRegion}`;
+    return writerRegion === app.home
+      ? [passOutcome]
+      : [passOutcome, warn('away', writerWarning, 'nothing, if it was moved on purpose')];
   },
 };
 
-const clusters: ReadinessCheck = {
+const clustersCheck: ReadinessCheck = {
   id: null,
   title: 'The two clusters',
   why: 'Aurora refuses switchover and failover to a cluster that is missing or has no instance.',
   run: ({ app, read }) =>
     checkEach(SIDES, async (side) => {
-      const cluster = await readCluster(read, app, side);
+      const cluster = await readAuroraCluster(read, app, side);
       if (cluster === undefined) return [];
       const { DBClusterIdentifier: id, DBClusterMembers: instances, Status, EngineVersion } = cluster;
       const name = `database cluster ${id} in ${app[side]}`;
@@ -68,14 +71,14 @@ const clusters: ReadinessCheck = {
     }),
 };
 
-const homeInstances: ReadinessCheck = {
+const homeInstanceNamesCheck: ReadinessCheck = {
   id: null,
   title: 'The names of home’s instances',
   why: 'Muster’s roles may not delete or create them: a failback after a forced promote pauses there.',
   run: async ({ app, read }) => {
     const { database } = app;
     if (database.kind !== 'aurora-global') return [];
-    const instances = (await readCluster(read, app, 'home'))?.DBClusterMembers ?? [];
+    const instances = (await readAuroraCluster(read, app, 'home'))?.DBClusterMembers ?? [];
     const unpermitted = listUnpermittedInstances(
       database,
       instances.map((instance) => instance.DBInstanceIdentifier),
@@ -93,9 +96,9 @@ const homeInstances: ReadinessCheck = {
 };
 
 export const AURORA_CHECKS: readonly ReadinessCheck[] = [
-  globalCluster,
-  clusters,
-  homeInstances,
+  globalClusterCheck,
+  clustersCheck,
+  homeInstanceNamesCheck,
   engineVersions,
   kmsKeys,
   instanceClass,

@@ -17,9 +17,10 @@ export function checkClusterNames(
 ): Refusal | undefined {
   for (const side of sides) {
     const region = { home, standby }[side];
-    const found = observed.members.find((member) => member.region === region);
-    if (found === undefined || parseClusterName(found.clusterArn) === database[side].toLowerCase()) continue;
-    const names = { key: `database.${side}`, named: database[side], found: parseClusterName(found.clusterArn) };
+    const regionMember = observed.members.find((member) => member.region === region);
+    if (regionMember === undefined || parseClusterName(regionMember.clusterArn) === database[side].toLowerCase())
+      continue;
+    const names = { key: `database.${side}`, named: database[side], found: parseClusterName(regionMember.clusterArn) };
     return refuse('cluster-misnamed', { application, global: observed.globalCluster, region, ...names });
   }
   return undefined;

@@ -3,7 +3,7 @@ import { type Refusal, refuse } from '../../base/refusals.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-plan.ts';
 import { isStandalone } from '../database-state.ts';
-import { clusterArn, type Rebuild } from '../rebuild.ts';
+import { type Rebuild, toClusterArn } from '../rebuild.ts';
 import type { AuroraApp } from './config.ts';
 import { evaluateHomeDatabase, type HomeDatabaseState } from './home-state.ts';
 import { checkMoveTarget } from './plan.ts';
@@ -26,7 +26,7 @@ export function planAuroraFailback(app: AuroraApp, topology: FailbackFacts): Res
           ]
         : []),
     ],
-    isHome: homeState.state === 'home-writes',
+    isWriterHome: homeState.state === 'home-writes',
     // A failover by hand loses writes, and leaves no trace of how many.
     loss_s: homeState.state === 'home-writes' ? unknown('the writer was moved home before this failback') : known(0),
   });
@@ -59,18 +59,18 @@ function planFromState(
         return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
       const targetRefusal = checkMoveTarget(name, observed, homeState.home.arn);
       if (targetRefusal !== undefined) return err(targetRefusal);
-      const isHome = homeState.state === 'home-writes';
+      const isWriterHome = homeState.state === 'home-writes';
       return ok({
-        method: isHome ? 'adopt' : 'switchover',
+        method: isWriterHome ? 'adopt' : 'switchover',
         fallback: null,
         globalCluster: observed.globalCluster,
         targetArn: homeState.home.arn,
-        writerArn: isHome
+        writerArn: isWriterHome
           ? homeState.home.arn
           : observed.standbyCluster.known
             ? observed.standbyCluster.value.arn
             : null,
-        callRegion: isHome ? app.home : app.standby,
+        callRegion: isWriterHome ? app.home : app.standby,
       });
     }
   }
@@ -90,7 +90,7 @@ function planRebuild(
     method: 'switchover',
     fallback: null,
     globalCluster: database.globalCluster,
-    targetArn: clusterArn(writerArn, home, database.home),
+    targetArn: toClusterArn(writerArn, home, database.home),
     writerArn,
     callRegion: standby,
     rebuild,

@@ -3,7 +3,7 @@ import { isNotFound } from '../../base/observed.ts';
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import type { FailbackFacts } from '../database-plan.ts';
 import { findMember, getWriterKind, isHeadless, isStandalone } from '../database-state.ts';
-import { describeHomeUse } from '../rebuild.ts';
+import { describeHomeWriteRisk } from '../rebuild.ts';
 import type { AuroraApp } from './config.ts';
 
 /**
@@ -69,7 +69,7 @@ export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): H
 function evaluateDetachedHome(app: AuroraApp, topology: FailbackFacts, home: ClusterObserved): HomeDatabaseState {
   const homeRole = home.memberOf === undefined ? 'a cluster of its own' : 'the writer of the old global cluster';
   const staleReason = `${home.arn} is ${homeRole}, and does not follow the active writer in ${app.standby}`;
-  const usageText = describeHomeUse(topology);
+  const usageText = describeHomeWriteRisk(topology);
   if (usageText === undefined) return { state: 'stale', home, why: staleReason };
   return { state: 'two-writers', why: `${staleReason}; ${usageText}, so that both may be taking writes` };
 }
@@ -77,9 +77,9 @@ function evaluateDetachedHome(app: AuroraApp, topology: FailbackFacts, home: Clu
 function evaluateReplication(
   home: ClusterObserved,
   synchronization: string | undefined,
-  wayHome: DatabaseObserved,
+  observedFromHome: DatabaseObserved,
 ): HomeDatabaseState {
-  const { lag } = wayHome;
+  const { lag } = observedFromHome;
   if (synchronization === 'connected' && lag.known && lag.value.age_s <= MAX_LAG_AGE_S && home.status === 'available') {
     return { state: 'rejoined', home, why: `${home.arn} follows, ${formatMilliseconds(lag.value.lag_ms)} behind` };
   }

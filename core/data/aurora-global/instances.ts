@@ -1,13 +1,13 @@
 import {
   chooseProvisionedClass,
-  findLargest,
+  findLargestInstanceSize,
   formatInstanceSize,
+  hasLessMemory,
   type InstanceSize,
-  isSmaller,
   toInstanceSize,
 } from '../../aws/instance-sizes.ts';
 import type { ClusterObserved } from '../../aws/topology.ts';
-import type { Contradiction } from '../../base/config/schema.ts';
+import type { KeyProblem } from '../../base/config/schema.ts';
 import {
   type AddedInstance,
   CREATE_INSTANCE_S,
@@ -16,9 +16,9 @@ import {
   type PlannedInstance,
 } from '../added-instance.ts';
 import { isInstanceServing } from '../database-state.ts';
-import type { Aurora } from './config.ts';
+import type { AuroraConfig } from './config.ts';
 
-export function getAddedInstance({ addInstance, standby }: Aurora): AddedInstance | null {
+export function getAddedInstance({ addInstance, standby }: AuroraConfig): AddedInstance | null {
   if (addInstance === undefined) return null;
   const { parameterGroup } = addInstance;
   const instance = { id: `${standby}-muster`, cluster: standby, class: addInstance.class };
@@ -28,7 +28,7 @@ export function getAddedInstance({ addInstance, standby }: Aurora): AddedInstanc
 /** RDS API reference, CreateDBInstance. */
 const MAX_ID_LENGTH = 63;
 
-export function checkAddedInstanceName(database: Aurora): readonly Contradiction[] {
+export function checkAddedInstanceName(database: AuroraConfig): readonly KeyProblem[] {
   const { id = '', class: value } = getAddedInstance(database) ?? {};
   const fix = `remove addInstance, or give the standby cluster a shorter name: RDS takes ${MAX_ID_LENGTH} characters, and ${id} has ${id.length}`;
   return id.length > MAX_ID_LENGTH ? [{ path: ['database', 'addInstance', 'class'], value, fix }] : [];
@@ -59,42 +59,44 @@ interface InstanceDecision {
 
 /**
  * Decides whether a promote adds Muster's instance, and when. It goes by the team's own instances, because the rollback of
- * an earlier request may delete Muster's at any time. `home` is undefined if its size is not known. Pure.
+ * an earlier request may delete Muster's at any time. `homeSize` is undefined if its size is not known. Pure.
  */
-export function planInstance(
-  database: Aurora,
+export function planAddedInstance(
+  database: AuroraConfig,
   target: ClusterObserved,
-  home: InstanceSize | undefined,
+  homeSize: InstanceSize | undefined,
   hasWriterMoved: boolean,
 ): InstanceDecision {
-  const added = getAddedInstance(database);
-  const teamInstances = target.instances.filter(({ id, status }) => id !== added?.id && status !== 'deleting');
-  const largest = findLargest(teamInstances.map(({ size }) => size));
-  if (added === null) return { plan: {}, notices: listShortfall(largest, home) };
-  const size = toInstanceSize(added.class, target.maxAcu);
+  const addedInstance = getAddedInstance(database);
+  const teamInstances = target.instances.filter(({ id, status }) => id !== addedInstance?.id && status !== 'deleting');
+  const largestTeamSize = findLargestInstanceSize(teamInstances.map(({ size: addedSize }) => addedSize));
+  if (addedInstance === null) return { plan: {}, notices: listUndersizeNotices(largestTeamSize, homeSize) };
+  const addedSize = toInstanceSize(addedInstance.class, target.maxAcu);
   if (teamInstances.length === 0 && !hasWriterMoved) {
-    const present = findInstance(target, added.id);
-    const isPresent = present !== undefined && isInstanceServing(present);
+    const existingInstance = findInstance(target, addedInstance.id);
+    const isPresent = existingInstance !== undefined && isInstanceServing(existingInstance);
     const minutes = CREATE_INSTANCE_S.map((seconds) => seconds / 60).join(' to ');
-    const notice = `The standby first needs a database instance, which adds ${minutes} minutes. That is a guess. Muster creates ${added.id} (${added.class}).`;
+    const notice = `The standby first needs a database instance, which adds ${minutes} minutes. That is a guess. Muster creates ${addedInstance.id} (${addedInstance.class}).`;
     return {
-      plan: { addInstance: { ...added, when: 'before-move', ...(isPresent && { isPresent }) } },
-      notices: [...(isPresent ? [] : [notice]), ...listShortfall(size, home)],
+      plan: { addInstance: { ...addedInstance, when: 'before-move', ...(isPresent && { isPresent }) } },
+      notices: [...(isPresent ? [] : [notice]), ...listUndersizeNotices(addedSize, homeSize)],
     };
   }
-  const isEnough = largest === undefined || (home !== undefined && isSmaller(largest, home) === false);
-  if (isEnough || isSmaller(largest, size) === false) return { plan: {}, notices: listShortfall(largest, home) };
-  const notice = `Users move onto a small database first, with ${formatInstanceSize(largest)}. Then Muster adds ${added.id} (${added.class}) as a reader, and you choose when it becomes the writer.`;
-  const doubt = home === undefined ? ' Home’s size is not known.' : '';
+  const isTeamSizeEnough =
+    largestTeamSize === undefined || (homeSize !== undefined && hasLessMemory(largestTeamSize, homeSize) === false);
+  if (isTeamSizeEnough || hasLessMemory(largestTeamSize, addedSize) === false)
+    return { plan: {}, notices: listUndersizeNotices(largestTeamSize, homeSize) };
+  const notice = `Users move onto a small database first, with ${formatInstanceSize(largestTeamSize)}. Then Muster adds ${addedInstance.id} (${addedInstance.class}) as a reader, and you choose when it becomes the writer.`;
+  const unknownSizeNote = homeSize === undefined ? ' Home’s size is not known.' : '';
   return {
-    plan: { addInstance: { ...added, when: 'after-move' } },
-    notices: [`${notice}${doubt}`, ...listShortfall(size, home)],
+    plan: { addInstance: { ...addedInstance, when: 'after-move' } },
+    notices: [`${notice}${unknownSizeNote}`, ...listUndersizeNotices(addedSize, homeSize)],
   };
 }
 
 /** The first sentence stands above the buttons, without its brackets. */
-const listShortfall = (standby: InstanceSize | undefined, home: InstanceSize | undefined): readonly string[] =>
-  standby !== undefined && home !== undefined && isSmaller(standby, home) === true
+const listUndersizeNotices = (standby: InstanceSize | undefined, home: InstanceSize | undefined): readonly string[] =>
+  standby !== undefined && home !== undefined && hasLessMemory(standby, home) === true
     ? [
         `The standby’s database has ${formatInstanceSize(standby)} of memory, and home’s has ${formatInstanceSize(home)}. It may answer late.`,
       ]

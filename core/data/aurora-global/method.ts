@@ -21,30 +21,30 @@ export interface ChosenMethod {
 }
 
 /** Chooses how the writer moves. It does not propose what AWS documents as refused, and rules out nothing else. */
-export function chooseMethod(
+export function chooseAuroraMethod(
   input: MethodInput,
   choice: 'proposed' | ChosenMethod['method'],
 ): Result<ChosenMethod, Refusal> {
-  const versions = findVersionMismatch(input);
-  if (versions.isDocumented) return chooseForVersionMismatch(input, choice, versions.description);
+  const mismatch = findVersionMismatch(input);
+  if (mismatch.isCertain) return chooseForVersionMismatch(input, choice, mismatch.description);
   // Home did not report its version. A guess may change the proposal, but never forbid a method. It never leads to a
   // detach if no data need be lost.
-  if (versions.isGuessed && choice === 'proposed' && input.proposal === 'failover') {
+  if (mismatch.isGuessed && choice === 'proposed' && input.proposal === 'failover') {
     return ok({
       method: 'detach',
-      why: `The engine versions seem to differ (${versions.description}): Aurora refuses a failover then, and only detaching the standby is left. The database endpoint changes.`,
+      why: `The engine versions seem to differ (${mismatch.description}): Aurora refuses a failover then, and only detaching the standby is left. The database endpoint changes.`,
       notices: [],
     });
   }
   const chosen = choice === 'proposed' ? chooseProposedMethod(input) : chooseRequestedMethod(input, choice);
-  if (!chosen.ok || chosen.value.method === 'detach' || !versions.isGuessed) return chosen;
-  const notice = `AWS may refuse the ${chosen.value.method}. The engine versions seem to differ (${versions.description}).`;
+  if (!chosen.ok || chosen.value.method === 'detach' || !mismatch.isGuessed) return chosen;
+  const notice = `AWS may refuse the ${chosen.value.method}. The engine versions seem to differ (${mismatch.description}).`;
   return ok({ ...chosen.value, notices: [...chosen.value.notices, notice] });
 }
 
 interface VersionMismatch {
   /** Both are known, and AWS documents that it refuses the pair. */
-  readonly isDocumented: boolean;
+  readonly isCertain: boolean;
   /** Home's version is unknown, so the global cluster's is used. That is most likely its writer's. */
   readonly isGuessed: boolean;
   readonly description: string;
@@ -54,12 +54,12 @@ function findVersionMismatch({ observed, target }: MethodInput): VersionMismatch
   const { homeVersion, globalVersion } = observed;
   const standbyVersion = target.engineVersion;
   if (homeVersion.known) {
-    const isDocumented = compareEngineVersions(homeVersion.value, standbyVersion) === 'refused';
-    return { isDocumented, isGuessed: false, description: `home ${homeVersion.value}, standby ${standbyVersion}` };
+    const isCertain = compareEngineVersions(homeVersion.value, standbyVersion) === 'refused';
+    return { isCertain, isGuessed: false, description: `home ${homeVersion.value}, standby ${standbyVersion}` };
   }
   const isGuessed = globalVersion !== undefined && compareEngineVersions(globalVersion, standbyVersion) === 'refused';
   const description = `the global cluster has ${globalVersion}, the standby ${standbyVersion}; home's own version is not known`;
-  return { isDocumented: false, isGuessed, description };
+  return { isCertain: false, isGuessed, description };
 }
 
 /** AWS refuses both a switchover and a failover. If home's database works, people have to patch it before a move. */
@@ -92,10 +92,10 @@ function chooseProposedMethod(input: MethodInput): Result<ChosenMethod, Refusal>
   }
   if (proposal === 'switchover') {
     // People may have to leave an impaired home, so they get a plan in any case.
-    const reason = findSwitchoverBlocker(input);
-    return reason === undefined
+    const switchoverBlocker = findSwitchoverBlocker(input);
+    return switchoverBlocker === undefined
       ? chooseSwitchover(input, 'Home is not well, but its database answers: it moves by switchover and loses nothing.')
-      : ok(chooseFailover(`Home is not well, and a switchover is not possible: ${reason}.`));
+      : ok(chooseFailover(`Home is not well, and a switchover is not possible: ${switchoverBlocker}.`));
   }
   if (verdict === 'lost') return ok(chooseFailover('Home does not answer, so the standby is promoted by force.'));
   return ok(

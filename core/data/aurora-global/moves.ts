@@ -1,15 +1,15 @@
 import { type DatabaseObserved, findWriter } from '../../aws/topology.ts';
 import { formatCount } from '../../base/units.ts';
 import { CREATE_INSTANCE_S } from '../added-instance.ts';
-import type { DatabasePlan, Fallback } from '../database-plan.ts';
+import type { DatabaseFallback, DatabasePlan } from '../database-plan.ts';
 import { ONLY_WORKERS_NOTE } from '../database-plan.ts';
 import type { MoveRules } from '../database-rules.ts';
-import { formatInstances, getMovement, isStandalone } from '../database-state.ts';
+import { formatInstances, getWriterMovement, isStandalone } from '../database-state.ts';
 
 /** AWS documents "within a few minutes" for a failover, and about one for a switchover. */
 const DURATIONS_S = { switchover: [60, 180], failover: [120, 600], detach: [60, 300], adopt: [0, 300] } as const;
 
-export const FALLBACKS = { switchover: 'failover', failover: 'detach', detach: null } as const;
+export const FALLBACK_BY_METHOD = { switchover: 'failover', failover: 'detach', detach: null } as const;
 
 export const ENDPOINT_CHANGE_NOTICE =
   'The database endpoint changes. Give the application the endpoint of the standby cluster after the move.';
@@ -26,7 +26,7 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
   isLossless: plan.method === 'switchover',
   losslessReason: 'a switchover waits',
   decidingStep: 'promote-database',
-  oldSide: plan.method === 'detach' ? 'stale' : 'follows',
+  oldDatabaseAfterMove: plan.method === 'detach' ? 'stale' : 'follows',
   changesEndpoint: true,
   mayRescueWrites: true,
   standbyCommands: [],
@@ -45,8 +45,8 @@ export const createAuroraMoveRules = (plan: DatabasePlan): MoveRules => ({
 
 function estimateDuration_s({ method, addInstance }: DatabasePlan): readonly [number, number] {
   const [low_s, high_s] = DURATIONS_S[method];
-  const mustCreate = addInstance?.when === 'before-move' && addInstance.isPresent !== true;
-  return mustCreate ? [low_s + CREATE_INSTANCE_S[0], high_s + CREATE_INSTANCE_S[1]] : [low_s, high_s];
+  const needsNewInstance = addInstance?.when === 'before-move' && addInstance.isPresent !== true;
+  return needsNewInstance ? [low_s + CREATE_INSTANCE_S[0], high_s + CREATE_INSTANCE_S[1]] : [low_s, high_s];
 }
 
 function describeCall({ method, fallback, globalCluster, targetArn: target }: DatabasePlan): MoveRules['call'] {
@@ -62,9 +62,9 @@ function describeCall({ method, fallback, globalCluster, targetArn: target }: Da
   return { action, note, act, resource: { kind: 'global-cluster', name: globalCluster } };
 }
 
-const describeFallback = (method: 'failover' | 'detach', stuckReason: string): Fallback => ({
+const describeFallback = (method: 'failover' | 'detach', stuckReason: string): DatabaseFallback => ({
   method,
-  fallback: FALLBACKS[method],
+  fallback: FALLBACK_BY_METHOD[method],
   why: `${stuckReason}, so the standby is ${method === 'detach' ? 'detached' : 'promoted by force'}.`,
   warnings: method === 'detach' ? [ENDPOINT_CHANGE_NOTICE, DETACH_REFUSAL_NOTICE] : [],
   formatQuestion: (cause, minutes) =>
@@ -81,7 +81,7 @@ function formatState(observed: DatabaseObserved): string {
   const standby = cluster.known
     ? `, standby cluster ${cluster.value.status}, ${formatInstances(cluster.value.instances)}`
     : // While the writer moves, only the global cluster is asked.
-      getMovement(observed) === 'settled'
+      getWriterMovement(observed) === 'settled'
       ? `, standby cluster unknown (${cluster.why})`
       : '';
   const standaloneNote = isStandalone(observed) ? ', a database of its own' : '';

@@ -6,8 +6,8 @@ import type { DatabaseDecision, DatabasePlan, MethodChoice, PromoteFacts } from 
 import {
   findMember,
   formatInstances,
-  getMovement,
   getWriterKind,
+  getWriterMovement,
   isHeadless,
   isStandalone,
   isUnpromotable,
@@ -15,15 +15,15 @@ import {
 } from '../database-state.ts';
 import { parseClusterName } from '../rebuild.ts';
 import { checkClusterNames } from './cluster-names.ts';
-import type { Aurora, AuroraApp } from './config.ts';
-import { formatFirstInstanceCommand, planInstance } from './instances.ts';
-import { chooseMethod } from './method.ts';
-import { ENDPOINT_CHANGE_NOTICE, FALLBACKS } from './moves.ts';
+import type { AuroraApp, AuroraConfig } from './config.ts';
+import { formatFirstInstanceCommand, planAddedInstance } from './instances.ts';
+import { chooseAuroraMethod } from './method.ts';
+import { ENDPOINT_CHANGE_NOTICE, FALLBACK_BY_METHOD } from './moves.ts';
 
 /** What a plan for this database relies on: muster.yaml, checked against the observed state. */
 interface PlanningContext {
   readonly app: AuroraApp;
-  readonly database: Aurora;
+  readonly database: AuroraConfig;
   readonly topology: PromoteFacts;
   readonly observed: DatabaseObserved;
   readonly target: ClusterObserved;
@@ -48,11 +48,16 @@ export function planAuroraPromote(
   const writerArn = findWriter(observed)?.clusterArn ?? null;
   const basePlan = { globalCluster: observed.globalCluster, targetArn: target.arn, writerArn };
   const context: PlanningContext = { app, database: app.database, topology, observed, target, basePlan };
-  const decided = planAdoption(context) ?? planWriterMove(context, choice);
-  if (!decided.ok) return decided;
-  const decision = decided.value;
-  if (decision.plan.method === 'none') return decided;
-  const { plan, notices } = planInstance(app.database, target, topology.homeInstance, decision.plan.method === 'adopt');
+  const decisionResult = planAdoption(context) ?? planWriterMove(context, choice);
+  if (!decisionResult.ok) return decisionResult;
+  const decision = decisionResult.value;
+  if (decision.plan.method === 'none') return decisionResult;
+  const { plan, notices } = planAddedInstance(
+    app.database,
+    target,
+    topology.homeInstance,
+    decision.plan.method === 'adopt',
+  );
   return ok({ ...decision, plan: { ...decision.plan, ...plan }, notices: [...decision.notices, ...notices] });
 }
 
@@ -76,7 +81,7 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     case 'global-writer':
       return ok(
         adopt(
-          wasForced(context),
+          wasWriterMovedByForce(context),
           `The database’s writer is already in ${standby}: only what remains is done.`,
           alreadyMovedReason,
         ),
@@ -101,7 +106,7 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     default:
       break;
   }
-  if (getMovement(observed) !== 'moving') return undefined;
+  if (getWriterMovement(observed) !== 'moving') return undefined;
   const { application, home, isBegun } = context.topology;
   const targetRefusal = checkMoveTarget(application, observed, target.arn);
   const { failover } = observed;
@@ -127,7 +132,7 @@ export function checkMoveTarget(
 ): Refusal | undefined {
   const { failover } = observed;
   const destinationArn = failover?.toArn;
-  if (getMovement(observed) !== 'moving' || destinationArn === undefined || destinationArn === targetArn)
+  if (getWriterMovement(observed) !== 'moving' || destinationArn === undefined || destinationArn === targetArn)
     return undefined;
   const why = `AWS is already moving the writer to ${destinationArn} (${failover?.status})`;
   const next = `Wait until that has ended (/dr status ${application}), then try again.`;
@@ -139,7 +144,7 @@ export function checkMoveTarget(
  * rejoins as `connected` at once. After a failover, it does so only when it has copied everything again. In doubt, the
  * move was forced.
  */
-function wasForced({ app, observed, target }: PlanningContext): boolean {
+function wasWriterMovedByForce({ app, observed, target }: PlanningContext): boolean {
   const homeMembers = observed.members.filter(
     (member) => member.clusterArn !== target.arn && member.region === app.home,
   );
@@ -211,7 +216,7 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<
   const { app, observed, target, basePlan } = context;
   const { application, home, proposal } = context.topology;
   const { verdict } = home;
-  const chosen = chooseMethod({ application, home: app.home, verdict, proposal, observed, target }, choice);
+  const chosen = chooseAuroraMethod({ application, home: app.home, verdict, proposal, observed, target }, choice);
   if (!chosen.ok) return chosen;
   const { method, why } = chosen.value;
   const writer = findWriter(observed);
@@ -220,7 +225,7 @@ function planWriterMove(context: PlanningContext, choice: MethodChoice): Result<
     plan: {
       ...basePlan,
       method,
-      fallback: FALLBACKS[method],
+      fallback: FALLBACK_BY_METHOD[method],
       // A switchover is called in the primary's region, wherever that is. A forced move is called in the target's.
       callRegion: method === 'switchover' ? (writer?.region ?? app.home) : app.standby,
     },

@@ -2,21 +2,21 @@ import type { ClusterObserved, DatabaseObserved } from '../../aws/topology.ts';
 import { failedCheck, passedCheck, type StepCheck, unmeasuredCheck, warningCheck } from '../../base/check-results.ts';
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import { findMember, formatInstances, isHeadless, isInstanceServing, isUnpromotable } from '../database-state.ts';
-import type { Aurora } from './config.ts';
+import type { AuroraConfig } from './config.ts';
 import { getAddedInstance } from './instances.ts';
 
-export function checkStandby(database: Aurora, observed: DatabaseObserved): StepCheck[] {
+export function checkAuroraStandby(database: AuroraConfig, observed: DatabaseObserved): StepCheck[] {
   return [checkCluster(database, observed), checkMembership(database, observed), checkLag(database, observed)];
 }
 
-function checkCluster(database: Aurora, { standbyCluster }: DatabaseObserved): StepCheck {
+function checkCluster(database: AuroraConfig, { standbyCluster }: DatabaseObserved): StepCheck {
   const name = `cluster ${database.standby}`;
   if (!standbyCluster.known) return unmeasuredCheck(name, standbyCluster.why);
   const { value } = standbyCluster;
   const says = `${value.status}, ${formatInstances(value.instances)}, ${value.engineVersion}`;
-  const added = getAddedInstance(database);
-  if (isHeadless(value) && added !== null && !isUnpromotable(value.status))
-    return warningCheck(name, `${says}: a promote creates ${added.id} first, and a rehearsal creates none`);
+  const addedInstance = getAddedInstance(database);
+  if (isHeadless(value) && addedInstance !== null && !isUnpromotable(value.status))
+    return warningCheck(name, `${says}: a promote creates ${addedInstance.id} first, and a rehearsal creates none`);
   if (isHeadless(value)) return failedCheck(name, `${says}: Aurora promotes no cluster without an instance`);
   if (isUnpromotable(value.status) || !hasServingInstance(value)) return failedCheck(name, says);
   return value.status === 'available' && value.instances.every(({ status }) => status === 'available')
@@ -26,7 +26,7 @@ function checkCluster(database: Aurora, { standbyCluster }: DatabaseObserved): S
 
 const hasServingInstance = ({ instances }: ClusterObserved): boolean => instances.some(isInstanceServing);
 
-function checkMembership({ globalCluster }: Aurora, observed: DatabaseObserved): StepCheck {
+function checkMembership({ globalCluster }: AuroraConfig, observed: DatabaseObserved): StepCheck {
   const name = `membership in ${globalCluster}`;
   if (!observed.standbyCluster.known) return unmeasuredCheck(name, observed.standbyCluster.why);
   const member = findMember(observed, observed.standbyCluster.value.arn);
@@ -40,7 +40,7 @@ function checkMembership({ globalCluster }: Aurora, observed: DatabaseObserved):
 /** CloudWatch gets a data point a minute, and shows it some minutes late. */
 const MAX_LAG_AGE_S = 10 * 60;
 
-function checkLag({ standby, maxLoss_s }: Aurora, { lag }: DatabaseObserved): StepCheck {
+function checkLag({ standby, maxLoss_s }: AuroraConfig, { lag }: DatabaseObserved): StepCheck {
   const name = `replication lag of ${standby}`;
   if (!lag.known) return unmeasuredCheck(name, lag.why);
   const { lag_ms, age_s } = lag.value;

@@ -5,13 +5,13 @@ import { formatCount, formatDuration, formatMilliseconds } from '../../base/unit
 import type { AppRegions, DatabaseRules, DatabaseTask, SyncRules, TaskWork } from '../database-rules.ts';
 import { findMember, formatLag, SERVED_ANYWHERE_REASON } from '../database-state.ts';
 import { checkClusterNames } from './cluster-names.ts';
-import type { Aurora } from './config.ts';
+import type { AuroraConfig } from './config.ts';
 import { planAuroraFailback } from './failback.ts';
 import { checkAddedInstanceName } from './instances.ts';
 import { planAuroraPromote } from './plan.ts';
-import { checkStandby } from './rehearsal.ts';
+import { checkAuroraStandby } from './rehearsal.ts';
 
-export function createAuroraRules(database: Aurora, { home, standby }: AppRegions): DatabaseRules {
+export function createAuroraRules(database: AuroraConfig, { home, standby }: AppRegions): DatabaseRules {
   const app = { database, home, standby };
   const hasGlobalEndpoint = database.writesThrough === 'global';
   const fix = 'name the standby cluster: it has the same identifier as home';
@@ -33,22 +33,22 @@ export function createAuroraRules(database: Aurora, { home, standby }: AppRegion
     sync: createSyncRules(database, standby),
     planPromote: (facts, choice) => planAuroraPromote(app, facts, choice),
     // Aurora's metric ends with its source.
-    findLagBefore: ({ lag }) => lag,
-    acceptLoss_s: ({ plan }, expected_s) => {
+    findLagBeforeSilence: ({ lag }) => lag,
+    getAcceptedLoss_s: ({ plan }, expected_s) => {
       if (plan.method === 'switchover') return 0;
       return expected_s.known ? Math.max(database.maxLoss_s, Math.ceil(expected_s.value)) : null;
     },
-    findCrossRegionWrites: (observed) => findCrossRegionWriteRisk(database, observed),
-    findMisnamed: (application, observed) => checkClusterNames(application, app, SIDES, observed),
+    findCrossRegionWriteRisk: (observed) => findCrossRegionWriteRisk(database, observed),
+    findNameMismatch: (application, observed) => checkClusterNames(application, app, SIDES, observed),
     planFailback: (facts) => planAuroraFailback(app, facts),
-    describe: (task) => describeTasks(database)[task],
+    describeTask: (task) => describeTasks(database)[task],
     // In a planned move of tasks that write to the writer in any region, it gains nothing (`npm run -s bench -- orders`).
-    findEarlyObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),
-    findEarlyRemedy: (pageRemedy, hasListener) => {
+    findEarlyTrafficObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),
+    findEarlyTrafficRemedy: (pageRemedy, hasListener) => {
       const ownClusterRemedy = 'let each region’s tasks write to their own cluster (database.writesThrough: cluster)';
       return hasListener ? pageRemedy : hasGlobalEndpoint ? `${pageRemedy}, or ${ownClusterRemedy}` : undefined;
     },
-    checkStandby: (observed) => checkStandby(database, observed),
+    checkStandby: (observed) => checkAuroraStandby(database, observed),
   };
 }
 
@@ -57,7 +57,10 @@ export function createAuroraRules(database: Aurora, { home, standby }: AppRegion
  * secondary's writes (Aurora User Guide, "Using write forwarding in an Amazon Aurora global database"). Only the status
  * `disabled` excludes it.
  */
-function findCrossRegionWriteRisk(database: Aurora, observed: Observed<DatabaseObserved> | undefined): string | null {
+function findCrossRegionWriteRisk(
+  database: AuroraConfig,
+  observed: Observed<DatabaseObserved> | undefined,
+): string | null {
   if (database.writesThrough === 'global') return 'the application writes through the global writer endpoint';
   const cluster = observed?.known === true ? observed.value.standbyCluster : undefined;
   const status = cluster?.known === true ? (cluster.value.writeForwarding ?? 'disabled') : 'unknown';
@@ -67,14 +70,17 @@ function findCrossRegionWriteRisk(database: Aurora, observed: Observed<DatabaseO
 /** CloudWatch has a data point a minute, and may be late by some. */
 const MAX_LAG_AGE_S = 180;
 
-const createSyncRules = ({ globalCluster, syncedBelow_ms, syncedFor_minutes }: Aurora, region: string): SyncRules => ({
-  for_minutes: syncedFor_minutes,
-  goal: `below ${formatMilliseconds(syncedBelow_ms)}`,
+const createSyncRules = (
+  { globalCluster, syncedBelow_ms, syncedFor_minutes }: AuroraConfig,
+  region: string,
+): SyncRules => ({
+  minInSync_minutes: syncedFor_minutes,
+  lagGoalText: `below ${formatMilliseconds(syncedBelow_ms)}`,
   findSyncBlocker: (observed, targetArn) =>
     findMember(observed, targetArn) === undefined
       ? `${targetArn} is no longer in the global cluster ${globalCluster}: it was removed or deleted`
       : undefined,
-  findLagReason: (observed, targetArn) => {
+  findOutOfSyncReason: (observed, targetArn) => {
     const { standbyCluster, lag } = observed;
     const synchronization = findMember(observed, targetArn)?.synchronization;
     if (synchronization !== 'connected') return `Aurora says ${synchronization ?? 'nothing of its synchronization'}`;
@@ -94,10 +100,10 @@ function describeTasks({
   recreate,
   syncedBelow_ms,
   syncedFor_minutes,
-}: Aurora): Readonly<Record<DatabaseTask, TaskWork>> {
+}: AuroraConfig): Readonly<Record<DatabaseTask, TaskWork>> {
   const createGlobalCall = 'rds:CreateGlobalCluster';
-  const inSync = `less than ${formatMilliseconds(syncedBelow_ms)} behind for ${formatCount(syncedFor_minutes, 'minute')}`;
-  const deletions = [
+  const syncConditionText = `less than ${formatMilliseconds(syncedBelow_ms)} behind for ${formatCount(syncedFor_minutes, 'minute')}`;
+  const deleteCalls = [
     'rds:RemoveFromGlobalCluster',
     'rds:DeleteDBInstance',
     'rds:DeleteDBCluster',
@@ -109,11 +115,11 @@ function describeTasks({
       "Aurora's snapshot of the old writer, if there is one; it would expire with the cluster's retention",
       'rds:CopyDBClusterSnapshot',
     ),
-    sync: createWork(`connected, and ${inSync}`),
+    sync: createWork(`connected, and ${syncConditionText}`),
     keep: 'home’s database is there',
     snapshot: createWork('a manual one, which stays until people delete it', 'rds:CreateDBClusterSnapshot'),
     'clean-up': createWork('the old global cluster, where it is empty', 'rds:DeleteGlobalCluster'),
-    delete: createWork('for good; people are asked about it once more, when the snapshot is there', ...deletions),
+    delete: createWork('for good; people are asked about it once more, when the snapshot is there', ...deleteCalls),
     create:
       typeof recreate === 'object'
         ? createWork(

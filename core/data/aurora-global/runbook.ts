@@ -1,26 +1,31 @@
-import { formatAssignments, shellQuote } from '../../base/shell.ts';
+import { formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import { renderDatabaseCallsBash } from './bash.ts';
 import { renderAwaitSyncBash, renderChooseMethodBash, renderForceHomeBash } from './bash-choice.ts';
-import type { Aurora } from './config.ts';
+import type { AuroraConfig } from './config.ts';
 
-export const createAuroraRunbook = (database: Aurora, app: AppRegions): DatabaseRunbook => ({
+export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): DatabaseRunbook => ({
   listVariables: (from, to) => [
-    formatAssignments({ GLOBAL: database.globalCluster, FROM_CLUSTER: database[from], TO_CLUSTER: database[to] }),
-    formatAssignments({
+    formatShellAssignments({ GLOBAL: database.globalCluster, FROM_CLUSTER: database[from], TO_CLUSTER: database[to] }),
+    formatShellAssignments({
       STUCK_AFTER_S: database.stuckAfter_minutes * 60,
       INSTANCE_CLASS: database.addInstance?.class ?? 'CLASS',
     }),
     ...(to === 'home'
-      ? [formatAssignments({ SYNCED_BELOW_MS: database.syncedBelow_ms, SYNCED_FOR_S: database.syncedFor_minutes * 60 })]
+      ? [
+          formatShellAssignments({
+            SYNCED_BELOW_MS: database.syncedBelow_ms,
+            SYNCED_FOR_S: database.syncedFor_minutes * 60,
+          }),
+        ]
       : []),
   ],
-  promote: [renderDatabaseCallsBash(), renderChooseMethodBash()],
-  failback: [renderDatabaseCallsBash(), renderAwaitSyncBash()],
-  forceHome: [renderDatabaseCallsBash(), renderForceHomeBash()],
-  methods: [['detach', 'where AWS refuses a failover or it hangs: the database endpoint changes']],
-  manualWayHome: null,
-  reconnect: ['  each_to_service restart_service || true'],
+  promoteBash: [renderDatabaseCallsBash(), renderChooseMethodBash()],
+  failbackBash: [renderDatabaseCallsBash(), renderAwaitSyncBash()],
+  forceHomeBash: [renderDatabaseCallsBash(), renderForceHomeBash()],
+  extraMethods: [['detach', 'where AWS refuses a failover or it hangs: the database endpoint changes']],
+  manualFailbackSection: null,
+  reconnectBash: ['  each_to_service restart_service || true'],
   planMove: (isForced) => ({
     method: isForced ? 'failover' : 'switchover',
     fallback: isForced ? 'detach' : 'failover',
@@ -38,11 +43,11 @@ export const createAuroraRunbook = (database: Aurora, app: AppRegions): Database
     const target = `--target-db-cluster-identifier ${formatArnQuery(app.standby, database.standby)}`;
     return {
       lines: [describeCommand, `${call} ${globalArgument} ${target}`, describeCommand],
-      expected: `after a few minutes \`IsWriter\` is true for the cluster in ${app.standby}. Call it once; then only look.`,
+      expectedResult: `after a few minutes \`IsWriter\` is true for the cluster in ${app.standby}. Call it once; then only look.`,
       troubleshooting: `after ${database.stuckAfter_minutes} minutes, or where AWS refuses it: \`bash promote-dr.sh ${isForced ? 'detach' : 'failover'}\`.`,
     };
   },
-  formatRebuild: (application) => formatRebuild(application, database, app),
+  formatRebuildSection: (application) => formatRebuildSection(application, database, app),
 });
 
 const formatArnQuery = (region: string, cluster: string): string =>
@@ -53,7 +58,7 @@ const formatArnQuery = (region: string, cluster: string): string =>
  * They are in AWS's order, like the steps `snapshot-stale`, `delete-stale` and `recreate-home`. Only people know the
  * subnets and keys, so there is no script for them.
  */
-function formatRebuild(name: string, database: Aurora, { home, standby }: AppRegions): readonly string[] {
+function formatRebuildSection(name: string, database: AuroraConfig, { home, standby }: AppRegions): readonly string[] {
   const [globalArgument, homeCluster] = [database.globalCluster, database.home].map(shellQuote);
   const snapshotName = shellQuote(`${name}-home-diverged`);
   return [

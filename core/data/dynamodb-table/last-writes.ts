@@ -12,28 +12,28 @@ const SAFETY_FACTOR = 10;
 const TYPICAL_LATENCY_MS = 1_000;
 
 /** Returns the largest latency of the last minutes. Without a measurement, it may be the largest that is no fault. */
-function maxLatency_ms(table: Observed<StoreObserved>): number {
+function getMaxLatency_ms(table: Observed<StoreObserved>): number {
   if (!table.known || table.value.kind !== 'dynamodb-table') return MAX_TABLE_LAG_MS;
   const { description, metrics } = table.value;
   // Each write is in both regions before it is confirmed.
   if (description.known && description.value.isStrong) return 0;
   if (!metrics.known) return MAX_TABLE_LAG_MS;
-  const recent = metrics.value.latency.filter(({ age_s }) => age_s <= MAX_LATENCY_AGE_S);
-  return Math.max(TYPICAL_LATENCY_MS, ...recent.map(({ value }) => value));
+  const recentLatencies = metrics.value.latency.filter(({ age_s }) => age_s <= MAX_LATENCY_AGE_S);
+  return Math.max(TYPICAL_LATENCY_MS, ...recentLatencies.map(({ value }) => value));
 }
 
 /** Returns the seconds after which the last writes to a table have reached the other region. */
-export const replicationDrainTime_s = (table: Observed<StoreObserved>): number =>
-  (SAFETY_FACTOR * maxLatency_ms(table)) / 1000;
+export const getReplicationDrainTime_s = (table: Observed<StoreObserved>): number =>
+  (SAFETY_FACTOR * getMaxLatency_ms(table)) / 1000;
 
 /**
  * Returns why the region must not stop yet, or undefined if it may. The writes of a table that is behind would need so
  * long that users are better served meanwhile.
  */
-export function findStopBlocker(table: StoreObserved, direction: ReplicationDirection): string | undefined {
+export function findTableStopBlocker(table: StoreObserved, direction: ReplicationDirection): string | undefined {
   if (table.kind !== 'dynamodb-table') return undefined;
   const { follows: answer, says } = evaluateTableReplication(table, direction);
   if (answer !== 'yes') return `${table.name}: ${says}`;
-  const max_ms = maxLatency_ms({ known: true, value: table });
+  const max_ms = getMaxLatency_ms({ known: true, value: table });
   return max_ms < MAX_TABLE_LAG_MS ? undefined : `${table.name} was up to ${formatMilliseconds(max_ms)} behind lately`;
 }

@@ -5,10 +5,10 @@ import {
   type Loss,
   METRIC_DELAY_S,
   noLoss,
-  plannedLoss,
   type ReplicationDirection,
   type ReplicationVerdict,
   type StoreMove,
+  toPlannedMoveLoss,
   unmeasuredLoss,
 } from '../store.ts';
 
@@ -84,7 +84,7 @@ export function evaluateTableReplication(table: TableObserved, direction: Replic
 
 /** Returns what a move loses. Without the region that wrote, only strong consistency proves anything. */
 export function estimateTableLoss(table: TableObserved, move: StoreMove): Loss {
-  if (!move.isForced) return plannedLoss(evaluateTableReplication(table, move));
+  if (!move.isForced) return toPlannedMoveLoss(evaluateTableReplication(table, move));
   const problem = findReplicaProblem(table, move);
   if (problem !== undefined) return unmeasuredLoss(problem.says);
   // DynamoDB Developer Guide, "Multi-Region strong consistency (MRSC)": the recovery point objective is zero.

@@ -1,17 +1,20 @@
 import { bash } from '../../base/shell.ts';
 import type { DatabaseRunbook } from '../database-rules.ts';
 
-export const createEmptyRunbook = (): DatabaseRunbook => ({
+export const createNoDatabaseRunbook = (): DatabaseRunbook => ({
   listVariables: () => [],
-  promote: [renderSharedBash(), renderPromoteBash()],
-  failback: [renderSharedBash(), 'prepare_move() { log "the application has no database: capacity and users move"; }'],
-  forceHome: [renderSharedBash(), 'prepare_move() { ALREADY_MOVED=yes; }'],
-  methods: [],
-  manualWayHome: null,
-  reconnect: [],
+  promoteBash: [renderSharedBash(), renderPromoteBash()],
+  failbackBash: [
+    renderSharedBash(),
+    'prepare_move() { log "the application has no database: capacity and users move"; }',
+  ],
+  forceHomeBash: [renderSharedBash(), 'prepare_move() { ALREADY_MOVED=yes; }'],
+  extraMethods: [],
+  manualFailbackSection: null,
+  reconnectBash: [],
   planMove: () => ({ method: 'none' }),
-  listCommands: () => ({ lines: [], expected: '', troubleshooting: '' }),
-  formatRebuild: () => [],
+  listCommands: () => ({ lines: [], expectedResult: '', troubleshooting: '' }),
+  formatRebuildSection: () => [],
 });
 
 const renderSharedBash = (): string => bash`

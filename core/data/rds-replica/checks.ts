@@ -1,11 +1,11 @@
 import * as v from 'valibot';
-import { isSmaller } from '../../aws/instance-sizes.ts';
+import { hasLessMemory } from '../../aws/instance-sizes.ts';
 import { type RdsInstance, RdsInstanceSchema } from '../../aws/rds-instance.ts';
 import type { MetricPoint } from '../../aws/stores.ts';
 import type { Side } from '../../base/side.ts';
-import { type CheckContext, fail, pass, type ReadinessCheck, unlessAbsent, warn } from '../../checks/check.ts';
+import { type CheckContext, fail, ignoreAbsent, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { firstItemSchema } from '../../checks/response-schemas.ts';
-import { type ReplicaApp, reverse } from './config.ts';
+import { type ReplicaApp, reverseReplicaApp } from './config.ts';
 import { findReplicaFault, findSourceArn, findSuccessorArn, formatUntagCommand, isStillFollowing } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
 
@@ -45,7 +45,7 @@ async function readLags({ read, now }: CheckContext, app: ReplicaApp, side: Side
 }
 
 /** Warns if the instance on `app`'s standby side has the tag of a move that did not happen. */
-const checkTag = (app: ReplicaApp, writer: RdsInstance | undefined, replica: RdsInstance | undefined) =>
+const checkSuccessorTag = (app: ReplicaApp, writer: RdsInstance | undefined, replica: RdsInstance | undefined) =>
   writer && replica && findSuccessorArn(app, writer) !== undefined && isStillFollowing(replica)
     ? [
         warn(
@@ -56,7 +56,7 @@ const checkTag = (app: ReplicaApp, writer: RdsInstance | undefined, replica: Rds
       ]
     : [];
 
-const readReplica: ReadinessCheck = {
+const readReplicaCheck: ReadinessCheck = {
   id: 'read-replica',
   title: 'The read replica',
   why: 'A promote loses every write that the replica lacks, and the replica gets all of production’s queries.',
@@ -66,29 +66,40 @@ const readReplica: ReadinessCheck = {
     const app = { ...context.app, database };
     const [standby, home] = await Promise.all([
       readInstance(context, app, 'standby'),
-      context.isAway ? unlessAbsent(readInstance(context, app, 'home')) : readInstance(context, app, 'home'),
+      context.isIntendedInStandby
+        ? ignoreAbsent(readInstance(context, app, 'home'))
+        : readInstance(context, app, 'home'),
     ]);
     const fault = findReplicaFault(app, standby, home);
     if (fault !== undefined) return [fail('unsupported', fault.why, fault.next)];
-    const tagWarnings = [...checkTag(app, standby, home), ...checkTag(reverse(app), home, standby)];
+    const tagWarnings = [
+      ...checkSuccessorTag(app, standby, home),
+      ...checkSuccessorTag(reverseReplicaApp(app), home, standby),
+    ];
     // While the standby serves, its instance is the writer on purpose.
-    if (context.isAway && findSourceArn(standby) === undefined)
+    if (context.isIntendedInStandby && findSourceArn(standby) === undefined)
       return [pass(`${database.standby} is the writer`), ...tagWarnings];
     const problem = findReplicationProblem(standby, await readLags(context, app, 'standby'), database.maxLoss_s);
-    const instance = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
-    const fix = `see why with aws rds describe-db-instances ${instance}. To replace it: docs/operate.md, section "A stale standby"`;
-    const [wanted = '', has = ''] = [home?.DBInstanceClass, standby.DBInstanceClass];
-    const resize = `aws rds modify-db-instance ${instance} --db-instance-class ${wanted}`;
+    const instanceArguments = `--region ${app.standby} --db-instance-identifier ${database.standby}`;
+    const fix = `see why with aws rds describe-db-instances ${instanceArguments}. To replace it: docs/operate.md, section "A stale standby"`;
+    const [homeClass = '', standbyClass = ''] = [home?.DBInstanceClass, standby.DBInstanceClass];
+    const resizeCommand = `aws rds modify-db-instance ${instanceArguments} --db-instance-class ${homeClass}`;
     return [
       problem === undefined
         ? pass(`${database.standby} follows ${database.home}: ${standby.Engine} ${standby.EngineVersion}`)
         : fail(problem.cause, `${database.standby} does not follow ${database.home}: ${problem.cause}`, fix),
-      ...(isSmaller({ class: has }, { class: wanted }) !== true
+      ...(hasLessMemory({ class: standbyClass }, { class: homeClass }) !== true
         ? []
-        : [warn(`smaller ${has} ${wanted}`, `${database.standby} is a ${has}, and home has a ${wanted}`, resize)]),
+        : [
+            warn(
+              `smaller ${standbyClass} ${homeClass}`,
+              `${database.standby} is a ${standbyClass}, and home has a ${homeClass}`,
+              resizeCommand,
+            ),
+          ]),
       ...tagWarnings,
     ];
   },
 };
 
-export const REPLICA_CHECKS: readonly ReadinessCheck[] = [readReplica];
+export const REPLICA_CHECKS: readonly ReadinessCheck[] = [readReplicaCheck];

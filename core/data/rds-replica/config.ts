@@ -2,18 +2,18 @@ import type { DatabaseConfig } from '../../base/config/schema.ts';
 import { type Side, swapSides } from '../../base/side.ts';
 import type { AppRegions } from '../database-rules.ts';
 
-export type Replica = Extract<DatabaseConfig, { kind: 'rds-replica' }>;
-export type ReplicaApp = AppRegions & { readonly database: Replica };
+export type ReplicaConfig = Extract<DatabaseConfig, { kind: 'rds-replica' }>;
+export type ReplicaApp = AppRegions & { readonly database: ReplicaConfig };
 
 /** This kind's functions read the instance on `app`'s standby side. This gives them the other one. */
-export const reverse = ({ database, home, standby }: ReplicaApp): ReplicaApp => ({
+export const reverseReplicaApp = ({ database, home, standby }: ReplicaApp): ReplicaApp => ({
   database: swapSides(database),
   home: standby,
   standby: home,
 });
 
 /** Returns whether an ARN is that of one side's instance. RDS stores identifiers in lower case. */
-export const isInstanceOf = (app: ReplicaApp, side: Side, arn: string): boolean =>
+export const isInstanceArnOfSide = (app: ReplicaApp, side: Side, arn: string): boolean =>
   arn.split(':')[3] === app[side] && arn.endsWith(`:db:${app.database[side].toLowerCase()}`);
 
 /** Returns the ARN of an instance in the account of `siblingArn`. */

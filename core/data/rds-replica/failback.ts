@@ -4,10 +4,10 @@ import { known } from '../../base/observed.ts';
 import { type Refusal, refuse } from '../../base/refusals.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-plan.ts';
-import { describeHomeUse, isFailedStatus, type Rebuild } from '../rebuild.ts';
+import { describeHomeWriteRisk, isFailedStatus, type Rebuild } from '../rebuild.ts';
 import { type ReplicaApp, toInstanceArn } from './config.ts';
 import { findSourceArn } from './instance.ts';
-import { listStandbyCommands } from './moves.ts';
+import { listReplaceStandbyCommands } from './moves.ts';
 
 const THEN_PROMOTE = 'waits until it follows, asks once more, stops the tasks, and promotes it.';
 
@@ -23,39 +23,43 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
   const home = homeDatabase.value.replica?.instance;
   const writerArn = standby.DBInstanceArn ?? '';
   const targetArn = toInstanceArn(writerArn, region, database.home);
-  const source = home && findSourceArn(home);
-  const isHome = findWriter(active)?.clusterArn === targetArn;
-  if (isHome ? home === undefined || source !== undefined : source !== undefined && source !== writerArn) {
-    const why = `${database.home} ${source === undefined ? 'should be the writer, and is gone' : `follows ${source}`}`;
+  const homeSourceArn = home && findSourceArn(home);
+  const isWriterHome = findWriter(active)?.clusterArn === targetArn;
+  if (
+    isWriterHome
+      ? home === undefined || homeSourceArn !== undefined
+      : homeSourceArn !== undefined && homeSourceArn !== writerArn
+  ) {
+    const why = `${database.home} ${homeSourceArn === undefined ? 'should be the writer, and is gone' : `follows ${homeSourceArn}`}`;
     return err(refuse('writer-elsewhere', { application, why }));
   }
-  const use = describeHomeUse(facts);
-  if (!isHome && home !== undefined && source === undefined && use !== undefined) {
-    const why = `${database.home} does not follow ${database.standby}; ${use}, so that both may be taking writes`;
+  const homeUsageText = describeHomeWriteRisk(facts);
+  if (!isWriterHome && home !== undefined && homeSourceArn === undefined && homeUsageText !== undefined) {
+    const why = `${database.home} does not follow ${database.standby}; ${homeUsageText}, so that both may be taking writes`;
     return err(refuse('two-writers', { application, region, why }));
   }
-  const rebuild = isHome ? undefined : findRebuild(home);
+  const rebuild = isWriterHome ? undefined : findRebuild(home);
   const plan: DatabasePlan = {
     kind: database.kind,
-    method: isHome ? 'adopt' : 'switchover',
+    method: isWriterHome ? 'adopt' : 'switchover',
     fallback: null,
     globalCluster: active.globalCluster,
     targetArn,
-    writerArn: isHome ? targetArn : writerArn,
+    writerArn: isWriterHome ? targetArn : writerArn,
     callRegion: region,
-    standbyCommands: listStandbyCommands(standby, targetArn),
+    standbyCommands: listReplaceStandbyCommands(standby, targetArn),
     ...(rebuild && { rebuild }),
   };
   const warnings = [
     ...(rebuild?.stale
       ? ['Only the snapshot keeps the writes that home’s old database alone has. Muster does not merge them.']
       : []),
-    ...(isHome
+    ...(isWriterHome
       ? []
       : [`Afterwards there is no standby until you replace ${database.standby}. Muster prints the commands.`]),
   ];
-  const why = isHome ? 'The writer is home already: only what remains is done.' : explainRebuild(rebuild);
-  return ok({ plan, why, notices: [], warnings, isHome, loss_s: known(0) });
+  const why = isWriterHome ? 'The writer is home already: only what remains is done.' : explainRebuild(rebuild);
+  return ok({ plan, why, notices: [], warnings, isWriterHome, loss_s: known(0) });
 }
 
 /** Returns undefined if home has a replica that works. */
@@ -69,6 +73,7 @@ function findRebuild(home: RdsInstance | undefined): Rebuild | undefined {
 
 function explainRebuild(rebuild: Rebuild | undefined): string {
   if (rebuild === undefined) return `Home has a replica of the writer: Muster ${THEN_PROMOTE}`;
-  const first = rebuild.stale === null ? '' : 'keeps home’s stale database in a snapshot, asks before it deletes it, ';
-  return `The copy can take hours. Muster ${first}creates a replica at home, ${THEN_PROMOTE}`;
+  const staleDatabaseClause =
+    rebuild.stale === null ? '' : 'keeps home’s stale database in a snapshot, asks before it deletes it, ';
+  return `The copy can take hours. Muster ${staleDatabaseClause}creates a replica at home, ${THEN_PROMOTE}`;
 }

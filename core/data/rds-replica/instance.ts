@@ -1,7 +1,7 @@
 import type { RdsInstance } from '../../aws/rds-instance.ts';
-import type { ClusterObserved, GlobalMember, Membership } from '../../aws/topology.ts';
+import type { ClusterObserved, GlobalClusterMembership, GlobalMember } from '../../aws/topology.ts';
 import { parseClusterName } from '../rebuild.ts';
-import { isInstanceOf, type ReplicaApp, toInstanceArn } from './config.ts';
+import { isInstanceArnOfSide, type ReplicaApp, toInstanceArn } from './config.ts';
 
 export const REPLICA_ENGINES = ['postgres', 'mysql', 'mariadb'];
 
@@ -22,7 +22,7 @@ export function findSourceArn(instance: RdsInstance): string | undefined {
 export const getReplicationStatus = ({ StatusInfos = [] }: RdsInstance): string =>
   StatusInfos.find(({ StatusType }) => StatusType === 'read replication')?.Status ?? 'not replicating';
 
-export function toFollower(instance: RdsInstance): GlobalMember {
+export function toFollowerMember(instance: RdsInstance): GlobalMember {
   const status = getReplicationStatus(instance);
   const synchronization = status === 'replicating' ? 'connected' : status;
   const isCopying = instance.DBInstanceStatus === 'creating';
@@ -37,18 +37,18 @@ const toMember = (clusterArn: string, isWriter: boolean, synchronization?: strin
 });
 
 /** Returns the database as the instance on `app`'s standby side describes it. A promoted one has no members. */
-export function toMembership(app: ReplicaApp, instance: RdsInstance): Membership {
+export function toMembership(app: ReplicaApp, instance: RdsInstance): GlobalClusterMembership {
   const { DBInstanceArn: arn = '', DBInstanceStatus: status = 'unknown' } = instance;
   const source = findSourceArn(instance);
-  if (source !== undefined) return { status, members: [toMember(source, true), toFollower(instance)] };
-  const follower = instance.ReadReplicaDBInstanceIdentifiers?.find((other) => isInstanceOf(app, 'home', other));
+  if (source !== undefined) return { status, members: [toMember(source, true), toFollowerMember(instance)] };
+  const follower = instance.ReadReplicaDBInstanceIdentifiers?.find((other) => isInstanceArnOfSide(app, 'home', other));
   if (follower !== undefined) return { status, members: [toMember(arn, true), toMember(follower, false)] };
   const successor = findSuccessorArn(app, instance);
   return { status, members: successor === undefined ? [] : [toMember(successor, true)] };
 }
 
 export const findSuccessorArn = (app: ReplicaApp, { TagList = [] }: RdsInstance): string | undefined =>
-  TagList.find(({ Key, Value = '' }) => Key === SUCCESSOR_TAG && isInstanceOf(app, 'home', Value))?.Value;
+  TagList.find(({ Key, Value = '' }) => Key === SUCCESSOR_TAG && isInstanceArnOfSide(app, 'home', Value))?.Value;
 
 export const formatUntagCommand = ({ DBInstanceArn: arn = '' }: RdsInstance): string =>
   `aws rds remove-tags-from-resource --region ${arn.split(':')[3]} --resource-name ${arn} --tag-keys ${SUCCESSOR_TAG}`;
@@ -105,7 +105,7 @@ export function findReplicaFault(
   const source = findSourceArn(standby);
   if (source === undefined) return undefined;
   const next = `Correct database in muster.yaml, or create a read replica of the writer in ${app.standby}.`;
-  if (!isInstanceOf(app, 'home', source)) {
+  if (!isInstanceArnOfSide(app, 'home', source)) {
     return { why: `${database.standby} is not a replica of ${database.home} in ${app.home}, but of ${source}`, next };
   }
   const sourceOfHome = home && findSourceArn(home);

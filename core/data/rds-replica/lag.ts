@@ -19,16 +19,16 @@ const getIdleLag_s = ({ Engine }: RdsInstance): number => (Engine === 'postgres'
  * Returns the lag that bounds a loss: the newest valid point from before home fell silent, with the largest value of
  * the 30 minutes before it. MySQL and MariaDB count only what they have received, and may show 0 after home is lost.
  */
-export function toLossLag(points: readonly MetricPoint[], homeSilentFor_s = 0): Observed<LagPoint> {
-  const valid = points.filter(({ value, age_s }) => value >= 0 && age_s >= homeSilentFor_s);
-  const [newest] = valid;
+export function toLossBoundingLag(points: readonly MetricPoint[], homeSilentFor_s = 0): Observed<LagPoint> {
+  const validPoints = points.filter(({ value, age_s }) => value >= 0 && age_s >= homeSilentFor_s);
+  const [newest] = validPoints;
   if (newest === undefined) return unknown('ReplicaLag has no data point from a working replication');
-  const values = valid.filter(({ age_s }) => age_s <= newest.age_s + LAG_WINDOW_S).map(({ value }) => value);
+  const values = validPoints.filter(({ age_s }) => age_s <= newest.age_s + LAG_WINDOW_S).map(({ value }) => value);
   return known({ lag_ms: Math.max(...values) * 1000, age_s: newest.age_s, newest_ms: newest.value * 1000 });
 }
 
 /** Returns `ReplicaObserved.completeAt_ms`. `slotLags` is the source's `OldestReplicationSlotLag`. */
-export function findCompleteAt_ms(
+export function findReplicatedUntil_ms(
   { Engine }: RdsInstance,
   lags: readonly MetricPoint[],
   slotLags: readonly MetricPoint[],
@@ -42,22 +42,25 @@ export function findCompleteAt_ms(
   return Math.max(0, now_ms - Math.min(...ages_s) * 1000);
 }
 
-/** Returns why an instance does not follow within `accepted_s`, or undefined. The text of a cause stays the same. */
+/** Returns why an instance does not follow within `acceptedLag_s`, or undefined. The text of a cause stays the same. */
 export function findReplicationProblem(
   instance: RdsInstance,
-  [newest, before]: readonly MetricPoint[],
-  accepted_s: number,
+  [newest, previousPoint]: readonly MetricPoint[],
+  acceptedLag_s: number,
 ): { readonly cause: string; readonly says: string } | undefined {
   const status = getReplicationStatus(instance);
-  const describe = (cause: string, says = cause) => ({ cause, says });
-  if (findSourceArn(instance) === undefined) return describe('it is no read replica');
-  if (instance.DBInstanceStatus === 'creating') return describe('RDS is still creating it');
-  if (status !== 'replicating') return describe(`RDS reports its replication as "${status}"`);
-  if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) return describe('ReplicaLag has no recent data point');
-  if (newest.value < 0) return describe('ReplicaLag is -1, so its replication is broken');
+  const toProblem = (cause: string, says = cause) => ({ cause, says });
+  if (findSourceArn(instance) === undefined) return toProblem('it is no read replica');
+  if (instance.DBInstanceStatus === 'creating') return toProblem('RDS is still creating it');
+  if (status !== 'replicating') return toProblem(`RDS reports its replication as "${status}"`);
+  if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) return toProblem('ReplicaLag has no recent data point');
+  if (newest.value < 0) return toProblem('ReplicaLag is -1, so its replication is broken');
   // One high data point is a peak.
-  const lag_s = Math.min(newest.value, before !== undefined && before.value >= 0 ? before.value : newest.value);
-  return lag_s > accepted_s + getIdleLag_s(instance)
-    ? describe(`it is more than ${formatDuration(accepted_s)} behind`, `it is ${formatDuration(lag_s)} behind`)
+  const lag_s = Math.min(
+    newest.value,
+    previousPoint !== undefined && previousPoint.value >= 0 ? previousPoint.value : newest.value,
+  );
+  return lag_s > acceptedLag_s + getIdleLag_s(instance)
+    ? toProblem(`it is more than ${formatDuration(acceptedLag_s)} behind`, `it is ${formatDuration(lag_s)} behind`)
     : undefined;
 }

@@ -1,6 +1,6 @@
 import type { RdsInstance } from '../../aws/rds-instance.ts';
 import type { DatabaseObserved } from '../../aws/topology.ts';
-import type { DatabasePlan, Fallback } from '../database-plan.ts';
+import type { DatabaseFallback, DatabasePlan } from '../database-plan.ts';
 import type { CallObstacle, MoveRules } from '../database-rules.ts';
 import { parseClusterName } from '../rebuild.ts';
 import { findSourceArn, getReplicationStatus } from './instance.ts';
@@ -26,7 +26,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   isLossless: plan.method === 'switchover',
   losslessReason: 'Muster stops the tasks and waits',
   decidingStep: 'promote-database',
-  oldSide: 'stale',
+  oldDatabaseAfterMove: 'stale',
   changesEndpoint: false,
   mayRescueWrites: false,
   standbyCommands: plan.standbyCommands ?? [],
@@ -53,7 +53,7 @@ function describeCall({ method, globalCluster, targetArn: target }: DatabasePlan
   };
 }
 
-const describeFallback = ({ writerArn }: DatabasePlan): Fallback => ({
+const describeFallback = ({ writerArn }: DatabasePlan): DatabaseFallback => ({
   method: 'detach',
   fallback: null,
   why: 'Muster cannot confirm that the replica has every write, so it is promoted by force.',
@@ -66,13 +66,13 @@ function findCopyObstacle(
   fencedAt: string | undefined,
 ): CallObstacle | undefined {
   if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isLasting: true };
-  if (replica === undefined) return { why: 'the replica is gone', isLasting: false, isKnownAhead: true };
+  if (replica === undefined) return { why: 'the replica is gone', isLasting: false, isKnownBeforeStop: true };
   const status = getReplicationStatus(replica.instance);
   if (status !== 'replicating')
-    return { why: `RDS reports the replication as "${status}"`, isLasting: false, isKnownAhead: true };
+    return { why: `RDS reports the replication as "${status}"`, isLasting: false, isKnownBeforeStop: true };
   // AWS refuses to promote it then.
   if (instanceStatus === 'backing-up')
-    return { why: 'RDS is backing up the replica', isLasting: false, isKnownAhead: true };
+    return { why: 'RDS is backing up the replica', isLasting: false, isKnownBeforeStop: true };
   return replica.completeAt_ms > Date.parse(fencedAt)
     ? undefined
     : { why: 'CloudWatch does not show yet that the replica has the last writes', isLasting: false };
@@ -89,22 +89,22 @@ function formatState({ replica, status }: DatabaseObserved): string {
 }
 
 /** Returns the commands that keep a stale instance in a snapshot, delete it, and create it as a replica of the writer. */
-export function listStandbyCommands(stale: RdsInstance, writerArn: string): readonly string[] {
-  const { DBInstanceArn: arn = '', DbiResourceId: id = '' } = stale;
+export function listReplaceStandbyCommands(staleInstance: RdsInstance, writerArn: string): readonly string[] {
+  const { DBInstanceArn: arn = '', DbiResourceId: id = '' } = staleInstance;
   const name = parseClusterName(arn);
-  const instance = `--region ${arn.split(':')[3]} --db-instance-identifier ${name}`;
-  const snapshot = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
+  const instanceArguments = `--region ${arn.split(':')[3]} --db-instance-identifier ${name}`;
+  const snapshotArgument = `--db-snapshot-identifier stale-${id.toLowerCase()}`;
   const settings = Object.entries({
-    'db-instance-class': stale.DBInstanceClass,
-    'db-subnet-group-name': stale.DBSubnetGroup?.DBSubnetGroupName,
-    'vpc-security-group-ids': stale.VpcSecurityGroups?.map((group) => group.VpcSecurityGroupId).join(' '),
-    'kms-key-id': stale.KmsKeyId,
+    'db-instance-class': staleInstance.DBInstanceClass,
+    'db-subnet-group-name': staleInstance.DBSubnetGroup?.DBSubnetGroupName,
+    'vpc-security-group-ids': staleInstance.VpcSecurityGroups?.map((group) => group.VpcSecurityGroupId).join(' '),
+    'kms-key-id': staleInstance.KmsKeyId,
   }).flatMap(([option, value]) => (value ? [`--${option} ${value}`] : []));
   return [
-    `aws rds create-db-snapshot ${instance} ${snapshot}`,
-    `aws rds wait db-snapshot-available --region ${arn.split(':')[3]} ${snapshot} && aws rds delete-db-instance ${instance} --skip-final-snapshot --no-delete-automated-backups`,
+    `aws rds create-db-snapshot ${instanceArguments} ${snapshotArgument}`,
+    `aws rds wait db-snapshot-available --region ${arn.split(':')[3]} ${snapshotArgument} && aws rds delete-db-instance ${instanceArguments} --skip-final-snapshot --no-delete-automated-backups`,
     [
-      `aws rds wait db-instance-deleted ${instance} && aws rds create-db-instance-read-replica ${instance} --source-db-instance-identifier ${writerArn}`,
+      `aws rds wait db-instance-deleted ${instanceArguments} && aws rds create-db-instance-read-replica ${instanceArguments} --source-db-instance-identifier ${writerArn}`,
       ...settings,
     ].join(' '),
   ];

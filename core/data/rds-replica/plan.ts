@@ -13,12 +13,12 @@ import {
   getReplicationStatus,
 } from './instance.ts';
 import { findReplicationProblem } from './lag.ts';
-import { formatStaleNotice, listStandbyCommands } from './moves.ts';
+import { formatStaleNotice, listReplaceStandbyCommands } from './moves.ts';
 
 const STALE_STANDBY_DOC = 'docs/operate.md, section "A stale standby"';
 
 /** Returns a refusal if the standby's instance is missing, or is not what Muster can move. */
-export function checkInstances(app: ReplicaApp, { replica }: DatabaseObserved): Refusal | undefined {
+export function checkReplicaInstances(app: ReplicaApp, { replica }: DatabaseObserved): Refusal | undefined {
   const fault =
     replica === undefined
       ? {
@@ -39,25 +39,25 @@ export function planReplicaPromote(
   if (facts.database?.known !== true) return err(refuseUnobservable(facts.database?.why ?? 'it was not seen'));
   const observed = facts.database.value;
   const { replica, status } = observed;
-  const refusal = checkInstances(app, observed);
+  const refusal = checkReplicaInstances(app, observed);
   if (refusal !== undefined || replica === undefined) return err(refusal ?? refuseUnobservable('it was not seen'));
   const targetArn = replica.instance.DBInstanceArn ?? '';
   const base = { kind: database.kind, globalCluster: observed.globalCluster, targetArn, callRegion: app.standby };
   if (findSourceArn(replica.instance) === undefined) {
     const plan: DatabasePlan = { ...base, method: 'adopt', fallback: null, writerArn: targetArn };
-    return getWriterKind(observed, targetArn) !== undefined && isPromotedByPeople(facts, observed, replica)
-      ? ok(adopt(app, plan))
+    return getWriterKind(observed, targetArn) !== undefined && hasNewestData(facts, observed, replica)
+      ? ok(toAdoptDecision(app, plan))
       : err(refuseStale(app, facts, replica));
   }
   if (isUnpromotable(status) || status === 'creating') {
     const next = `Wait until it is available (/dr status ${facts.application} shows it), or see ${STALE_STANDBY_DOC}.`;
     return err(refuse('database-not-ready', { why: `the replica ${database.standby} is ${status}`, next }));
   }
-  const decided = decideIfPlanned(app, facts, choice, replica);
-  if (!decided.ok) return decided;
-  const isPlanned = decided.value;
+  const isPlannedResult = decideIfPlanned(app, facts, choice, replica);
+  if (!isPlannedResult.ok) return isPlannedResult;
+  const isPlanned = isPlannedResult.value;
   const writerArn = findWriter(observed)?.clusterArn ?? null;
-  const replication = getReplicationStatus(replica.instance);
+  const replicationStatus = getReplicationStatus(replica.instance);
   return ok({
     plan: { ...base, writerArn, method: isPlanned ? 'switchover' : 'detach', fallback: isPlanned ? 'detach' : null },
     why: isPlanned
@@ -69,7 +69,7 @@ export function planReplicaPromote(
       isPlanned
         ? `The way home copies the whole database, which can take hours. Until then there is no standby: ${database.home} cannot follow again.`
         : formatStaleNotice(home),
-      ...(replication === 'replicating' ? [] : [`RDS reports the replication as "${replication}".`]),
+      ...(replicationStatus === 'replicating' ? [] : [`RDS reports the replication as "${replicationStatus}".`]),
       ...(status === 'available' ? [] : [`AWS refuses the promotion while the replica is ${status}. Muster retries.`]),
     ],
   });
@@ -95,13 +95,13 @@ function decideIfPlanned(
 }
 
 /** A failback takes longer than this, so a stale standby stopped following earlier. */
-const RECENTLY_S = 30 * 60;
+const MAX_SINCE_FOLLOWED_S = 30 * 60;
 
 /**
  * Returns whether an instance that follows nothing has the newest data. So it is if users write to it, if home follows
  * it, or if it was a replica until home failed. Any other data may be old.
  */
-function isPromotedByPeople(
+function hasNewestData(
   { at, home, isBegun, since, traffic }: PromoteFacts,
   { members }: DatabaseObserved,
   { lagPoints: [newest] }: ReplicaObserved,
@@ -109,11 +109,11 @@ function isPromotedByPeople(
   // An operation that has begun saw it as a replica, or has adopted it.
   if (isBegun || members.length > 0 || (traffic.known && traffic.value.answer === 'standby')) return true;
   const lostFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
-  const wasReplica = newest !== undefined && newest.age_s - lostFor_s <= RECENTLY_S;
-  return wasReplica && home.verdict !== 'healthy';
+  const wasReplicaUntilOutage = newest !== undefined && newest.age_s - lostFor_s <= MAX_SINCE_FOLLOWED_S;
+  return wasReplicaUntilOutage && home.verdict !== 'healthy';
 }
 
-const adopt = ({ database, home }: ReplicaApp, plan: DatabasePlan): DatabaseDecision => ({
+const toAdoptDecision = ({ database, home }: ReplicaApp, plan: DatabasePlan): DatabaseDecision => ({
   plan,
   why: `${database.standby} is promoted already: only what remains is done.`,
   forced: true,
@@ -123,16 +123,19 @@ const adopt = ({ database, home }: ReplicaApp, plan: DatabasePlan): DatabaseDeci
 
 function refuseStale(app: ReplicaApp, { application, traffic }: PromoteFacts, { instance }: ReplicaObserved): Refusal {
   const { database, home } = app;
-  const isTagged = findSuccessorArn(app, instance) !== undefined;
+  const isTaggedAsStale = findSuccessorArn(app, instance) !== undefined;
   // Never advise deleting a database that users may write to.
-  if (isTagged && traffic.known && traffic.value.answer === 'standby') {
+  if (isTaggedAsStale && traffic.known && traffic.value.answer === 'standby') {
     return refuse('database-not-ready', {
       why: `users are sent to ${app.standby}, but a failback has tagged ${database.standby} as stale`,
       next: `Delete nothing. If ${database.home} was promoted, type \`/dr failback ${application}\`. If it was not, remove the tag: \`${formatUntagCommand(instance)}\`.`,
     });
   }
-  const commands = listStandbyCommands(instance, toInstanceArn(instance.DBInstanceArn ?? '', home, database.home));
-  const advice = isTagged
+  const commands = listReplaceStandbyCommands(
+    instance,
+    toInstanceArn(instance.DBInstanceArn ?? '', home, database.home),
+  );
+  const advice = isTaggedAsStale
     ? 'Replace it'
     : 'If you promoted it to leave home, type `bash promote-dr.sh detach`. If it is stale, replace it';
   return refuse('database-not-ready', {

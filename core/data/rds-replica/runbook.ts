@@ -1,30 +1,32 @@
-import { bash, formatAssignments, shellQuote } from '../../base/shell.ts';
+import { bash, formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
 import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
-import type { Replica, ReplicaApp } from './config.ts';
+import type { ReplicaApp, ReplicaConfig } from './config.ts';
 import { SUCCESSOR_TAG } from './instance.ts';
 
 const WAY_HOME_TITLE = 'The way home';
 
-export function createReplicaRunbook(database: Replica, { home, standby }: AppRegions): DatabaseRunbook {
+export function createReplicaRunbook(database: ReplicaConfig, { home, standby }: AppRegions): DatabaseRunbook {
   const app = { database, home, standby };
   return {
     listVariables: (from, to) => [
-      formatAssignments({
+      formatShellAssignments({
         FROM_CLUSTER: database[from],
         TO_CLUSTER: database[to],
         STUCK_S: database.stuckAfter_minutes * 60,
         SUCCESSOR_TAG,
       }),
     ],
-    promote: [renderReadBash(), renderPromoteBash()],
-    failback: renderRefusal(`The way home of a read replica needs people: runbook.md, section '${WAY_HOME_TITLE}'.`),
-    forceHome: renderRefusal(
+    promoteBash: [renderReadBash(), renderPromoteBash()],
+    failbackBash: renderRefusal(
+      `The way home of a read replica needs people: runbook.md, section '${WAY_HOME_TITLE}'.`,
+    ),
+    forceHomeBash: renderRefusal(
       'DELETE NOTHING: the database in $TO may be the only copy that is left. If it is a read replica, promote it (aws rds promote-read-replica). If it is stale, wait for $FROM, or accept the loss of all writes since you left $TO. Then start capacity and move users by hand: runbook.md.',
     ),
-    methods: [['detach', 'the same as failover, and goes on if the replica is promoted already']],
-    manualWayHome: WAY_HOME_TITLE,
-    reconnect: ['  each_to_service restart_service || true'],
+    extraMethods: [['detach', 'the same as failover, and goes on if the replica is promoted already']],
+    manualFailbackSection: WAY_HOME_TITLE,
+    reconnectBash: ['  each_to_service restart_service || true'],
     planMove: (isForced) => ({
       kind: database.kind,
       method: isForced ? 'detach' : 'switchover',
@@ -36,10 +38,10 @@ export function createReplicaRunbook(database: Replica, { home, standby }: AppRe
     }),
     listCommands: (isForced) => ({
       lines: [...(isForced ? [] : listLastWritesCommands(app, 'standby')), ...listPromoteCommands(app, 'standby')],
-      expected: 'after some minutes `available`, and no source. Call it once; then only look.',
+      expectedResult: 'after some minutes `available`, and no source. Call it once; then only look.',
       troubleshooting: 'AWS refuses a replica that is `backing-up`: wait, and call it again.',
     }),
-    formatRebuild: (application) => formatWayHome(application, app),
+    formatRebuildSection: (application) => formatWayHome(application, app),
   };
 }
 
@@ -49,10 +51,10 @@ const renderRefusal = (text: string): readonly string[] => [
   `prepare_move() { die "${text}"; }\nstart_database_move() { prepare_move; }\nawait_database_move() { prepare_move; }`,
 ];
 
-const formatInstance = (app: ReplicaApp, side: Side): string =>
+const formatInstanceArguments = (app: ReplicaApp, side: Side): string =>
   `--region ${app[side]} --db-instance-identifier ${shellQuote(app.database[side])}`;
-const formatQuery = (app: ReplicaApp, side: Side, query: string): string =>
-  `aws rds describe-db-instances ${formatInstance(app, side)} --query 'DBInstances[0].${query}' --output text`;
+const formatDescribeCommand = (app: ReplicaApp, side: Side, query: string): string =>
+  `aws rds describe-db-instances ${formatInstanceArguments(app, side)} --query 'DBInstances[0].${query}' --output text`;
 
 const listLastWritesCommands = (app: ReplicaApp, to: Side): readonly string[] => [
   '# Go on only when a point from after the last task stopped is 0. PostgreSQL: when its time minus its value is after the stop.',
@@ -60,27 +62,30 @@ const listLastWritesCommands = (app: ReplicaApp, to: Side): readonly string[] =>
 ];
 
 const listPromoteCommands = (app: ReplicaApp, to: Side): readonly string[] => [
-  `aws rds promote-read-replica ${formatInstance(app, to)} --backup-retention-period 7`,
-  formatQuery(app, to, '[DBInstanceStatus,ReadReplicaSourceDBInstanceIdentifier]'),
+  `aws rds promote-read-replica ${formatInstanceArguments(app, to)} --backup-retention-period 7`,
+  formatDescribeCommand(app, to, '[DBInstanceStatus,ReadReplicaSourceDBInstanceIdentifier]'),
 ];
 
 /** In the order of Muster's own failback. Only people know the subnets and keys, so there is no script for it. */
 function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
-  const [atHome, snapshot] = [formatInstance(app, 'home'), '--db-snapshot-identifier "$SNAPSHOT"'];
-  const arnOf = (side: Side): string => `$(${formatQuery(app, side, 'DBInstanceArn')})`;
+  const [homeArguments, snapshotArgument] = [
+    formatInstanceArguments(app, 'home'),
+    '--db-snapshot-identifier "$SNAPSHOT"',
+  ];
+  const formatArnQuery = (side: Side): string => `$(${formatDescribeCommand(app, side, 'DBInstanceArn')})`;
   const commands = [
     '# 1. Keep what only home has, and write down how it was set up',
     `SNAPSHOT=${shellQuote(`${name}-home-diverged`)}-$(date -u +%Y%m%d%H%M%S)`,
-    `aws rds create-db-snapshot ${atHome} ${snapshot}`,
-    formatQuery(app, 'home', '[DBInstanceClass,DBSubnetGroup.DBSubnetGroupName,KmsKeyId,VpcSecurityGroups]'),
+    `aws rds create-db-snapshot ${homeArguments} ${snapshotArgument}`,
+    formatDescribeCommand(app, 'home', '[DBInstanceClass,DBSubnetGroup.DBSubnetGroupName,KmsKeyId,VpcSecurityGroups]'),
     '# 2. Delete it when its snapshot is available, and create it as a replica. The copy can take hours',
-    `aws rds modify-db-instance ${atHome} --no-deletion-protection --query DBInstance.DBInstanceIdentifier`,
-    `aws rds wait db-snapshot-available --region ${app.home} ${snapshot} &&\n  aws rds delete-db-instance ${atHome} --skip-final-snapshot --no-delete-automated-backups`,
-    `aws rds wait db-instance-deleted ${atHome} &&\n  aws rds create-db-instance-read-replica ${atHome} --source-db-instance-identifier "${arnOf('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
+    `aws rds modify-db-instance ${homeArguments} --no-deletion-protection --query DBInstance.DBInstanceIdentifier`,
+    `aws rds wait db-snapshot-available --region ${app.home} ${snapshotArgument} &&\n  aws rds delete-db-instance ${homeArguments} --skip-final-snapshot --no-delete-automated-backups`,
+    `aws rds wait db-instance-deleted ${homeArguments} &&\n  aws rds create-db-instance-read-replica ${homeArguments} --source-db-instance-identifier "${formatArnQuery('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
     `# 3. Follow "By hand, planned" with the regions exchanged, and these commands for the database`,
     ...listLastWritesCommands(app, 'home'),
     '# The tag tells Muster which of the two databases is stale. If you give up before the promotion, remove it (aws rds remove-tags-from-resource)',
-    `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${arnOf('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${arnOf('home')}"`,
+    `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${formatArnQuery('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${formatArnQuery('home')}"`,
     ...listPromoteCommands(app, 'home'),
   ];
   return [

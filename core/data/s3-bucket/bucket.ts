@@ -1,19 +1,19 @@
-import { copiesKmsObjects, hasMetrics } from '../../aws/replication-rules.ts';
-import type { BucketCopy, BucketObserved, RuleMetrics } from '../../aws/stores.ts';
+import { copiesKmsObjects, hasReplicationMetrics } from '../../aws/replication-rules.ts';
+import type { BucketObserved, BucketReplicationPair, ReplicationRuleMetrics } from '../../aws/stores.ts';
 import { formatDuration } from '../../base/units.ts';
 import {
   boundedLoss,
   type CopyFault,
-  formatFaults,
+  formatCopyFaults,
   type Loss,
-  plannedLoss,
   type ReplicationDirection,
   type ReplicationVerdict,
   type StoreMove,
+  toPlannedMoveLoss,
   unboundedLoss,
   unmeasuredLoss,
 } from '../store.ts';
-import { FAULT_FIXES, formatObjectCount, lacksObjects, listCopyFaults, listDecidingRules } from './coverage.ts';
+import { FIX_BY_COPY_FAULT, formatObjectCount, lacksObjects, listCopyFaults, listDecidingRules } from './coverage.ts';
 
 /** S3 copies 99.99 % of new objects within 15 minutes where that is agreed (S3 User Guide, "Replication Time Control"). */
 const MAX_BUCKET_LAG_S = 15 * 60;
@@ -29,7 +29,7 @@ const formatMetricsFix = (bucket: BucketObserved, direction: ReplicationDirectio
   `set Metrics: { Status: Enabled } in the replication rule: ${formatReplicationCommand(bucket, direction)}`;
 
 /** Returns why Muster cannot tell whether S3 copies all objects, or undefined if it can. */
-function findBlindSpot(bucket: BucketObserved): string | undefined {
+function findUnreadSourceReason(bucket: BucketObserved): string | undefined {
   const { rules, usesKms, failedCopies, source } = bucket;
   if (!rules.known) return `the rules of ${source} were not read (${rules.why})`;
   if (!usesKms.known && !listDecidingRules(rules.value, bucket).every(copiesKmsObjects))
@@ -39,7 +39,7 @@ function findBlindSpot(bucket: BucketObserved): string | undefined {
 
 /** The metrics of one rule say nothing of another one's objects. */
 const hasUnmeasuredRule = (bucket: BucketObserved): boolean =>
-  bucket.rules.known && !listDecidingRules(bucket.rules.value, bucket).every(hasMetrics);
+  bucket.rules.known && !listDecidingRules(bucket.rules.value, bucket).every(hasReplicationMetrics);
 
 /**
  * Returns whether the destination keeps up with the source. With `isComplete`, it must have everything: no object waits
@@ -51,8 +51,9 @@ export function evaluateBucketReplication(
   mustBeComplete = false,
 ): ReplicationVerdict {
   const faults = listCopyFaults(bucket).filter(lacksObjects);
-  const [first] = faults;
-  if (first !== undefined) return { follows: 'no', says: formatFaults(faults), fix: FAULT_FIXES[first.kind] };
+  const [firstFault] = faults;
+  if (firstFault !== undefined)
+    return { follows: 'no', says: formatCopyFaults(faults), fix: FIX_BY_COPY_FAULT[firstFault.kind] };
   const { metrics } = bucket;
   if (!metrics.known) return { follows: 'unknown', says: metrics.why, fix: 'try again' };
   if (metrics.value.length === 0 || hasUnmeasuredRule(bucket)) {
@@ -60,14 +61,17 @@ export function evaluateBucketReplication(
   }
   const verdict = mustBeComplete
     ? evaluatePendingObjects(bucket, metrics.value)
-    : evaluateReplicationLag(bucket, metrics.value);
-  const blindSpot = findBlindSpot(bucket);
-  return verdict.follows === 'yes' && blindSpot !== undefined
-    ? { follows: 'unknown', says: blindSpot, fix: 'try again' }
+    : evaluateBucketLag(bucket, metrics.value);
+  const unreadSourceReason = findUnreadSourceReason(bucket);
+  return verdict.follows === 'yes' && unreadSourceReason !== undefined
+    ? { follows: 'unknown', says: unreadSourceReason, fix: 'try again' }
     : verdict;
 }
 
-function evaluatePendingObjects({ destination }: BucketObserved, rules: readonly RuleMetrics[]): ReplicationVerdict {
+function evaluatePendingObjects(
+  { destination }: BucketObserved,
+  rules: readonly ReplicationRuleMetrics[],
+): ReplicationVerdict {
   const newestPoints = rules.map(({ pending }) => pending.slice(0, 2));
   if (
     newestPoints.some((points) => points.length < 2) ||
@@ -85,9 +89,9 @@ function evaluatePendingObjects({ destination }: BucketObserved, rules: readonly
       };
 }
 
-export function evaluateReplicationLag(
-  { source, destination }: BucketCopy,
-  rules: readonly RuleMetrics[],
+export function evaluateBucketLag(
+  { source, destination }: BucketReplicationPair,
+  rules: readonly ReplicationRuleMetrics[],
 ): ReplicationVerdict {
   const fix = `look for failed copies: aws s3api head-object --bucket ${source} --key KEY --query ReplicationStatus`;
   const newestPoints = rules.flatMap(({ latency }) => latency[0] ?? []);
@@ -110,11 +114,11 @@ export function estimateBucketLoss(
   if (faults.some(lacksObjects)) return unboundedLoss(faults);
   const objectLoss = move.isForced
     ? estimateForcedLoss(bucket, move)
-    : plannedLoss(evaluateBucketReplication(bucket, move));
+    : toPlannedMoveLoss(evaluateBucketReplication(bucket, move));
   if (faults.length === 0) return objectLoss;
   // A deletion is a write too.
-  const bound = objectLoss.loss === 'up-to' ? `at most ${objectLoss.rpo_s} s are missing` : objectLoss.how;
-  return { ...unboundedLoss(faults), how: `${formatFaults(faults)}. New objects: ${bound}` };
+  const boundText = objectLoss.loss === 'up-to' ? `at most ${objectLoss.rpo_s} s are missing` : objectLoss.how;
+  return { ...unboundedLoss(faults), how: `${formatCopyFaults(faults)}. New objects: ${boundText}` };
 }
 
 /**

@@ -1,11 +1,11 @@
 import { getHighestPriority, toFilterFormat } from '../../aws/replication-rules.ts';
-import type { SourceObserved } from '../../aws/stores.ts';
+import type { SourceBucketObserved } from '../../aws/stores.ts';
 
 /** One argument of a shell. A prefix may contain a quote. */
 const quoteJson = (value: unknown): string => `'${JSON.stringify(value).replaceAll("'", '\\u0027')}'`;
 
 /** Returns the command that copies new objects of a bucket: a rule beside the existing ones, which overrules them. */
-export function formatRuleCommand(bucket: SourceObserved, region: string, replicaKey: string): string {
+export function formatReplicationRuleCommand(bucket: SourceBucketObserved, region: string, replicaKey: string): string {
   const { source, destination, prefix = '', role: Role = 'REPLICATION_ROLE_ARN' } = bucket;
   // Each rule has an ID and a priority of its own, or S3 refuses all of them. A rule that was switched off is replaced.
   const allRules = bucket.rules.known ? bucket.rules.value : [];
@@ -30,9 +30,9 @@ export function formatRuleCommand(bucket: SourceObserved, region: string, replic
 }
 
 /** Returns the description by which Muster finds a job. S3 does not list the bucket of a job, so it ends with that. */
-export const formatJobName = (owner: string, source: string): string => `${owner}/${source}`;
+export const formatJobDescription = (owner: string, source: string): string => `${owner}/${source}`;
 
-interface Job {
+interface BatchJobOptions {
   readonly region: string;
   readonly account: string;
   /** The operation that waits for it, or `muster`. */
@@ -45,7 +45,7 @@ interface Job {
  * Returns the command that copies the objects that no rule has copied (S3 User Guide, "Replicating existing objects
  * with Batch Replication"). It leaves out those that are copies themselves.
  */
-export function formatJobCommand(source: string, { region, account, owner, since }: Job): string {
+export function formatBatchJobCommand(source: string, { region, account, owner, since }: BatchJobOptions): string {
   const Filter = {
     EligibleForReplication: true,
     ...(since === undefined ? {} : { CreatedAfter: since }),
@@ -53,5 +53,5 @@ export function formatJobCommand(source: string, { region, account, owner, since
   };
   const SourceBucket = `arn:aws:s3:::${source}`;
   const generator = { S3JobManifestGenerator: { SourceBucket, EnableManifestOutput: false, Filter } };
-  return `aws s3control create-job --region ${region} --account-id ${account} --role-arn BATCH_ROLE_ARN --priority 1 --no-confirmation-required --description ${formatJobName(owner, source)} --operation ${quoteJson({ S3ReplicateObject: {} })} --report ${quoteJson({ Enabled: false })} --manifest-generator ${quoteJson(generator)}`;
+  return `aws s3control create-job --region ${region} --account-id ${account} --role-arn BATCH_ROLE_ARN --priority 1 --no-confirmation-required --description ${formatJobDescription(owner, source)} --operation ${quoteJson({ S3ReplicateObject: {} })} --report ${quoteJson({ Enabled: false })} --manifest-generator ${quoteJson(generator)}`;
 }

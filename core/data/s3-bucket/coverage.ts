@@ -1,19 +1,19 @@
 import {
   copiesDeletions,
   copiesKmsObjects,
-  getPrefix,
-  needsTags,
+  getRulePrefix,
+  hasTagFilter,
   type ReplicationRule,
 } from '../../aws/replication-rules.ts';
-import type { BucketCopy, SourceObserved } from '../../aws/stores.ts';
+import type { BucketReplicationPair, SourceBucketObserved } from '../../aws/stores.ts';
 import { formatCount } from '../../base/units.ts';
 import type { CopyFault } from '../store.ts';
 
 /** Objects in these classes must be restored first, which takes hours (S3 User Guide, "Working with archived objects"). */
 const ARCHIVE_STORAGE_CLASSES = ['GLACIER', 'DEEP_ARCHIVE'];
 
-const selectsAll = (rule: ReplicationRule, prefix: string): boolean =>
-  !needsTags(rule) && prefix.startsWith(getPrefix(rule));
+const selectsAllUnderPrefix = (rule: ReplicationRule, prefix: string): boolean =>
+  !hasTagFilter(rule) && prefix.startsWith(getRulePrefix(rule));
 
 /**
  * Returns the rules that decide about objects that matter. If several select an object, the one with the highest
@@ -21,24 +21,26 @@ const selectsAll = (rule: ReplicationRule, prefix: string): boolean =>
  */
 export function listDecidingRules(
   rules: readonly ReplicationRule[],
-  { destination, prefix = '' }: BucketCopy,
+  { destination, prefix = '' }: BucketReplicationPair,
 ): readonly ReplicationRule[] {
   const rulesToDestination = rules.filter(
     ({ Status, Destination }) => Status === 'Enabled' && Destination?.Bucket?.split(':').at(-1) === destination,
   );
   return rulesToDestination.filter((rule) => {
-    const [wider = '', narrower = ''] = [getPrefix(rule), prefix].toSorted((a, b) => a.length - b.length);
-    const isOverruled = rulesToDestination.some(
-      (other) => (other.Priority ?? 0) > (rule.Priority ?? 0) && selectsAll(other, narrower),
+    const [widerPrefix = '', narrowerPrefix = ''] = [getRulePrefix(rule), prefix].toSorted(
+      (a, b) => a.length - b.length,
     );
-    return narrower.startsWith(wider) && !isOverruled;
+    const isOverruled = rulesToDestination.some(
+      (other) => (other.Priority ?? 0) > (rule.Priority ?? 0) && selectsAllUnderPrefix(other, narrowerPrefix),
+    );
+    return narrowerPrefix.startsWith(widerPrefix) && !isOverruled;
   });
 }
 
 /** Returns what the rules do not copy, or copy so that it cannot be read. Empty if they cover all that matters. */
 export function findReplicationGaps(
   allRules: readonly ReplicationRule[],
-  copy: BucketCopy,
+  copy: BucketReplicationPair,
   usesKms: boolean,
 ): readonly CopyFault[] {
   const { source, destination, prefix = '' } = copy;
@@ -46,7 +48,7 @@ export function findReplicationGaps(
   if (rules.length === 0)
     return [{ kind: 'unselected', says: `no enabled rule copies ${formatSource(copy)} to ${destination}` }];
   const gaps: CopyFault[] = [];
-  if (!rules.some((rule) => selectsAll(rule, prefix))) {
+  if (!rules.some((rule) => selectsAllUnderPrefix(rule, prefix))) {
     const parts = [...new Set(rules.map(formatSelection))];
     const shownParts = [...parts.slice(0, 3), ...(parts.length > 3 ? [`in ${parts.length - 3} more parts`] : [])];
     gaps.push({ kind: 'unselected', says: `only objects ${shownParts.join(' or ')} are copied to ${destination}` });
@@ -66,11 +68,11 @@ export function findReplicationGaps(
   return gaps;
 }
 
-const formatSource = ({ source, prefix }: BucketCopy): string =>
+const formatSource = ({ source, prefix }: BucketReplicationPair): string =>
   prefix === undefined ? source : `${source}/${prefix}`;
 
 const formatSelection = (rule: ReplicationRule): string =>
-  [getPrefix(rule) === '' ? [] : `under ${getPrefix(rule)}`, needsTags(rule) ? 'with certain tags' : []]
+  [getRulePrefix(rule) === '' ? [] : `under ${getRulePrefix(rule)}`, hasTagFilter(rule) ? 'with certain tags' : []]
     .flat()
     .join(' ');
 
@@ -79,8 +81,7 @@ export const lacksObjects = ({ kind }: CopyFault): boolean => kind !== 'deletion
 
 const BATCH_JOB_HINT = 'A batch job must then copy the older objects';
 
-/** What to change for each fault. */
-export const FAULT_FIXES: Readonly<Record<CopyFault['kind'], string>> = {
+export const FIX_BY_COPY_FAULT: Readonly<Record<CopyFault['kind'], string>> = {
   unselected: `set data[].prefix in muster.yaml if only a part matters, or add a rule for all objects. ${BATCH_JOB_HINT}`,
   kms: `give the rule SourceSelectionCriteria.SseKmsEncryptedObjects and a ReplicaKmsKeyID. ${BATCH_JOB_HINT}`,
   archive: 'give the rule a StorageClass that can be read at once, such as GLACIER_IR, and restore the older copies',
@@ -94,7 +95,10 @@ export const formatObjectCount = (count: number): string => formatCount(count, '
  * Returns all faults of a bucket's copy. Those of `earlier` stay unless the source shows that they are gone. Failed
  * copies are gone only with a job, because CloudWatch forgets them.
  */
-export function listCopyFaults(bucket: SourceObserved, earlierFaults: readonly CopyFault[] = []): readonly CopyFault[] {
+export function listCopyFaults(
+  bucket: SourceBucketObserved,
+  earlierFaults: readonly CopyFault[] = [],
+): readonly CopyFault[] {
   const { rules, usesKms, failedCopies, destination } = bucket;
   const hadKmsGap = earlierFaults.some(({ kind }) => kind === 'kms');
   const gaps = rules.known

@@ -1,10 +1,10 @@
 import { type Act, toCapacityBounds } from '../../aws/acts.ts';
-import { type Capacity, DAEMON_STOP_HINT, planStop, toCapacity } from '../../aws/capacity.ts';
+import { type Capacity, DAEMON_STOP_HINT, planServiceStop, toCapacity } from '../../aws/capacity.ts';
 import type { Change } from '../../aws/changes.ts';
 import type { ApplicationConfig, ServiceConfig } from '../../base/config/schema.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
-import { isWorker, listServicesToFence } from '../../plan/capacity-calls.ts';
+import { isWorkerService, listServicesToFence } from '../../plan/capacity-calls.ts';
 import type { Plan } from '../../plan/plan.ts';
 import {
   type CallResult,
@@ -103,7 +103,9 @@ function planListenerChanges({ listeners }: FenceObservation, region: string): r
 function planServiceChanges(observation: FenceObservation, { plan, app }: FenceScope): readonly FenceChange[] {
   return listServicesToFence(plan, app).flatMap((service, index): FenceChange[] => {
     const result = observation.services[index];
-    const capacity = result?.ok ? planStop(result.value, getComputeRules(service).startingParts) : undefined;
+    const capacity = result?.ok
+      ? planServiceStop(result.value, getComputeRules(service).scalingPartsToSuspend)
+      : undefined;
     if (!result?.ok || capacity === undefined) return [];
     const resource = { kind: service.kind, name: service.name };
     const region = plan.from;
@@ -132,8 +134,8 @@ function planWorkerChanges({ workers }: FenceObservation, region: string): reado
   });
 }
 
-/** `changes` is the number of changes that are being made now. While there are any, some part still works. */
-function evaluateFence(observation: FenceObservation, scope: FenceScope, changes: number): FenceState {
+/** `changeCount` is the number of changes that are being made now. While there are any, some part still works. */
+function evaluateFence(observation: FenceObservation, scope: FenceScope, changeCount: number): FenceState {
   const observations: readonly CallResult<unknown>[] = [
     ...observation.listeners,
     ...observation.services,
@@ -146,18 +148,18 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changes
   ) {
     return 'unreachable';
   }
-  if (changes > 0) return observation.services.every((result) => result.ok) ? 'draining' : 'unknown';
+  if (changeCount > 0) return observation.services.every((result) => result.ok) ? 'draining' : 'unknown';
   const areWorkersDisabled = observation.workers.every(
     (result) => result.result.ok && result.result.value.state === 'disabled',
   );
-  const services = evaluateFencedServices(observation.services);
-  if (services === 'fenced') {
+  const servicesState = evaluateFencedServices(observation.services);
+  if (servicesState === 'fenced') {
     if (areWorkersDisabled) return 'fenced';
     return observation.workers.every((result) => result.result.ok) ? 'draining' : 'unknown';
   }
   return areWorkersDisabled && areListenersClosed(observation) && areOnlyUserTasksDraining(observation, scope)
     ? 'closed'
-    : services;
+    : servicesState;
 }
 
 /** Judges the services alone. `draining` means that all answered and all were set to 0. */
@@ -186,7 +188,7 @@ const areOnlyUserTasksDraining = (observation: FenceObservation, { plan, app }: 
   });
 
 const isUserFacing = (service: ServiceConfig): boolean =>
-  service.home.targetGroupArn !== undefined && !isWorker(service);
+  service.home.targetGroupArn !== undefined && !isWorkerService(service);
 
 function formatFenceDetail(fence: FenceState, observation: FenceObservation, { plan }: FenceScope): string {
   const { from, forced } = plan;
@@ -202,15 +204,15 @@ function formatFenceDetail(fence: FenceState, observation: FenceObservation, { p
     if (result.value.state === 'disabled') return [];
     return [result.value.blocker === undefined ? worker.name : `${worker.name} (${result.value.blocker})`];
   });
-  const atWork = [...runningServices, ...activeWorkers].join(', ');
+  const stillRunningText = [...runningServices, ...activeWorkers].join(', ');
   const listenerDetail = formatListenerDetail(observation);
   switch (fence) {
     case 'fenced':
       return `${forced || needsWritesStopped(plan) ? 'nothing' : 'no worker'} runs in ${from} any more${listenerDetail}`;
     case 'closed':
-      return `users of ${from} get a 503 (confirmed), and its tasks were told to stop; still draining: ${atWork}`;
+      return `users of ${from} get a 503 (confirmed), and its tasks were told to stop; still draining: ${stillRunningText}`;
     case 'draining':
-      return `${from} answers and is being stopped${atWork === '' ? '' : `; still at work: ${atWork}`}${listenerDetail}`;
+      return `${from} answers and is being stopped${stillRunningText === '' ? '' : `; still at work: ${stillRunningText}`}${listenerDetail}`;
     case 'unreachable':
       return `${from} does not answer, and its tasks may run again when it recovers`;
     case 'unknown':

@@ -1,38 +1,38 @@
-import type { Membership } from '../../aws/topology.ts';
+import type { GlobalClusterMembership } from '../../aws/topology.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import type { Operation } from '../operation.ts';
-import type { LiftCause } from './observation.ts';
+import type { FenceLiftCause } from './observation.ts';
 
 /** `restores` means that Muster restores home's old state. */
 export interface FenceLift {
-  readonly cause: LiftCause;
+  readonly cause: FenceLiftCause;
   readonly why: string;
   readonly restores: boolean;
 }
 
 /**
- * Returns why the fence of an application with a database ends, or undefined if it stands. `writer` is the standby's
+ * Returns why the fence of an application with a database ends, or undefined if it stands. `writerRegion` is the standby's
  * answer, and `own` that of the region which it names: one answer alone may be stale. Pure.
  */
-export function findLiftByWriter(
+export function findFenceLiftByWriter(
   { from, to }: Operation['plan'],
-  writer: string,
-  writerRegionView: Membership | undefined,
-  isIdle: boolean,
+  writerRegion: string,
+  writerRegionView: GlobalClusterMembership | undefined,
+  isDatabaseIdle: boolean,
 ): FenceLift | undefined {
   const findMember = (region: string) => writerRegionView?.members.find((member) => member.region === region);
-  if (findMember(writer)?.isWriter !== true) return undefined;
-  if (writer === to && isIdle && findMember(from)?.synchronization === 'connected') {
+  if (findMember(writerRegion)?.isWriter !== true) return undefined;
+  if (writerRegion === to && isDatabaseIdle && findMember(from)?.synchronization === 'connected') {
     return { cause: 'rejoined', why: `${from} follows the writer in ${to} again`, restores: false };
   }
   const why = `${from} is the only writer: the move of the database failed, or it was moved back`;
-  return writer === from && writerRegionView?.status === 'available'
+  return writerRegion === from && writerRegionView?.status === 'available'
     ? { cause: 'home-writes', why, restores: true }
     : undefined;
 }
 
 /** Why the fence of an application without a database ends. */
-export const createLiftByTraffic = ({ from }: Operation['plan']): FenceLift => ({
+export const createFenceLiftByTraffic = ({ from }: Operation['plan']): FenceLift => ({
   cause: 'users-led-back',
   why: `users are led to ${from}, and there is no database that two regions could write to`,
   restores: true,

@@ -14,8 +14,7 @@ export type FenceState = v.InferOutput<typeof FenceStateSchema>;
 /** Returns whether no user is served there any more, and no new task starts. */
 export const isFenceConfirmed = (fence: FenceState): boolean => fence === 'fenced' || fence === 'closed';
 
-/** Why the fence no longer stands. */
-export type LiftCause =
+export type FenceLiftCause =
   /** Home holds the active writer, and it is the only one. */
   | 'home-writes'
   /** Home follows the new writer again. */

@@ -19,7 +19,7 @@ export interface HomeHistory {
   /** Undefined while the fence stands. */
   readonly fenceLifted: (Timestamped<'fence-lifted'> & { readonly by: string }) | undefined;
   /** The last verdict on home during this operation. Undefined if it is still the plan's. */
-  readonly observed: Timestamped<'home-observed'> | undefined;
+  readonly lastObservation: Timestamped<'home-observed'> | undefined;
   /** Home as it was seen since the plan, oldest first. */
   readonly states: readonly HomeState[];
   /** When the reconciler last saw home answer. Undefined if it never did. */
@@ -29,7 +29,7 @@ export interface HomeHistory {
   /** Undefined if nothing at home was restored yet. */
   readonly restored: Timestamped<'home-restored'> | undefined;
   /** What people were told to do. Undefined if nothing blocks the intent. */
-  readonly blocked: Timestamped<'intent-blocked'> | undefined;
+  readonly intentBlocked: Timestamped<'intent-blocked'> | undefined;
   /** The old side after the bake of a planned move. Undefined while it keeps its capacity. */
   readonly scaledIn: Timestamped<'side-scaled-in'> | undefined;
   /**
@@ -43,12 +43,12 @@ export const EMPTY_HOME_HISTORY: HomeHistory = {
   fence: undefined,
   fenceActs: [],
   fenceLifted: undefined,
-  observed: undefined,
+  lastObservation: undefined,
   states: [],
   answeredAt: undefined,
   openedAt: undefined,
   restored: undefined,
-  blocked: undefined,
+  intentBlocked: undefined,
   scaledIn: undefined,
   rescue: undefined,
 };
@@ -69,7 +69,7 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
     case 'home-observed':
       return {
         ...home,
-        observed: { ...event.data, at },
+        lastObservation: { ...event.data, at },
         ...appendState(event.data.verdict),
         ...(event.data.verdict === 'lost' ? {} : { answeredAt: at }),
       };
@@ -84,9 +84,9 @@ export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
     case 'home-restored':
       return { ...home, restored: { ...event.data, at } };
     case 'intent-blocked':
-      return { ...home, blocked: { ...event.data, at } };
+      return { ...home, intentBlocked: { ...event.data, at } };
     case 'intent-met':
-      return { ...home, blocked: undefined };
+      return { ...home, intentBlocked: undefined };
     case 'side-scaled-in':
       return { ...home, scaledIn: { ...event.data, at } };
     case 'rescue-observed':

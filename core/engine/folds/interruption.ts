@@ -21,7 +21,7 @@ export interface Interruption {
   readonly sign?: string;
 }
 
-export interface Activity {
+export interface OperationActivity {
   readonly lastEventAt: string;
   /** Until the reconciler has ruled out that the application is home, or people have chosen to go on. */
   readonly interruption?: Interruption | undefined;
@@ -30,17 +30,17 @@ export interface Activity {
 }
 
 interface State {
-  readonly activity?: Activity;
+  readonly activity?: OperationActivity;
   readonly inFlight: number;
   readonly plan: Plan;
   readonly steps: ReadonlyMap<StepId, StepState>;
 }
 
 /** The reconciler runs at any second of every minute, and takes some seconds. */
-const GRACE_S = 130;
+const RECONCILER_GRACE_S = 130;
 
 /** Returns after how long a silence the reconciler writes. Each event redraws a message, and all share Slack's rate. */
-export const getHeartbeat_s = ({ inFlight }: Pick<State, 'inFlight'>): number => Math.max(45, 5 * inFlight);
+export const getHeartbeatInterval_s = ({ inFlight }: Pick<State, 'inFlight'>): number => Math.max(45, 5 * inFlight);
 
 const getSecondsBetween = (from: string, to: string): number => (Date.parse(to) - Date.parse(from)) / 1000;
 
@@ -49,33 +49,37 @@ export const isInterruptible = ({ plan, steps }: Pick<State, 'plan' | 'steps'>):
   plan.kind === 'promote' && steps.get('preflight')?.status === 'done';
 
 /** Returns the gap in the stream that is not settled, or undefined if there is none. Pure. */
-export function findGap(state: State, now: string): Interruption | undefined {
+export function findUnsettledInterruption(state: State, now: string): Interruption | undefined {
   const { activity } = state;
   if (activity === undefined || !isInterruptible(state)) return undefined;
   const length_s = getSecondsBetween(activity.lastEventAt, now);
-  return activity.interruption ?? (length_s > getHeartbeat_s(state) + GRACE_S ? { length_s } : undefined);
+  return (
+    activity.interruption ?? (length_s > getHeartbeatInterval_s(state) + RECONCILER_GRACE_S ? { length_s } : undefined)
+  );
 }
 
 /** `state` is the operation before the event. Once the application may be home, only Retry on that pause settles it. */
-export function foldActivity(event: LedgerEvent, state: State): Activity {
+export function foldActivity(event: LedgerEvent, state: State): OperationActivity {
   const { at } = event;
-  const gap = findGap(state, at);
-  const unchanged = { ...state.activity, lastEventAt: at };
-  if (gap === undefined) return unchanged;
-  const settled = { lastEventAt: at, settledAt: at };
-  if (event.type === 'step-resumed' && state.steps.get(event.data.step)?.pause?.isAfterInterruption) return settled;
-  const interruption = { endedAt: at, ...gap };
+  const unsettledInterruption = findUnsettledInterruption(state, at);
+  const updatedActivity = { ...state.activity, lastEventAt: at };
+  if (unsettledInterruption === undefined) return updatedActivity;
+  const settledActivity = { lastEventAt: at, settledAt: at };
+  if (event.type === 'step-resumed' && state.steps.get(event.data.step)?.pause?.isAfterInterruption)
+    return settledActivity;
+  const interruption = { endedAt: at, ...unsettledInterruption };
   // A function that was frozen with its region may record what it saw before.
-  const isCheck = event.type === 'interruption-checked' && getSecondsBetween(event.data.observedAt, at) < GRACE_S;
-  if (!isCheck || gap.sign !== undefined) return { ...unchanged, interruption };
+  const isFreshCheck =
+    event.type === 'interruption-checked' && getSecondsBetween(event.data.observedAt, at) < RECONCILER_GRACE_S;
+  if (!isFreshCheck || unsettledInterruption.sign !== undefined) return { ...updatedActivity, interruption };
   const { sign } = event.data;
-  return sign === null ? settled : { ...unchanged, interruption: { ...interruption, sign } };
+  return sign === null ? settledActivity : { ...updatedActivity, interruption: { ...interruption, sign } };
 }
 
 /** Ends the pauses that an interruption caused, once it is settled. One Retry so continues parallel steps too. */
 export function resumeInterruptedSteps(
   { at }: LedgerEvent,
-  { activity, steps }: { readonly activity?: Activity; readonly steps: Map<StepId, StepState> },
+  { activity, steps }: { readonly activity?: OperationActivity; readonly steps: Map<StepId, StepState> },
 ): void {
   if (activity?.settledAt !== at || activity.interruption !== undefined) return;
   for (const step of steps.values()) {

@@ -25,8 +25,7 @@ export interface OperationRequest {
   readonly notCounted: string | undefined;
   /** The locks that it passed, and why. Undefined if there were none at the request. */
   readonly override: LockOverride | undefined;
-  /** The locks that people have set since then. */
-  readonly lockedSince: readonly Omit<PersonLock, 'seq'>[];
+  readonly locksSinceRequest: readonly Omit<PersonLock, 'seq'>[];
   /** Undefined if it was requested by itself. */
   readonly group?: GroupRequest;
   readonly isWaveReleased?: true;
@@ -46,7 +45,7 @@ export function readRequest(events: readonly LedgerEvent[]) {
     reason: '',
     notCounted: undefined,
     override: undefined,
-    lockedSince: [],
+    locksSinceRequest: [],
   } satisfies OperationRequest;
 }
 
@@ -59,7 +58,10 @@ export function foldRequest(event: LedgerEvent, request: OperationRequest): Oper
     case 'wave-released':
       return { ...request, isWaveReleased: true };
     case 'application-locked':
-      return { ...request, lockedSince: [...request.lockedSince, { ...event.data, by: event.by, at: event.at }] };
+      return {
+        ...request,
+        locksSinceRequest: [...request.locksSinceRequest, { ...event.data, by: event.by, at: event.at }],
+      };
     default:
       return request;
   }

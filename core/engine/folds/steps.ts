@@ -1,6 +1,6 @@
 import { isSameAct } from '../../aws/acts.ts';
 import type { EventData, LedgerEvent, StepOutcome } from '../ledger.ts';
-import { markAccepted, markRefused, type RecordedAct } from '../recorded-acts.ts';
+import { markActAccepted, markActRefused, type RecordedAct } from '../recorded-acts.ts';
 import type { StepId } from '../steps.ts';
 
 export interface StepState {
@@ -29,15 +29,15 @@ export const getRetryLabel = ({ pause }: Pick<StepState, 'pause'>): string => (p
 
 /**
  * Changes the step that the event is about. It extends the map in place, because a copy for each event would take
- * quadratic time. `region` is that of a step whose first event names none.
+ * quadratic time. `defaultRegion` is that of a step whose first event names none.
  */
-export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, region: string): void {
+export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, defaultRegion: string): void {
   if (!('step' in event.data) || event.data.step === undefined) return;
   const { step } = event.data;
-  const current = steps.get(step) ?? {
+  const stepState = steps.get(step) ?? {
     step,
     status: 'running' as const,
-    region,
+    region: defaultRegion,
     startedAt: event.at,
     endedAt: undefined,
     outcome: undefined,
@@ -50,8 +50,8 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, regi
     resumedAt: undefined,
     retries: 0,
   };
-  const change = getStepUpdate(event, current);
-  if (change !== undefined) steps.set(step, { ...current, ...change });
+  const change = getStepUpdate(event, stepState);
+  if (change !== undefined) steps.set(step, { ...stepState, ...change });
 }
 
 function getStepUpdate(event: LedgerEvent, { acts, retries }: StepState): Partial<StepState> | undefined {
@@ -60,16 +60,16 @@ function getStepUpdate(event: LedgerEvent, { acts, retries }: StepState): Partia
     case 'step-started':
       return { region: event.data.region };
     case 'step-noted':
-      return event.data.refused === undefined ? undefined : { acts: markRefused(acts, event) };
+      return event.data.refused === undefined ? undefined : { acts: markActRefused(acts, event) };
     case 'step-acting':
       return { acts: [...acts, { ...event.data, at }] };
     case 'step-accepted':
-      return { acts: acts.map((recorded) => markAccepted(recorded, event)) };
+      return { acts: acts.map((recordedAct) => markActAccepted(recordedAct, event)) };
     case 'step-refused':
-      return { acts: acts.filter((recorded) => !isSameAct(recorded.act, event.data.act)) };
+      return { acts: acts.filter((recordedAct) => !isSameAct(recordedAct.act, event.data.act)) };
     case 'step-cancelled':
       return {
-        acts: acts.filter((recorded) => !isSameAct(recorded.act, event.data.act)),
+        acts: acts.filter((recordedAct) => !isSameAct(recordedAct.act, event.data.act)),
         cancelled: { ...event.data, at },
       };
     case 'step-looked':

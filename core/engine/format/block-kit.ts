@@ -100,7 +100,7 @@ const ZERO_WIDTH_SPACE = '\ufeff';
  * A backtick starts code even with a space after it. So Slack shows an apostrophe. In text without markup, it becomes a
  * backtick again.
  */
-const BACKTICK = `${ZERO_WIDTH_SPACE}'`;
+const ESCAPED_BACKTICK = `${ZERO_WIDTH_SPACE}'`;
 
 /** People copy addresses and ARNs, so nothing is inserted into them. They contain no markup. */
 const URL_OR_ARN = /^(https?:\/\/|arn:)/;
@@ -112,7 +112,7 @@ function escapeMarkup(text: string): string {
     needsEscape(mark) ? `${ZERO_WIDTH_SPACE}${mark}${ZERO_WIDTH_SPACE}` : mark;
   return text
     .replaceAll(BIDI_CONTROLS, '')
-    .replaceAll('`', BACKTICK)
+    .replaceAll('`', ESCAPED_BACKTICK)
     .split(' ')
     .map((word) => (URL_OR_ARN.test(word) ? word : word.replaceAll(MARKUP_CHARACTERS, escapeMark)))
     .join(' ');
@@ -137,7 +137,7 @@ export const BOLD_PATTERN = /(?<![\w*])\*(?=\S)([^*\n]*[^*\s])\*(?![\w*])/g;
 /** For a terminal, where nothing is markup. */
 export const unescapeMrkdwn = (text: string): string =>
   text
-    .replaceAll(BACKTICK, '`')
+    .replaceAll(ESCAPED_BACKTICK, '`')
     .replaceAll(ZERO_WIDTH_SPACE, '')
     .replaceAll('&lt;', '<')
     .replaceAll('&gt;', '>')
@@ -169,18 +169,19 @@ export const actions = (elements: readonly Button[]): readonly Block[] =>
 
 /**
  * Returns lines in as few sections as possible, at most `most`. It counts the lines that do not fit, and never drops
- * them silently. `first` stays at the top of the first section.
+ * them silently. `heading` stays at the top of the first section.
  */
-export function sections(first: string, lines: readonly string[], max: number): readonly Block[] {
+export function packSections(heading: string, lines: readonly string[], maxSections: number): readonly Block[] {
   const texts = packLines(
-    [first, ...lines].filter((line) => line !== ''),
+    [heading, ...lines].filter((line) => line !== ''),
     SLACK_LIMITS.section - 60,
   );
-  const truncated = texts.slice(0, max);
-  const omittedLines = texts.slice(max).reduce((sum, text) => sum + text.split('\n').length, 0);
-  const last = truncated.at(-1);
-  if (omittedLines > 0 && last !== undefined) truncated[truncated.length - 1] = `${last}\n... and ${omittedLines} more`;
-  return truncated.map(section);
+  const shownTexts = texts.slice(0, maxSections);
+  const omittedLineCount = texts.slice(maxSections).reduce((sum, text) => sum + text.split('\n').length, 0);
+  const last = shownTexts.at(-1);
+  if (omittedLineCount > 0 && last !== undefined)
+    shownTexts[shownTexts.length - 1] = `${last}\n... and ${omittedLineCount} more`;
+  return shownTexts.map(section);
 }
 
 /** Joins lines into texts of at most `limit` characters, and cuts a longer line. */
@@ -207,6 +208,9 @@ export function formatList(items: readonly string[], max: number): string {
  * them to decide in Slack.
  */
 export function toPlainMessage(message: Message): Message {
-  const text = packLines([message.text], SLACK_LIMITS.section).map(section);
-  return { text: message.text, blocks: [...text, ...message.blocks.filter((block) => block.type === 'actions')] };
+  const textSections = packLines([message.text], SLACK_LIMITS.section).map(section);
+  return {
+    text: message.text,
+    blocks: [...textSections, ...message.blocks.filter((block) => block.type === 'actions')],
+  };
 }

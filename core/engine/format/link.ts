@@ -1,5 +1,5 @@
 /**
  * Returns a link to a message without an API call. Slack asks people who are in several workspaces which one they mean.
  */
-export const messageUrl = ({ channel, ts }: { readonly channel: string; readonly ts: string }): string =>
+export const formatMessageUrl = ({ channel, ts }: { readonly channel: string; readonly ts: string }): string =>
   `https://slack.com/archives/${channel}/p${ts.replace('.', '')}`;

@@ -1,6 +1,6 @@
 import { known } from '../../base/observed.ts';
 import { getMoveRules } from '../../data/kinds.ts';
-import { largestLoss_s, NO_STORE_REASON } from '../../data/stores.ts';
+import { getLargestLoss_s, NO_STORE_REASON } from '../../data/stores.ts';
 import type { Plan, PlanFacts } from '../../plan/plan.ts';
 import { quoteForReport } from './block-kit.ts';
 import { formatLateDelivery, formatStoreLosses } from './stores.ts';
@@ -43,14 +43,15 @@ export function formatLossShort(
   { expectedLoss_s: loss, data = [] }: Pick<PlanFacts, 'expectedLoss_s' | 'data'>,
 ): string {
   const { method } = plan.database;
-  const unmeasured = data.filter(({ loss }) => loss === 'not-measured').length;
-  const maxLoss = largestLoss_s(method === 'switchover' ? known(0) : loss, data);
+  const unmeasuredCount = data.filter(({ loss }) => loss === 'not-measured').length;
+  const maxLoss = getLargestLoss_s(method === 'switchover' ? known(0) : loss, data);
   if (method === 'adopt') return 'data loss unknown: the database was moved before';
   if (!maxLoss.known)
     return method === 'none' || method === 'switchover'
       ? 'data loss not measured'
       : 'data loss UNKNOWN: not measurable';
   if (maxLoss.value === 0) return 'no data lost';
-  const unmeasuredNote = unmeasured === 0 ? '' : `, ${unmeasured} store${unmeasured === 1 ? '' : 's'} not measured`;
+  const unmeasuredNote =
+    unmeasuredCount === 0 ? '' : `, ${unmeasuredCount} store${unmeasuredCount === 1 ? '' : 's'} not measured`;
   return `at most ${formatDuration(Math.ceil(maxLoss.value))} of writes lost${unmeasuredNote}`;
 }

@@ -27,7 +27,7 @@ export function formatCapacity({ min, desired, max, isSuspended }: CapacityBound
 }
 
 /** Returns a value in words: `min 2, desired 3, max 12`, `writer arn:...`, `ENABLED`, `absent`. */
-export function formatValue(value: unknown): string {
+export function formatResourceValue(value: unknown): string {
   if (typeof value === 'string') return VALUE_LABELS[value] ?? value;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'absent';
   if ('desired' in value) return formatCapacity(toCapacityBounds(value as Capacity));
@@ -47,7 +47,7 @@ const VALUE_LABELS: Readonly<Record<string, string>> = {
 
 /** `ecs web in us-west-2: min 1, desired 1, max 2` */
 export const formatAdjustment = ({ resource, region, value }: Adjustment): string =>
-  `${formatResource(resource)} in ${region}${value === 'absent' ? ' removed' : `: ${formatValue(value)}`}`;
+  `${formatResource(resource)} in ${region}${value === 'absent' ? ' removed' : `: ${formatResourceValue(value)}`}`;
 
 /** Returns the same, and why it was not done. */
 export function formatFailedAdjustment({ resource, region, value, why }: FailedAdjustment): string {
@@ -57,5 +57,5 @@ export function formatFailedAdjustment({ resource, region, value, why }: FailedA
   if (value === 'absent') return `${resourceText} could not be removed (${why.says})`;
   return value === undefined
     ? `${resourceText} cannot be seen (${why.says})`
-    : `${resourceText}: ${formatValue(value)} (${why.says})`;
+    : `${resourceText}: ${formatResourceValue(value)} (${why.says})`;
 }

@@ -3,7 +3,7 @@ import { replaceArnsWithNames, shortenToClause, simplifyAccessDenied } from '../
 import { formatCount, formatDuration } from '../../base/units.ts';
 import type { DatabaseMethod } from '../../data/database-plan.ts';
 import { getMoveRules } from '../../data/kinds.ts';
-import { getModeRules, getRunMode } from '../../plan/live-drill.ts';
+import { getRunMode, getRunModeRules } from '../../plan/live-drill.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { getStepRules, type StepId } from '../steps.ts';
@@ -20,7 +20,7 @@ export function formatDurationRange([low, high]: readonly [number, number]): str
   return `${hasSameUnit ? lowText.split(' ')[0] : lowText} to ${highText}`;
 }
 
-export const secondsBetween = (from: string, to: string): number =>
+export const getElapsed_s = (from: string, to: string): number =>
   Math.max(0, (Date.parse(to) - Date.parse(from)) / 1000);
 
 /** In the reader's own zone, with UTC for clients that cannot. https://docs.slack.dev/messaging/formatting-message-text#date-formatting */
@@ -38,7 +38,7 @@ export function formatSlackTime(at: string): string {
 }
 
 /** Returns the time to the second, for what happens within a minute. */
-export const formatSlackSeconds = (at: string): string =>
+export const formatSlackTimeWithSeconds = (at: string): string =>
   `<!date^${Math.floor(Date.parse(at) / 1000)}^{time_secs}|${formatUtc(at).slice(11)}>`;
 
 /** For a notification and for a terminal, which render no dates. */
@@ -56,28 +56,28 @@ export const formatUtcTime = (at: string): string => `${formatUtc(at).slice(11, 
 type OperationWithPlan = HasTerms & { readonly plan: Plan };
 
 /** For people, as plain text. A team's own step has the title that its operation was approved with. */
-export function stepTitle(step: StepId, operation?: OperationWithPlan): string {
+export function getStepTitle(step: StepId, operation?: OperationWithPlan): string {
   const { point, title } = getStepRules(step);
   return (point && operation && findOwnStep(point, operation.request.terms.app, operation.plan)?.title) ?? title;
 }
 
 /** Returns the same for Slack, where nothing in a team's title is markup. */
 export const quoteStepTitle = (step: StepId, operation: OperationWithPlan): string =>
-  quoteText(stepTitle(step, operation));
+  quoteText(getStepTitle(step, operation));
 
 export const getHomeRegion = (plan: Plan): string => plan[KIND_TRAITS[plan.kind].moves.from === 'home' ? 'from' : 'to'];
 
-export const kindTitle = (plan: Plan): string => {
-  const { title, drillTitle } = KIND_TRAITS[plan.kind];
-  return getRunMode(plan) === 'live drill' ? (drillTitle ?? title) : title;
+export const getOperationKindTitle = (plan: Plan): string => {
+  const { title, liveDrillTitle } = KIND_TRAITS[plan.kind];
+  return getRunMode(plan) === 'live drill' ? (liveDrillTitle ?? title) : title;
 };
 
 /** Marks words that stand alone as part of a drill, such as a button, a dialog's title or a line of the thread. */
-export const prefixIfDrill = (plan: Plan, content: string): string => `${getModeRules(plan).mark}${content}`;
+export const prefixIfDrill = (plan: Plan, content: string): string => `${getRunModeRules(plan).mark}${content}`;
 
 /** Returns the kind, the application and the regions: `REAL promote of shop from us-east-1 to us-west-2`. */
-export const planTitle = (plan: Plan): string =>
-  `${kindTitle(plan)} of ${plan.application} ${isMove(plan) ? `from ${plan.from} to ${plan.to}` : `in ${plan.to}`}`;
+export const formatPlanTitle = (plan: Plan): string =>
+  `${getOperationKindTitle(plan)} of ${plan.application} ${isMove(plan) ? `from ${plan.from} to ${plan.to}` : `in ${plan.to}`}`;
 
 const METHOD_TITLES: Readonly<Record<DatabaseMethod, string>> = {
   switchover: 'Switchover (planned)',
@@ -87,13 +87,14 @@ const METHOD_TITLES: Readonly<Record<DatabaseMethod, string>> = {
   none: 'No database',
 };
 
-export const methodTitle = (method: DatabaseMethod): string => METHOD_TITLES[method];
+export const getGenericMethodTitle = (method: DatabaseMethod): string => METHOD_TITLES[method];
 
 /** Returns the title of a plan's method, in the words of its kind of database. */
-export const formatMethodTitle = (plan: Plan): string => getMoveRules(plan).title ?? methodTitle(plan.database.method);
+export const formatMethodTitle = (plan: Plan): string =>
+  getMoveRules(plan).title ?? getGenericMethodTitle(plan.database.method);
 
 /** Returns the title of the plan's method between two texts, or nothing if the plan moves no database. */
-export const formatMethod = (plan: Plan, prefix: string, suffix = ''): string =>
+export const formatMethodClause = (plan: Plan, prefix: string, suffix = ''): string =>
   plan.database.method === 'none' ? '' : `${prefix}${formatMethodTitle(plan)}${suffix}`;
 
 /** `3 to 12 minutes`, or `at least 3 minutes`: an estimate needs no seconds. */
@@ -101,16 +102,18 @@ export function formatDowntime({
   expectedDowntime_s: [low_s, high_s],
   isDowntimeOpen,
 }: Pick<PlanFacts, 'expectedDowntime_s' | 'isDowntimeOpen'>): string {
-  const [low, high] = [Math.max(1, Math.round(low_s / 60)), Math.max(1, Math.ceil(high_s / 60))];
-  if (isDowntimeOpen) return `at least ${formatCount(low, 'minute')}`;
-  return low >= high ? formatCount(high, 'minute') : `${low} to ${high} minutes`;
+  const [low_minutes, high_minutes] = [Math.max(1, Math.round(low_s / 60)), Math.max(1, Math.ceil(high_s / 60))];
+  if (isDowntimeOpen) return `at least ${formatCount(low_minutes, 'minute')}`;
+  return low_minutes >= high_minutes
+    ? formatCount(high_minutes, 'minute')
+    : `${low_minutes} to ${high_minutes} minutes`;
 }
 
 /**
  * Returns the first sentence of a text, with names in place of ARNs and without details in brackets. The thread has the
  * full text.
  */
-export function firstSentence(text: string, limit: number): string {
+export function quoteFirstSentence(text: string, limit: number): string {
   const bracketsPattern = / \([^()]*\)/g;
   const simplified = replaceArnsWithNames(
     simplifyAccessDenied(text).replace(bracketsPattern, '').replace(bracketsPattern, ''),
@@ -124,7 +127,7 @@ export function firstSentence(text: string, limit: number): string {
 export const withFullStop = (content: string): string => (content.endsWith('.') ? content : `${content}.`);
 
 /** Returns the whole sentences that fit, without the last full stop. A longer first sentence is shortened. */
-export function firstSentences(text: string, limit: number): string {
+export function shortenToSentences(text: string, limit: number): string {
   const [first = '', ...rest] = text.split(/(?<=\.) (?=[A-Z])/);
   let fittedText = first;
   for (const sentence of rest) {

@@ -3,14 +3,14 @@ import { formatDuration } from '../../base/units.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { canRunUnattended, isArmedRequest } from '../../engine/armed.ts';
 import { formatStoreName } from '../../engine/format/stores.ts';
-import { secondsBetween } from '../../engine/format/text.ts';
+import { getElapsed_s } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Readiness } from '../../engine/readiness.ts';
 import { getRegionPlacement, isRegionLost, type Placement } from '../../plan/placement.ts';
 import { leavesHome } from '../../plan/plan.ts';
-import { WATCH_INTERVAL_S, WATCH_SAMPLES } from '../watch/availability.ts';
+import { MAX_WATCH_SAMPLES, WATCH_SAMPLE_INTERVAL_S } from '../watch/availability.ts';
 
 /** In the order in which Muster checks them. */
 export const HOLD_REASONS = [
@@ -33,7 +33,7 @@ export interface ArmedHold {
 }
 export type ArmedDecision = { readonly does: 'move' } | ArmedHold;
 
-export const hold = (why: ArmedHold['why'], says: string): ArmedHold => ({ does: 'hold', why, says });
+export const createArmedHold = (why: ArmedHold['why'], says: string): ArmedHold => ({ does: 'hold', why, says });
 
 declare module '../../engine/ledger.ts' {
   interface EventData {
@@ -54,40 +54,48 @@ export interface ArmedFacts {
   readonly readinessCheckedAt: string | undefined;
 }
 
-/** Decides whether Muster moves an application without people. A fact that is unknown means `hold`. Pure. */
-export const decideArmed = (facts: ArmedFacts, planned: Pick<Operation, 'plan' | 'facts'>): ArmedDecision =>
+/** Decides whether Muster moves an application without people. A fact that is unknown means `createArmedHold`. Pure. */
+export const decideArmedPromote = (facts: ArmedFacts, planned: Pick<Operation, 'plan' | 'facts'>): ArmedDecision =>
   findHoldBeforePlan(facts) ?? findPlanHold(facts.app, planned) ?? { does: 'move' };
 
 export const findHoldBeforePlan = (facts: ArmedFacts): ArmedHold | undefined =>
-  findWitnessHold(facts) ?? findLedgerHold(facts);
+  findUnprovenLossHold(facts) ?? findLedgerHold(facts);
 
 /** The checks of a run are 10 s apart. The schedule starts the next run at any second of its minute. */
 const MAX_CHECK_GAP_S = 120;
 
 /** Without a resolver, the load balancer was not asked at all. */
-const isSilent = (placement: Placement, region: string): boolean =>
+const isRegionProvenSilent = (placement: Placement, region: string): boolean =>
   isRegionLost(placement, region) && (getRegionPlacement(placement, region).frontDoor.known || placement.dns.known);
 
 /** Returns why the two witnesses, the watch and Route 53's checkers, do not both say that home is lost. */
-export function findWitnessHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
+export function findUnprovenLossHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
   const { home, standby } = facts.app;
-  const checks = facts.placements.slice(-WATCH_SAMPLES);
+  const checks = facts.placements.slice(-MAX_WATCH_SAMPLES);
   const [first, newest] = [checks[0], checks.at(-1)];
-  const isRow = checks.every(({ placement }, index) => {
-    const gap_s = secondsBetween(placement.at, checks[index + 1]?.placement.at ?? facts.now);
-    return isSilent(placement, home) && gap_s <= MAX_CHECK_GAP_S;
+  const isHomeSilentThroughout = checks.every(({ placement }, index) => {
+    const gap_s = getElapsed_s(placement.at, checks[index + 1]?.placement.at ?? facts.now);
+    return isRegionProvenSilent(placement, home) && gap_s <= MAX_CHECK_GAP_S;
   });
-  const span_s = first && newest ? secondsBetween(first.placement.at, newest.placement.at) : 0;
-  if (!newest || !isRow || checks.length < WATCH_SAMPLES || span_s < (WATCH_SAMPLES - 2) * WATCH_INTERVAL_S)
-    return hold('home-answers', `${home} was not silent in all of the last ${WATCH_SAMPLES} checks`);
+  const span_s = first && newest ? getElapsed_s(first.placement.at, newest.placement.at) : 0;
+  if (
+    !newest ||
+    !isHomeSilentThroughout ||
+    checks.length < MAX_WATCH_SAMPLES ||
+    span_s < (MAX_WATCH_SAMPLES - 2) * WATCH_SAMPLE_INTERVAL_S
+  )
+    return createArmedHold('home-answers', `${home} was not silent in all of the last ${MAX_WATCH_SAMPLES} checks`);
   const { dns, hasSilentResolver } = newest.placement;
-  if (!dns.known || hasSilentResolver) return hold('checkers-disagree', 'a resolver does not answer');
+  if (!dns.known || hasSilentResolver) return createArmedHold('checkers-disagree', 'a resolver does not answer');
   if (dns.value.join() !== standby)
-    return hold('checkers-disagree', `Route 53 has not sent all users to ${standby} yet`);
+    return createArmedHold('checkers-disagree', `Route 53 has not sent all users to ${standby} yet`);
   // With latency records, or a health check that has failed for long, the answer is the same whether home is lost or not.
   return newest.routedWhileUp?.includes(home) === true
     ? undefined
-    : hold('checkers-disagree', `the resolvers did not lead to ${home} while it answered, so they prove nothing`);
+    : createArmedHold(
+        'checkers-disagree',
+        `the resolvers did not lead to ${home} while it answered, so they prove nothing`,
+      );
 }
 
 const MAX_READINESS_AGE_S = 2 * 3_600;
@@ -95,51 +103,58 @@ export const ARMED_COOLDOWN_S = 24 * 3_600;
 
 function findLedgerHold(facts: ArmedFacts): ArmedHold | undefined {
   const { app, now, operations, readiness, readinessCheckedAt: checkedAt } = facts;
-  const running = operations.find(({ ended }) => ended === undefined);
-  if (running !== undefined) return hold('busy', `a ${running.plan.kind} is under way`);
-  if (facts.locks.length > 0) return hold('locked', 'a person has locked it');
-  const isChecked = checkedAt !== undefined && readiness.passed.length > 0;
-  if (!isChecked || secondsBetween(checkedAt, now) >= MAX_READINESS_AGE_S)
-    return hold('not-ready', 'the standby was not checked in the last 2 hours');
+  const runningOperation = operations.find(({ ended }) => ended === undefined);
+  if (runningOperation !== undefined) return createArmedHold('busy', `a ${runningOperation.plan.kind} is under way`);
+  if (facts.locks.length > 0) return createArmedHold('locked', 'a person has locked it');
+  const wasReadinessChecked = checkedAt !== undefined && readiness.passed.length > 0;
+  if (!wasReadinessChecked || getElapsed_s(checkedAt, now) >= MAX_READINESS_AGE_S)
+    return createArmedHold('not-ready', 'the standby was not checked in the last 2 hours');
   if (readiness.findings.some(({ verdict }) => verdict === 'fail'))
-    return hold('not-ready', 'the last readiness check of the standby failed');
+    return createArmedHold('not-ready', 'the last readiness check of the standby failed');
   const lostSince = facts.placements.at(-1)?.lostSince[app.home] ?? now;
   // The outage itself leaves home's part of every check without an answer.
   if (readiness.findings.some(({ verdict, since }) => verdict === 'unknown' && since < lostSince))
-    return hold('not-ready', 'a readiness check of the standby had no answer before this outage');
+    return createArmedHold('not-ready', 'a readiness check of the standby had no answer before this outage');
   if (
     operations.some(
-      (other) => isArmedRequest(other) && secondsBetween(other.request.requestedAt ?? now, now) < ARMED_COOLDOWN_S,
+      (other) => isArmedRequest(other) && getElapsed_s(other.request.requestedAt ?? now, now) < ARMED_COOLDOWN_S,
     )
   )
-    return hold('used', 'it has already requested a promote in the last 24 hours');
-  const isRejected = operations.some(
+    return createArmedHold('used', 'it has already requested a promote in the last 24 hours');
+  const wasPromoteStoppedInOutage = operations.some(
     ({ plan, ended }) =>
       leavesHome(plan) && (ended?.outcome === 'declined' || ended?.outcome === 'aborted') && ended.at > lostSince,
   );
-  return isRejected ? hold('needs-people', 'people have stopped a promote during this outage') : undefined;
+  return wasPromoteStoppedInOutage
+    ? createArmedHold('needs-people', 'people have stopped a promote during this outage')
+    : undefined;
 }
 
 function findPlanHold(
   { armed, home }: ApplicationConfig,
   { plan, facts }: Pick<Operation, 'plan' | 'facts'>,
 ): ArmedHold | undefined {
-  if (facts.verdict !== 'lost') return hold('home-answers', `a part of ${home} answers`);
-  if (armed === undefined) return hold('needs-people', 'it is not armed');
+  if (facts.verdict !== 'lost') return createArmedHold('home-answers', `a part of ${home} answers`);
+  if (armed === undefined) return createArmedHold('needs-people', 'it is not armed');
   if (facts.stay !== undefined || !canRunUnattended(plan))
-    return hold('needs-people', 'the plan is no managed failover of the whole application');
+    return createArmedHold('needs-people', 'the plan is no managed failover of the whole application');
   const { expectedLoss_s: loss, data = [] } = facts;
   const { isLossless } = getMoveRules(plan);
   if (!isLossless && facts.lostSince === undefined)
-    return hold('loss-unknown', `the database in ${home} may still take writes`);
+    return createArmedHold('loss-unknown', `the database in ${home} may still take writes`);
   const losses = [
     ...(isLossless ? [] : [{ name: 'the database', loss_s: loss.known ? loss.value : null }]),
     ...data.map((store) => ({ name: formatStoreName(store), loss_s: store.rpo_s })),
   ];
-  const unmeasured = losses.find(({ loss_s }) => loss_s === null);
-  if (unmeasured !== undefined) return hold('loss-unknown', `the loss of ${unmeasured.name} is not measured`);
-  const worst = losses.find(({ loss_s }) => (loss_s ?? 0) > armed.maxLoss_s);
+  const unmeasuredLoss = losses.find(({ loss_s }) => loss_s === null);
+  if (unmeasuredLoss !== undefined)
+    return createArmedHold('loss-unknown', `the loss of ${unmeasuredLoss.name} is not measured`);
+  const excessiveLoss = losses.find(({ loss_s }) => (loss_s ?? 0) > armed.maxLoss_s);
   return (
-    worst && hold('loss-too-high', `${worst.name} may lose more than ${formatDuration(armed.maxLoss_s)} of writes`)
+    excessiveLoss &&
+    createArmedHold(
+      'loss-too-high',
+      `${excessiveLoss.name} may lose more than ${formatDuration(armed.maxLoss_s)} of writes`,
+    )
   );
 }

@@ -14,13 +14,14 @@ declare module '../../engine/ledger.ts' {
 }
 
 /** Returns a key for each pause and question that holds up Muster's own promote, unless its step pages by itself. Pure. */
-export function listUnattendedWaits(operation: Operation): readonly string[] {
+export function listUnattendedWaitKeys(operation: Operation): readonly string[] {
   if (!isApprovedByMuster(operation) || (operation.ended ?? operation.abort)) return [];
   const round = getCurrentRound(operation);
-  const isAsking = round !== undefined && round.decision === undefined && !STEPS_THAT_PAGE.includes(round.askedBy);
+  const isRoundOpenAndUnpaged =
+    round !== undefined && round.decision === undefined && !STEPS_THAT_PAGE.includes(round.askedBy);
   return [
     ...listPausedSteps(operation).map(({ step, pause }) => `${step}/${pause?.at}`),
-    ...(isAsking ? [`round/${round.round}`] : []),
+    ...(isRoundOpenAndUnpaged ? [`round/${round.round}`] : []),
   ];
 }
 

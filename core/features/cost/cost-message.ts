@@ -1,6 +1,6 @@
-import type { Figures } from '../../base/config/figures.ts';
+import type { CostFigures } from '../../base/config/figures.ts';
 import { SLACK_LIMITS, truncateMrkdwn } from '../../engine/format/block-kit.ts';
-import { formatDuration, formatSlackDateTime, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
 import {
   computeCostPerHour,
   computeOutageCost,
@@ -34,13 +34,13 @@ export interface ApplicationCost {
  */
 export function computeApplicationCost(
   application: string,
-  figures: Figures | undefined,
+  figures: CostFigures | undefined,
   { since, moves_s }: { readonly since: string | undefined; readonly moves_s: readonly number[] },
   now: string,
 ): ApplicationCost {
   if (figures === undefined) return { application, outage: null, perHour: null, now: null, standby: null };
   const perHour = computeCostPerHour(figures) ?? 0;
-  const sorted = moves_s.toSorted((a, b) => a - b);
+  const sortedMoves_s = moves_s.toSorted((a, b) => a - b);
   const costAfter = (hours: number): number => Math.round(perHour * hours * 100) / 100;
   return {
     application,
@@ -51,8 +51,8 @@ export function computeApplicationCost(
         ? null
         : {
             since,
-            soFar: costAfter(secondsBetween(since, now) / 3600),
-            move_s: sorted[Math.floor((sorted.length - 1) / 2)] ?? null,
+            soFar: costAfter(getElapsed_s(since, now) / 3600),
+            move_s: sortedMoves_s[Math.floor((sortedMoves_s.length - 1) / 2)] ?? null,
           },
     standby: computeStandbyCase(figures) ?? null,
   };
@@ -70,7 +70,7 @@ function formatApplicationCost(
   if (outage === null || perHour === null)
     return `*${application}:* what an outage costs is not known. Write \`cost\` into its part of muster.yaml, or reckon with \`npx muster cost --help\`.`;
   if (ongoing !== null) {
-    const lostSoFar = `*${application}: about ${formatMoney(ongoing.soFar)} lost so far*, in ${formatDuration(secondsBetween(ongoing.since, now))} since ${formatSlackDateTime(ongoing.since)}; ${formatMoney(perHour)} with each further hour.`;
+    const lostSoFar = `*${application}: about ${formatMoney(ongoing.soFar)} lost so far*, in ${formatDuration(getElapsed_s(ongoing.since, now))} since ${formatSlackDateTime(ongoing.since)}; ${formatMoney(perHour)} with each further hour.`;
     return `${lostSoFar} ${formatAdvice(ongoing.move_s, perHour)}`;
   }
   const summary = `*${application}:* users are served. An outage costs about ${formatMoney(outage.total)}, ${formatMoney(perHour)} an hour.`;
@@ -81,8 +81,8 @@ function formatApplicationCost(
 function formatAdvice(move_s: number | null, perHour: number): string {
   if (move_s === null)
     return 'Promote now unless home is back before a move is over; how long one takes was never measured here.';
-  const costs = formatMoney((perHour * move_s) / 3600);
-  return `Promote now, unless you know that home is back within ${formatDuration(move_s)}: so long takes a move, and users cost ${costs} meanwhile.`;
+  const moveCostText = formatMoney((perHour * move_s) / 3600);
+  return `Promote now, unless you know that home is back within ${formatDuration(move_s)}: so long takes a move, and users cost ${moveCostText} meanwhile.`;
 }
 
 function formatStandbyCase({ net, avoidedCost, extraInfrastructure, recommendation }: StandbyBusinessCase): string {

@@ -1,4 +1,4 @@
-import type { FigureName, Figures } from '../../base/config/figures.ts';
+import type { CostFigureName, CostFigures } from '../../base/config/figures.ts';
 
 /**
  * Calculates the cost of an outage, and whether a standby is worth its price. It is plain arithmetic with people's
@@ -26,8 +26,8 @@ const HOURS_PER_YEAR = 8_760;
 const round = (value: number, digits = 2): number => Number(value.toFixed(digits));
 
 /** `figures` without problems. */
-function computeExactCost(figures: Figures): OutageCost {
-  const getFigure = (name: FigureName): number => figures[name] ?? 0;
+function computeExactCost(figures: CostFigures): OutageCost {
+  const getFigure = (name: CostFigureName): number => figures[name] ?? 0;
   const revenuePerHour = getFigure('annualRevenue') / HOURS_PER_YEAR;
   const direct = revenuePerHour * getFigure('incidentHours');
   const recovery = revenuePerHour * getFigure('recoveryHours') * getFigure('recoveryPenalty');
@@ -36,7 +36,7 @@ function computeExactCost(figures: Figures): OutageCost {
   return { direct, recovery, support, churn, total: direct + recovery + support + churn };
 }
 
-export function computeOutageCost(figures: Figures): OutageCost {
+export function computeOutageCost(figures: CostFigures): OutageCost {
   const { direct, recovery, support, churn, total } = computeExactCost(figures);
   return {
     direct: round(direct),
@@ -50,15 +50,15 @@ export function computeOutageCost(figures: Figures): OutageCost {
 /**
  * Returns the cost of one hour of such an outage, with all parts spread over its hours. Undefined if it has no hours.
  */
-export function computeCostPerHour(figures: Figures): number | undefined {
+export function computeCostPerHour(figures: CostFigures): number | undefined {
   const hours = figures.incidentHours ?? 0;
   return hours > 0 ? round(computeExactCost(figures).total / hours) : undefined;
 }
 
 /** Returns undefined if none of its figures was given. `figures` must have no problems. */
-export function computeStandbyCase(figures: Figures): StandbyBusinessCase | undefined {
+export function computeStandbyCase(figures: CostFigures): StandbyBusinessCase | undefined {
   if (figures.years === undefined) return undefined;
-  const getFigure = (name: FigureName): number => figures[name] ?? 0;
+  const getFigure = (name: CostFigureName): number => figures[name] ?? 0;
   const avoidedOutages = getFigure('outagesPerYear') * getFigure('years') * getFigure('avoided');
   const avoidedCost = avoidedOutages * computeExactCost(figures).total;
   const extraInfrastructure =

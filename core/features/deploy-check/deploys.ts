@@ -14,18 +14,18 @@ export type DeployDecision =
  * configuration. A person who must deploy names each running operation. This does not include operations that have
  * started since. Pure.
  */
-export function decideDeploy(running: readonly Operation[], override: string): DeployDecision {
+export function decideDeploy(runningOperations: readonly Operation[], override: string): DeployDecision {
   const overriddenIds = override.split(',').map((word) => word.trim());
-  const notOverridden = running.filter(({ id }) => !overriddenIds.includes(id));
+  const notOverridden = runningOperations.filter(({ id }) => !overriddenIds.includes(id));
   return notOverridden.length === 0
-    ? { isAllowed: true, overridden: running }
-    : { isAllowed: false, why: formatDeployBlocked(running) };
+    ? { isAllowed: true, overridden: runningOperations }
+    : { isAllowed: false, why: formatDeployBlocked(runningOperations) };
 }
 
-function formatDeployBlocked(running: readonly Operation[]): string {
-  const [first] = running;
-  const runningText = running.map(formatRunningOperation).join('; ');
-  const ids = running.map(({ id }) => id).join(',');
+function formatDeployBlocked(runningOperations: readonly Operation[]): string {
+  const [first] = runningOperations;
+  const runningText = runningOperations.map(formatRunningOperation).join('; ');
+  const ids = runningOperations.map(({ id }) => id).join(',');
   return `Nothing was deployed: ${runningText}. A deployment would change functions and rights under it. Wait until it has ended (/dr status ${first?.application}), then deploy again. In an emergency: cdk deploy -c deployDuringOperation=${ids}`;
 }
 

@@ -1,4 +1,4 @@
-import { MOVING_KINDS } from '../../base/kinds.ts';
+import { APPLICATION_CHANGING_KINDS } from '../../base/kinds.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatRunningOperation } from './deploys.ts';
@@ -7,9 +7,8 @@ import { formatRunningOperation } from './deploys.ts';
 export interface DeployState {
   readonly application: string;
   /** The newest operation. Undefined if there never was one. */
-  readonly newest: Operation | undefined;
-  /** The operation whose fence stands. */
-  readonly fence: Operation | undefined;
+  readonly newestOperation: Operation | undefined;
+  readonly fenceHolder: Operation | undefined;
   readonly locks: readonly PersonLock[];
 }
 
@@ -22,21 +21,24 @@ export interface DeployBlocker {
 
 /** `who`: the name of a person. */
 export function listDeployBlockers(
-  { application, newest, fence, locks }: DeployState,
+  { application, newestOperation, fenceHolder, locks }: DeployState,
   getName: (id: string) => string,
 ): readonly DeployBlocker[] {
-  const isRunning = newest !== undefined && newest.ended === undefined && MOVING_KINDS.includes(newest.plan.kind);
+  const isRunning =
+    newestOperation !== undefined &&
+    newestOperation.ended === undefined &&
+    APPLICATION_CHANGING_KINDS.includes(newestOperation.plan.kind);
   return [
     ...(isRunning
-      ? [{ because: 'operation', why: `${formatRunningOperation(newest)}: wait until it has ended` } as const]
+      ? [{ because: 'operation', why: `${formatRunningOperation(newestOperation)}: wait until it has ended` } as const]
       : []),
     // A deploy starts tasks, and that is what the fence keeps from happening.
-    ...(fence === undefined
+    ...(fenceHolder === undefined
       ? []
       : [
           {
             because: 'fence',
-            why: `its home ${fence.plan.from} is fenced since ${fence.id}, and a deployment would start tasks there: wait until it follows again, or end the fence with /dr unfence ${application}`,
+            why: `its home ${fenceHolder.plan.from} is fenced since ${fenceHolder.id}, and a deployment would start tasks there: wait until it follows again, or end the fence with /dr unfence ${application}`,
           } as const,
         ]),
     ...locks.map(

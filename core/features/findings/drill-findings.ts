@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { stepTitle } from '../../engine/format/text.ts';
+import { getStepTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { listDrillChecks } from '../../operations/drill-checks.ts';
 import { getRunMode } from '../../plan/live-drill.ts';
@@ -37,5 +37,5 @@ const listMissedTargets = (operation: Operation, app: ApplicationConfig | undefi
 
 const listSkippedSteps = (operation: Operation): readonly string[] =>
   [...operation.steps.values()].flatMap(({ step, outcome, detail }) =>
-    outcome === 'skipped' || outcome === 'failed' ? [`${stepTitle(step, operation)}: ${outcome} (${detail})`] : [],
+    outcome === 'skipped' || outcome === 'failed' ? [`${getStepTitle(step, operation)}: ${outcome} (${detail})`] : [],
   );

@@ -38,8 +38,8 @@ export function renderFindingsMessage(operation: Operation, findings: readonly F
     .flatMap((item): readonly Block[] => [
       section(`*${quoteText(item.what, 600)}*\n${formatOwner(item, config)}`),
       ...actions([
-        button(operation, 'assign', 'Owner and date ...', item.id),
-        button(operation, 'close', 'Close ...', item.id),
+        renderFindingButton(operation, 'assign', 'Owner and date ...', item.id),
+        renderFindingButton(operation, 'close', 'Close ...', item.id),
       ]),
     ]);
   const closed = findings.flatMap(({ what, closed }) =>
@@ -75,13 +75,18 @@ export function renderFindingsMessage(operation: Operation, findings: readonly F
 
 /** For anything that should go better next time; below the end of an operation that has a report. */
 export const renderAddFindingButton = (operation: Operation): readonly Block[] =>
-  actions([button(operation, 'add', 'Add a finding ...')]);
+  actions([renderFindingButton(operation, 'add', 'Add a finding ...')]);
 
-const button = ({ id, plan }: Operation, action: FindingAction, text: string, finding?: string): Button => ({
+const renderFindingButton = (
+  { id, plan }: Operation,
+  action: FindingAction,
+  text: string,
+  findingId?: string,
+): Button => ({
   type: 'button',
   action_id: `modal:${getModalId(action)}`,
   text: plainText(prefixIfDrill(plan, text), 75),
-  value: JSON.stringify({ operation: id, ...(finding === undefined ? {} : { finding }) }),
+  value: JSON.stringify({ operation: id, ...(findingId === undefined ? {} : { finding: findingId }) }),
 });
 
 const formatOwner = ({ owner, due }: Finding, config: Config): string =>
@@ -98,14 +103,20 @@ export function renderFindingModal(
   config: Config,
   today: Day,
 ): ModalView {
-  const ids = { operation: operation.id, ...(finding === undefined ? {} : { finding: finding.id }) };
+  const privateMetadata = { operation: operation.id, ...(finding === undefined ? {} : { finding: finding.id }) };
   const subjectBlock = section(
     finding === undefined ? `What did \`${operation.id}\` show?` : `*${quoteText(finding.what, 1_000)}*`,
   );
   const title = { add: 'Add a finding', assign: 'Owner and date', close: 'Close' }[action];
   const inputs =
     action === 'assign' ? renderAssignInputs(config, finding, today) : [multilineInput('reason', INPUT_LABELS[action])];
-  return modalView(getModalId(action), ids, prefixIfDrill(operation.plan, title), [subjectBlock, ...inputs], 'Save');
+  return modalView(
+    getModalId(action),
+    privateMetadata,
+    prefixIfDrill(operation.plan, title),
+    [subjectBlock, ...inputs],
+    'Save',
+  );
 }
 
 const INPUT_LABELS = { add: 'What should go better next time?', close: 'What was done about it?' } as const;

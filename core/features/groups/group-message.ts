@@ -4,7 +4,7 @@ import { formatCount } from '../../base/units.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from '../../engine/extension.ts';
 import * as kit from '../../engine/format/block-kit.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
-import { firstSentence, formatSlackTime, replaceSlackDates } from '../../engine/format/text.ts';
+import { formatSlackTime, quoteFirstSentence, replaceSlackDates } from '../../engine/format/text.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage, isSingleApproverRule } from '../../slack/messages/decision.ts';
@@ -12,13 +12,13 @@ import { formatSoloWarning } from '../../slack/messages/root-top.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
+  formatOnCallMention,
   formatPersonName,
   getPhase,
   listPeopleToNotify,
-  mentionOnCall,
 } from '../../slack/messages/state.ts';
-import { formatGroupSummary, sortWorstFirst, toMemberPlan } from './lines.ts';
-import { findGroupOutcome, formatStateLines, listAskingMembers, listHeldMembers } from './state.ts';
+import { formatGroupSummary, sortByWorstLoss, toMemberPlan } from './lines.ts';
+import { findGroupOutcome, formatMemberStateLines, listAskingMembers, listHeldMembers } from './state.ts';
 
 export interface GroupView {
   readonly group: GroupRequest;
@@ -33,68 +33,92 @@ interface GroupStatus {
   readonly lines: readonly string[];
   readonly buttons: readonly (readonly [action: string, text: string])[];
   /** Who is notified, and of what: one key for each open question, or for the end. */
-  readonly people: readonly Identity[];
-  readonly keys: readonly string[];
+  readonly peopleToNotify: readonly Identity[];
+  readonly notificationKeys: readonly string[];
 }
 
 export function getGroupStatus(view: GroupView): GroupStatus {
   const { group, members, config, now } = view;
   const listPeople = (operations: readonly Operation[]): readonly Identity[] => {
-    const wanted = operations.flatMap((member) => listPeopleToNotify(member, config, getPhase(member, config, now)));
-    return listIdentities(config).filter(({ id }) => wanted.some((person) => person.id === id));
+    const peopleToNotify = operations.flatMap((member) =>
+      listPeopleToNotify(member, config, getPhase(member, config, now)),
+    );
+    return listIdentities(config).filter(({ id }) => peopleToNotify.some((person) => person.id === id));
   };
-  const asking = listAskingMembers(members, config, now);
-  const keys = asking.map(({ id, rounds }) => `${id}/${rounds.length}`);
-  if (asking.length > 0) return { ...describeApproval(view, asking), people: listPeople(asking), keys };
-  const held = listHeldMembers(members, config);
-  const pause = held[0]?.steps.get('preflight')?.pause;
+  const askingMembers = listAskingMembers(members, config, now);
+  const roundKeys = askingMembers.map(({ id, rounds }) => `${id}/${rounds.length}`);
+  if (askingMembers.length > 0)
+    return {
+      ...describeApproval(view, askingMembers),
+      peopleToNotify: listPeople(askingMembers),
+      notificationKeys: roundKeys,
+    };
+  const heldMembers = listHeldMembers(members, config);
+  const pause = heldMembers[0]?.steps.get('preflight')?.pause;
   if (pause !== undefined) {
     const lines = [
-      `${formatCount(held.length, 'application waits', 'applications wait')} since ${formatSlackTime(pause.at)}. ${kit.quoteText(pause.why)}.`,
+      `${formatCount(heldMembers.length, 'application waits', 'applications wait')} since ${formatSlackTime(pause.at)}. ${kit.quoteText(pause.why)}.`,
       '• *Retry* waits longer. They also move by themselves once it serves.',
       '• *Skip* moves them now, without it.',
     ];
     const buttons = [['retry', 'Retry ...'] as const, ['skip', 'Skip ...'] as const];
-    const pauses = held.map(({ id, steps }) => `${id}/${steps.get('preflight')?.pause?.at}`);
-    return { headline: 'DECISION NEEDED', lines, buttons, people: listPeople(held), keys: pauses };
+    const pauseKeys = heldMembers.map(({ id, steps }) => `${id}/${steps.get('preflight')?.pause?.at}`);
+    return {
+      headline: 'DECISION NEEDED',
+      lines,
+      buttons,
+      peopleToNotify: listPeople(heldMembers),
+      notificationKeys: pauseKeys,
+    };
   }
   const leftOut = group.leftOut.map(({ application }) => application);
   const lines = [
     ...new Set(members.flatMap((member) => formatSoloWarning(member, config))),
-    ...formatStateLines(members, config, now),
+    ...formatMemberStateLines(members, config, now),
     ...(leftOut.length === 0 ? [] : [`• *Left out: ${leftOut.length}* (${kit.formatList(leftOut, 3)})`]),
   ];
   const outcome = findGroupOutcome(members);
-  if (outcome === undefined) return { headline: 'IN PROGRESS', lines, buttons: [], people: [], keys: [] };
-  const moved = members.filter(({ ended }) => ended?.outcome === 'succeeded').length;
+  if (outcome === undefined)
+    return { headline: 'IN PROGRESS', lines, buttons: [], peopleToNotify: [], notificationKeys: [] };
+  const movedCount = members.filter(({ ended }) => ended?.outcome === 'succeeded').length;
   const total = members.length + leftOut.length;
-  const headline = moved === total ? 'DONE' : moved === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
-  const first = `${moved} of ${formatCount(total, 'application')} moved to ${members[0]?.plan.to}.`;
-  const last = 'The thread has the loss of each, and what is left to do.';
-  return { headline, lines: [first, ...lines, last], buttons: [], people: listPeople(members), keys: ['end'] };
+  const headline = movedCount === total ? 'DONE' : movedCount === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
+  const firstLine = `${movedCount} of ${formatCount(total, 'application')} moved to ${members[0]?.plan.to}.`;
+  const lastLine = 'The thread has the loss of each, and what is left to do.';
+  return {
+    headline,
+    lines: [firstLine, ...lines, lastLine],
+    buttons: [],
+    peopleToNotify: listPeople(members),
+    notificationKeys: ['end'],
+  };
 }
 
-function describeApproval({ group, members, config, now }: GroupView, asking: readonly Operation[]) {
-  const open = asking.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
-  const missing = Math.max(...open.map((phase) => phase.missing));
-  const by = formatSlackTime(open.map(({ round }) => round.deadline).toSorted()[0] ?? now);
-  const needed = missing === 1 ? 'One approval is' : `${missing} approvals are`;
-  const plans = asking.map((member) => toMemberPlan(member, config));
-  const unstarted = members.filter(({ request }) => !request.requestedAt).map(({ application }) => application);
-  const repeatReason = open[0]?.round.why;
-  const outage = asking.map(formatHomeOutage).find((text) => text !== undefined);
-  const reason = `${kit.quoteText(asking[0]?.request.reason ?? '', 60)}.`;
-  const canExtend = open.some(({ round }) => countExtensions(round) < MAX_EXTENSIONS);
+function describeApproval({ group, members, config, now }: GroupView, askingMembers: readonly Operation[]) {
+  const openApprovals = askingMembers.flatMap((member) => findOpenApproval(getPhase(member, config, now)) ?? []);
+  const missingApprovalCount = Math.max(...openApprovals.map((phase) => phase.missing));
+  const deadlineText = formatSlackTime(openApprovals.map(({ round }) => round.deadline).toSorted()[0] ?? now);
+  const neededText = missingApprovalCount === 1 ? 'One approval is' : `${missingApprovalCount} approvals are`;
+  const plans = askingMembers.map((member) => toMemberPlan(member, config));
+  const unstartedApplications = members
+    .filter(({ request }) => !request.requestedAt)
+    .map(({ application }) => application);
+  const repeatReason = openApprovals[0]?.round.why;
+  const outage = askingMembers.map(formatHomeOutage).find((text) => text !== undefined);
+  const reason = `${kit.quoteText(askingMembers[0]?.request.reason ?? '', 60)}.`;
+  const canExtend = openApprovals.some(({ round }) => countExtensions(round) < MAX_EXTENSIONS);
   return {
     headline: 'APPROVAL NEEDED',
     lines: [
-      asking.some(isSingleApproverRule)
-        ? `:warning: *ONE PERSON DECIDES ALONE* by ${by}.`
-        : `${needed} needed by ${by}.`,
-      `*Why:* ${repeatReason ? `${firstSentence(repeatReason.replace(/, and .*/, ''), 70)}.` : (outage ?? reason)}`,
+      askingMembers.some(isSingleApproverRule)
+        ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.`
+        : `${neededText} needed by ${deadlineText}.`,
+      `*Why:* ${repeatReason ? `${quoteFirstSentence(repeatReason.replace(/, and .*/, ''), 70)}.` : (outage ?? reason)}`,
       ...formatGroupSummary(group, plans),
-      ...(unstarted.length === 0 ? [] : [`:warning: *Not started:* ${kit.formatList(unstarted, 3)}.`]),
-      ...sortWorstFirst(plans)
+      ...(unstartedApplications.length === 0
+        ? []
+        : [`:warning: *Not started:* ${kit.formatList(unstartedApplications, 3)}.`]),
+      ...sortByWorstLoss(plans)
         .slice(0, 3)
         .map(({ plan, facts }) => `• ${plan.application}: ${formatLossShort(plan, facts).replace(/, .*/, '')}`),
     ],
@@ -109,15 +133,15 @@ function describeApproval({ group, members, config, now }: GroupView, asking: re
 /** Returns who has answered for the group, and how. One click is a vote on many members, and is named once. */
 function formatVoters({ members, config }: GroupView): string {
   const votes = members.flatMap(({ rounds }) => rounds.flatMap((round) => round.votes));
-  const said = new Set(votes.map(({ identity, choice }) => `${formatPersonName(config, identity)}: ${choice}`));
-  return said.size === 0 ? '' : `${kit.formatList([...said], 8)}. `;
+  const voteTexts = new Set(votes.map(({ identity, choice }) => `${formatPersonName(config, identity)}: ${choice}`));
+  return voteTexts.size === 0 ? '' : `${kit.formatList([...voteTexts], 8)}. `;
 }
 
 /** Returns the one message of a group, from the request to the end of its last operation. */
 export function renderGroupMessage(view: GroupView, status = getGroupStatus(view)): kit.Message {
   const { group, members, config } = view;
   const isAsking = status.buttons.some(([action]) => action === 'approve');
-  const mentions = `${isAsking ? mentionOnCall(config) : ''}${formatMentionPrefix(status.people, 8)}`;
+  const mentions = `${isAsking ? formatOnCallMention(config) : ''}${formatMentionPrefix(status.peopleToNotify, 8)}`;
   const title = `${status.headline} · REAL promote of the group ${group.name}`;
   const canAbort = members.some((member) => member.request.group && !(member.ended ?? member.noReturn ?? member.abort));
   const buttons = [...status.buttons, ...(canAbort ? [['modal:abort', 'Abort ...'] as const] : [])].map(
@@ -145,6 +169,6 @@ export function renderGroupMessage(view: GroupView, status = getGroupStatus(view
 
 /** Returns the same without mentions and markup, for a terminal and a pager. */
 export function formatGroupText(view: GroupView): string {
-  const { text } = renderGroupMessage(view, { ...getGroupStatus(view), people: [] });
+  const { text } = renderGroupMessage(view, { ...getGroupStatus(view), peopleToNotify: [] });
   return kit.unescapeMrkdwn(text.replace(/<!subteam\S+ /, ''));
 }

@@ -1,17 +1,17 @@
 import type { Config } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
-import { context, type ModalView, quoteText, section, sections } from '../../engine/format/block-kit.ts';
+import { context, type ModalView, packSections, quoteText, section } from '../../engine/format/block-kit.ts';
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getRequiredConfirmation } from '../../engine/solo-approval.ts';
 import { targetRegionConfirmation } from '../../plan/approval.ts';
-import { CONFIRM_MODAL, type ConfirmedChoice, isStepChoice, REASON_MODAL } from '../../slack/inbound.ts';
-import { formatQuorumNote, SOLO_WARNING } from '../../slack/messages/confirm.ts';
+import { type ChoiceNeedingConfirmation, CONFIRM_MODAL, isStepChoice, REASON_MODAL } from '../../slack/inbound.ts';
+import { APPROVE_ALONE_WARNING, formatQuorumNote } from '../../slack/messages/confirm.ts';
 import { isSingleApproverRule } from '../../slack/messages/decision.ts';
 import { confirmationInput, multilineInput, reasonInput } from '../../slack/messages/inputs.ts';
 import { formatLock } from '../../slack/messages/locks.ts';
-import { formatApprovalNote, type ReasonKind } from '../../slack/messages/modals.ts';
+import { formatApprovalNote, type ReasonModalKind } from '../../slack/messages/modals.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 import { modalView } from '../../slack/messages/view.ts';
 import type { GroupView } from './group-message.ts';
@@ -23,11 +23,11 @@ const PLAN_HINT = '`/dr plan` with the name of an application shows its steps.';
 /** More than the lines of a full deployment need. */
 const MAX_SECTIONS = 20;
 
-/** The plans of a group before its request. `locks` are those of each member. */
+/** The plans of a group before its request. `locksByMember` are those of each member. */
 export interface GroupDraft {
   readonly group: GroupRequest;
   readonly members: readonly Operation[];
-  readonly locks: readonly (readonly PersonLock[])[];
+  readonly locksByMember: readonly (readonly PersonLock[])[];
   /** Changes with each plan and each lock, so that no one requests what they have not read. */
   readonly fingerprint: string;
 }
@@ -45,23 +45,23 @@ export function renderGroupCheckingModal(id: string, name: string, to: string, r
 }
 
 export function renderGroupModal(draft: GroupDraft, config: Config, reason: string): ModalView {
-  const { group, members, locks, fingerprint } = draft;
+  const { group, members, locksByMember, fingerprint } = draft;
   const plans = members.map((member) => toMemberPlan(member, config));
   const lockLines = members.flatMap(({ application }, index) =>
-    (locks[index] ?? []).map((lock) => `• :lock: *${application} is locked* by ${formatLock(config, lock)}`),
+    (locksByMember[index] ?? []).map((lock) => `• :lock: *${application} is locked* by ${formatLock(config, lock)}`),
   );
   const overrideInput = multilineInput(OVERRIDE_FIELD, 'Why move what is locked? Approvers read your answer.');
-  const top = [
+  const summaryLines = [
     `${formatQuestion(group.name)} Nothing has started.`,
     ...(members.some(isSingleApproverRule) ? [':warning: *ONE PERSON DECIDES ALONE.*'] : []),
     ...formatGroupSummary(group, plans),
   ];
   const blocks = [
-    section(top.join('\n')),
+    section(summaryLines.join('\n')),
     ...members.slice(0, 1).map(({ plan }) => confirmationInput(targetRegionConfirmation(plan))),
     reasonInput(reason),
-    ...(lockLines.length === 0 ? [] : [...sections('', lockLines, MAX_SECTIONS), overrideInput]),
-    ...sections('', formatMemberLines(group, plans), MAX_SECTIONS),
+    ...(lockLines.length === 0 ? [] : [...packSections('', lockLines, MAX_SECTIONS), overrideInput]),
+    ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),
     ...members
       .slice(0, 1)
       .map((member) => context(formatApprovalNote(member, config).replace(/The steps.*/, PLAN_HINT))),
@@ -72,42 +72,42 @@ export function renderGroupModal(draft: GroupDraft, config: Config, reason: stri
 /** Returns the confirmation of a vote on the view's members. `proof` binds the vote to what is shown. */
 export function renderGroupConfirmation(
   { group, members, config, now }: GroupView,
-  choice: ConfirmedChoice,
+  choice: ChoiceNeedingConfirmation,
   { hash, ...proof }: { readonly hash: string; readonly nonce: string; readonly rounds: readonly number[] },
 ): ModalView {
-  const ids = { operation: group.id, kind: choice, ...proof };
+  const privateMetadata = { operation: group.id, kind: choice, ...proof };
   const [first] = members;
   if (isStepChoice(choice)) {
-    const count = formatCount(members.length, 'application');
+    const countText = formatCount(members.length, 'application');
     const [title, question] =
-      choice === 'skip' ? ['Skip', `Move ${count} now, out of order?`] : ['Retry', `Let ${count} wait longer?`];
+      choice === 'skip' ? ['Skip', `Move ${countText} now, out of order?`] : ['Retry', `Let ${countText} wait longer?`];
     const why = quoteText(first?.steps.get('preflight')?.pause?.why ?? '');
     const blocks = [
       section(`*${question}* This is the REAL promote of the group ${group.name}.\n${why}.`),
       ...(choice === 'skip' ? [reasonInput()] : []),
       context(members.map(({ application }) => application).join(', ')),
     ];
-    return modalView(CONFIRM_MODAL, ids, title, blocks, title);
+    return modalView(CONFIRM_MODAL, privateMetadata, title, blocks, title);
   }
   const plans = members.map((member) => toMemberPlan(member, config));
-  const isAlone = choice === 'approve-alone';
-  const note = isAlone || first === undefined ? SOLO_WARNING : formatQuorumNote(first, config, now);
+  const isSoloApproval = choice === 'approve-alone';
+  const note = isSoloApproval || first === undefined ? APPROVE_ALONE_WARNING : formatQuorumNote(first, config, now);
   const confirmations = plans.flatMap(({ plan }) => getRequiredConfirmation(choice, plan) ?? []);
-  const request = `${formatPersonName(config, first?.request.requester ?? '')}: ${quoteText(first?.request.reason ?? '', 200)}`;
+  const requestText = `${formatPersonName(config, first?.request.requester ?? '')}: ${quoteText(first?.request.reason ?? '', 200)}`;
   const blocks = [
     section([formatQuestion(group.name), note, ...formatGroupSummary(group, plans)].join('\n')),
     ...confirmations.slice(0, 1).map(confirmationInput),
-    ...(isAlone ? [reasonInput()] : []),
-    ...sections('', formatMemberLines(group, plans), MAX_SECTIONS),
+    ...(isSoloApproval ? [reasonInput()] : []),
+    ...packSections('', formatMemberLines(group, plans), MAX_SECTIONS),
     context(
-      `Requested by ${request}. Each application has its own point of no return. Your approval counts for these plans only: \`${hash.slice(0, 12)}\`.`,
+      `Requested by ${requestText}. Each application has its own point of no return. Your approval counts for these plans only: \`${hash.slice(0, 12)}\`.`,
     ),
   ];
-  const title = isAlone ? 'Approve alone' : 'Approve';
-  return modalView(CONFIRM_MODAL, ids, title, blocks, title);
+  const title = isSoloApproval ? 'Approve alone' : 'Approve';
+  return modalView(CONFIRM_MODAL, privateMetadata, title, blocks, title);
 }
 
-export function renderGroupStopModal(kind: ReasonKind, id: string, name: string): ModalView {
+export function renderGroupStopModal(kind: ReasonModalKind, id: string, name: string): ModalView {
   const [title, effect] =
     kind === 'abort'
       ? ['Abort', 'ends each operation that is before its point of no return. The others go on']

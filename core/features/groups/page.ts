@@ -6,7 +6,7 @@ import { formatApprovalPage, PAGE_FORMATTERS } from '../../slack/messages/page.t
 import { formatGroupText } from './group-message.ts';
 
 /** Commands take a group's name and id where they take an application's and an operation's. So its pages read the same. */
-function asGroup(operation: Operation): Operation {
+function withGroupIdAndName(operation: Operation): Operation {
   const { group } = operation.request;
   const isOfGroup = group !== undefined && isGroupRound(operation, getCurrentRound(operation));
   return isOfGroup ? { ...operation, id: group.id, application: group.name } : operation;
@@ -18,9 +18,15 @@ export const GROUP_PAGE_FORMATTERS = {
   formatDue: (operation: Operation, config: Config, now: string, why: string, members?: readonly Operation[]) => {
     const { group } = operation.request;
     if (group === undefined || members === undefined) return PAGE_FORMATTERS.formatDue(operation, config, now, why);
-    return formatApprovalPage(asGroup(operation), config, formatGroupText({ group, members, config, now }), why);
+    return formatApprovalPage(
+      withGroupIdAndName(operation),
+      config,
+      formatGroupText({ group, members, config, now }),
+      why,
+    );
   },
   formatSoloApproval: (operation: Operation, config: Config, vote: Vote) =>
-    PAGE_FORMATTERS.formatSoloApproval(asGroup(operation), config, vote),
-  formatResolved: (operation: Operation, config: Config) => PAGE_FORMATTERS.formatResolved(asGroup(operation), config),
+    PAGE_FORMATTERS.formatSoloApproval(withGroupIdAndName(operation), config, vote),
+  formatResolved: (operation: Operation, config: Config) =>
+    PAGE_FORMATTERS.formatResolved(withGroupIdAndName(operation), config),
 };

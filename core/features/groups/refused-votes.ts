@@ -5,23 +5,23 @@ import type { LedgerEvent } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatUncountedVote } from '../../slack/messages/thread.ts';
 
-/** Returns a line for each vote that did not count, with its applications. `keys` are those votes, and `told` earlier keys. */
+/** Returns a line for each vote that did not count, with its applications. `keys` are those votes, and `notifiedKeys` earlier keys. */
 export function formatRefusedVotes(
   members: readonly { readonly operation: Operation; readonly votes: readonly LedgerEvent[] }[],
-  told: readonly string[],
+  notifiedKeys: readonly string[],
   config: Config,
 ): { readonly lines: readonly string[]; readonly keys: readonly string[] } {
-  const refused = members.flatMap(({ operation, votes }) =>
+  const refusedVotes = members.flatMap(({ operation, votes }) =>
     votes.flatMap((event) => {
       const key = `${operation.application}/vote/${event.seq}`;
-      if (event.type !== 'vote' || told.includes(key)) return [];
+      if (event.type !== 'vote' || notifiedKeys.includes(key)) return [];
       const text = formatUncountedVote(event.data, event.at, operation, config);
       return text === undefined ? [] : [{ key, text, application: operation.application }];
     }),
   );
-  const lines = [...groupBy(refused, ({ text }) => text)].map(([text, same]) => {
-    const names = [...new Set(same.map(({ application }) => application))];
+  const lines = [...groupBy(refusedVotes, ({ text }) => text)].map(([text, votesWithText]) => {
+    const names = [...new Set(votesWithText.map(({ application }) => application))];
     return `${names.length === members.length ? 'All applications' : formatList(names, 30)} · ${text}`;
   });
-  return { lines, keys: refused.map(({ key }) => key) };
+  return { lines, keys: refusedVotes.map(({ key }) => key) };
 }

@@ -2,7 +2,7 @@ import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { findPauseDecision } from '../../engine/approvals.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
-import { hasServed, isAwaitingWave, isGroupRound, isPausedForWave } from '../../engine/groups.ts';
+import { hasTargetServedUsers, isAwaitingWave, isGroupRound, isPausedForWave } from '../../engine/groups.ts';
 import type { OperationOutcome } from '../../engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
@@ -38,14 +38,14 @@ function describeState(member: Operation, config: Config, now: string): string {
   if (phase.phase === 'aborting') return 'Aborting';
   if (phase.phase === 'decided' && phase.outcome !== 'approved') return phase.outcome.toUpperCase();
   if (phase.phase === 'paused' || phase.phase === 'asking') return 'Waiting for people';
-  if (hasServed(member)) return 'Moved and verified';
+  if (hasTargetServedUsers(member)) return 'Moved and verified';
   if (phase.phase === 'ended') return 'Moved, NOT verified';
   return isAwaitingWave(member) ? 'Waiting for an earlier wave' : 'Moving';
 }
 
 /** Returns a line for each state, with its count and its first applications. */
-export const formatStateLines = (members: readonly Operation[], config: Config, now: string): readonly string[] =>
-  [...groupBy(members, (member) => describeState(member, config, now))].map(([state, same]) => {
-    const names = same.map(({ application }) => application);
-    return `• *${state}: ${same.length}* (${formatList(names, 3)})`;
+export const formatMemberStateLines = (members: readonly Operation[], config: Config, now: string): readonly string[] =>
+  [...groupBy(members, (member) => describeState(member, config, now))].map(([state, membersInState]) => {
+    const names = membersInState.map(({ application }) => application);
+    return `• *${state}: ${membersInState.length}* (${formatList(names, 3)})`;
   });

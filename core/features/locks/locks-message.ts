@@ -8,14 +8,14 @@ import { formatLockLines } from '../../slack/messages/locks.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 
 /** Returns the same for the report, which names people by their ids in muster.yaml. */
-export function listLockOverrides({ request: { override, lockedSince } }: Operation): readonly string[] {
+export function formatLockOverrideLines({ request: { override, locksSinceRequest } }: Operation): readonly string[] {
   const overrideLines = (override?.locks ?? []).map(
     ({ by, reason }) =>
       `${by} had locked the application (${reason}); it was asked for all the same: ${override?.reason}`,
   );
   return [
     ...overrideLines,
-    ...lockedSince.map(({ by, reason }) => `${by} locked the application since it was asked for (${reason})`),
+    ...locksSinceRequest.map(({ by, reason }) => `${by} locked the application since it was asked for (${reason})`),
   ];
 }
 
@@ -37,10 +37,10 @@ export function renderLockedMessage(
 }
 
 /** The answer to the person who set the lock. Earlier requests go on, and this person may want to stop them. */
-export const formatLockedReply = (application: string, running: readonly Operation[]): string =>
+export const formatLockedReply = (application: string, runningOperations: readonly Operation[]): string =>
   [
     `You locked ${application}. To unlock it: \`/dr unlock ${application}\`. Muster reminds you after a day.`,
-    ...running.map(
+    ...runningOperations.map(
       ({ id, noReturn }) =>
         `*\`${id}\` was requested before, and continues.* ${noReturn === undefined ? `To stop it: \`/dr abort ${application} <reason>\`.` : 'It can no longer be stopped.'}`,
     ),
@@ -52,25 +52,33 @@ export function renderUnlockedMessage(
   application: string,
   removedLock: PersonLock,
   by: string,
-  remaining: readonly PersonLock[],
+  remainingLocks: readonly PersonLock[],
 ) {
-  const account = by === removedLock.by ? undefined : config.people[removedLock.by]?.slack[0];
-  const whose = by === removedLock.by ? 'their lock' : `the lock of ${formatPersonName(config, removedLock.by)}`;
-  const text = `:unlock: ${account === undefined ? '' : `<@${account}> `}*${formatPersonName(config, by)} removed ${whose}* on ${application} (${quoteText(removedLock.reason)}). ${formatRemainingLocks(config, application, remaining)}`;
+  const ownerSlackId = by === removedLock.by ? undefined : config.people[removedLock.by]?.slack[0];
+  const lockText = by === removedLock.by ? 'their lock' : `the lock of ${formatPersonName(config, removedLock.by)}`;
+  const text = `:unlock: ${ownerSlackId === undefined ? '' : `<@${ownerSlackId}> `}*${formatPersonName(config, by)} removed ${lockText}* on ${application} (${quoteText(removedLock.reason)}). ${formatRemainingLocks(config, application, remainingLocks)}`;
   return { text, blocks: [] };
 }
 
-export const formatUnlockedReply = (config: Config, application: string, remaining: readonly PersonLock[]): string =>
-  `Unlocked. ${formatRemainingLocks(config, application, remaining)}`;
+export const formatUnlockedReply = (
+  config: Config,
+  application: string,
+  remainingLocks: readonly PersonLock[],
+): string => `Unlocked. ${formatRemainingLocks(config, application, remainingLocks)}`;
 
-const formatRemainingLocks = (config: Config, application: string, remaining: readonly PersonLock[]): string =>
-  remaining.length === 0
+const formatRemainingLocks = (config: Config, application: string, remainingLocks: readonly PersonLock[]): string =>
+  remainingLocks.length === 0
     ? `${application} is no longer locked.`
-    : `*${application} is still locked:*\n${formatLockLines(config, remaining).join('\n')}`;
+    : `*${application} is still locked:*\n${formatLockLines(config, remainingLocks).join('\n')}`;
 
 /** Returns why no lock was removed, if only other people have locked the application. */
-export function describeOthersLocks(config: Config, application: string, locks: readonly PersonLock[], whose: string) {
+export function describeOthersLocks(
+  config: Config,
+  application: string,
+  locks: readonly PersonLock[],
+  ownerName: string,
+) {
   const owners = locks.map(({ by }) => `${formatNamesById(config, [by])} (${by})`);
-  const whoHasNone = whose === '' ? 'You have no lock' : `\`${sanitizeWord(whose)}\` has no lock`;
+  const whoHasNone = ownerName === '' ? 'You have no lock' : `\`${sanitizeWord(ownerName)}\` has no lock`;
   return { application, whose: whoHasNone, who: formatList(owners, 6), first: locks[0]?.by ?? '' };
 }

@@ -8,19 +8,19 @@ export interface ReadinessChanges {
   readonly resolved: readonly NotifiedFinding[];
 }
 
-const DAY_H = 24;
+const HOURS_PER_DAY = 24;
 /** So often within a day is coming and going ... */
 const MAX_FLIPS_PER_DAY = 3;
 /** ... unless it has held still for so long since. */
-const STABLE_H = 6;
+const STABLE_AFTER_H = 6;
 
 /** Returns whether a finding flaps, so that people would be told of it again and again. */
-export const isFlapping = (key: string, states: readonly ReadinessSnapshot[], now: string): boolean =>
-  countFlips(key, states, now, DAY_H) > MAX_FLIPS_PER_DAY && countFlips(key, states, now, STABLE_H) > 0;
+export const isFindingFlapping = (key: string, states: readonly ReadinessSnapshot[], now: string): boolean =>
+  countFlips(key, states, now, HOURS_PER_DAY) > MAX_FLIPS_PER_DAY && countFlips(key, states, now, STABLE_AFTER_H) > 0;
 
 /**
  * Returns what to tell people of `state`. It contains only changes since the last message. Flapping findings are muted
- * until they have been stable for `STABLE_H` hours. An unknown result is reported only after two failed checks in a row.
+ * until they have been stable for `STABLE_AFTER_H` hours. An unknown result is reported only after two failed checks in a row.
  * `earlier` holds the states before, oldest first. Pure.
  */
 export function findReadinessChanges(
@@ -29,18 +29,20 @@ export function findReadinessChanges(
   now: string,
 ): ReadinessChanges {
   const notifiedKeys = new Set(state.told.map(getFindingKey));
-  const keys = new Set(state.findings.map(getFindingKey));
+  const currentKeys = new Set(state.findings.map(getFindingKey));
   const previousState = earlierSnapshots.at(-1)?.state;
   const isConfirmed = (candidate: ReadinessFinding): boolean =>
     candidate.verdict !== 'unknown' ||
     previousState?.findings.some((finding) => getFindingKey(finding) === getFindingKey(candidate)) === true;
-  const isSteady = (key: string): boolean => !isFlapping(key, [...earlierSnapshots, { at: now, state }], now);
+  const isSteady = (key: string): boolean => !isFindingFlapping(key, [...earlierSnapshots, { at: now, state }], now);
   return {
     added: state.findings.filter(
       (finding) =>
         !notifiedKeys.has(getFindingKey(finding)) && isConfirmed(finding) && isSteady(getFindingKey(finding)),
     ),
-    resolved: state.told.filter((finding) => !keys.has(getFindingKey(finding)) && isSteady(getFindingKey(finding))),
+    resolved: state.told.filter(
+      (finding) => !currentKeys.has(getFindingKey(finding)) && isSteady(getFindingKey(finding)),
+    ),
   };
 }
 
@@ -61,7 +63,7 @@ export const hasReadinessChanges = ({ added, resolved }: ReadinessChanges): bool
   added.length + resolved.length > 0;
 
 /** Returns the state after people have been told. */
-export function markNotified(state: Readiness, { added, resolved }: ReadinessChanges): Readiness {
+export function markChangesNotified(state: Readiness, { added, resolved }: ReadinessChanges): Readiness {
   const remaining = state.told.filter((finding) => !resolved.includes(finding));
   return { ...state, told: [...remaining, ...added.map(({ verdict, id, what }) => ({ verdict, id, what }))] };
 }

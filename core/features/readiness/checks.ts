@@ -1,5 +1,5 @@
 import type { ApplicationConfig, DatabaseConfig, ServiceConfig, TrafficConfig } from '../../base/config/schema.ts';
-import type { CheckId } from '../../base/readiness-ids.ts';
+import type { ReadinessCheckId } from '../../base/readiness-ids.ts';
 import { checkEach, type ReadinessCheck } from '../../checks/check.ts';
 import { EC2_CHECKS } from '../../compute/ec2/checks.ts';
 import { ECS_CHECKS } from '../../compute/ecs/checks.ts';
@@ -8,15 +8,15 @@ import { REPLICA_CHECKS } from '../../data/rds-replica/checks.ts';
 import { ARC_CHECKS } from '../../traffic/arc/checks.ts';
 import { RECORD_CHECKS } from '../../traffic/record/checks.ts';
 import { STOP_CHECKS } from '../../traffic/stop/checks.ts';
-import { armedLimit } from './checks/armed.ts';
-import { buckets } from './checks/buckets.ts';
-import { certificates } from './checks/certificates.ts';
-import { isolation } from './checks/isolation.ts';
-import { lambdaConcurrency } from './checks/lambda-concurrency.ts';
-import { ownSteps } from './checks/own-steps.ts';
-import { ipv6, loadBalancedGroups, regionHeader } from './checks/settings.ts';
-import { tables } from './checks/tables.ts';
-import { ttl } from './checks/ttl.ts';
+import { armedLimitCheck } from './checks/armed.ts';
+import { bucketsCheck } from './checks/buckets.ts';
+import { certificatesCheck } from './checks/certificates.ts';
+import { isolationCheck } from './checks/isolation.ts';
+import { lambdaConcurrencyCheck } from './checks/lambda-concurrency.ts';
+import { ownStepsCheck } from './checks/own-steps.ts';
+import { ipv6Check, regionHeaderCheck, targetGroupsCheck } from './checks/settings.ts';
+import { tablesCheck } from './checks/tables.ts';
+import { ttlCheck } from './checks/ttl.ts';
 import { LOAD_CHECKS } from './load.ts';
 
 /** A kind without a row does not compile. These tables are apart from the kinds' rules, which every bundle has. */
@@ -34,21 +34,21 @@ const DATABASE_CHECKS: ChecksByKind<DatabaseConfig['kind']> = {
   none: [],
 };
 const GENERAL_CHECKS = [
-  loadBalancedGroups,
-  ipv6,
-  regionHeader,
-  armedLimit,
-  lambdaConcurrency,
-  ownSteps,
-  tables,
-  buckets,
-  certificates,
-  ttl,
-  isolation,
+  targetGroupsCheck,
+  ipv6Check,
+  regionHeaderCheck,
+  armedLimitCheck,
+  lambdaConcurrencyCheck,
+  ownStepsCheck,
+  tablesCheck,
+  bucketsCheck,
+  certificatesCheck,
+  ttlCheck,
+  isolationCheck,
 ];
 
 /** Returns the checks of the application's kinds, and those of every application. */
-export const listChecks = ({ database, services, traffic }: ApplicationConfig): readonly ReadinessCheck[] => [
+export const listReadinessChecks = ({ database, services, traffic }: ApplicationConfig): readonly ReadinessCheck[] => [
   ...DATABASE_CHECKS[database.kind],
   ...new Set(services.flatMap(({ kind }) => COMPUTE_CHECKS[kind])),
   ...TRAFFIC_CHECKS[traffic.strategy],
@@ -62,7 +62,7 @@ const ALL_CHECKS = [
 ];
 
 /** Returns the checks of all kinds that have this id, as one. */
-export function getCheck(id: CheckId): ReadinessCheck {
+export function getReadinessCheck(id: ReadinessCheckId): ReadinessCheck {
   const checks = ALL_CHECKS.filter((check) => check.id === id);
   if (checks[0] === undefined) throw new Error(`no check has the id ${id}`);
   return { ...checks[0], run: (context) => checkEach(checks, (check) => check.run(context)) };

@@ -4,19 +4,21 @@ import type { Side } from '../../base/side.ts';
 import type { ReadAws } from '../../checks/check.ts';
 import { readLargestInstance } from '../../data/aurora-global/checks/instance-class.ts';
 
-type Reader = (read: ReadAws, app: ApplicationConfig, side: Side) => Promise<InstanceSize | undefined>;
+type InstanceSizeReader = (read: ReadAws, app: ApplicationConfig, side: Side) => Promise<InstanceSize | undefined>;
 /** The kinds whose plans compare sizes. */
-const READERS: Readonly<Partial<Record<DatabaseConfig['kind'], Reader>>> = { 'aurora-global': readLargestInstance };
+const INSTANCE_SIZE_READERS: Readonly<Partial<Record<DatabaseConfig['kind'], InstanceSizeReader>>> = {
+  'aurora-global': readLargestInstance,
+};
 
 /** Returns home's largest instance by application. A home that does not tell keeps its last size. Never rejects. */
 export async function sampleHomeInstances(
   fleet: Config['applications'],
-  before: Readonly<Record<string, InstanceSize>>,
+  previousSizes: Readonly<Record<string, InstanceSize>>,
   getReader: (app: ApplicationConfig) => Promise<ReadAws>,
 ): Promise<Readonly<Record<string, InstanceSize>>> {
   const entries = Object.entries(fleet).map(async ([name, app]) => {
-    const pending = READERS[app.database.kind]?.(await getReader(app), app, 'home');
-    const size = pending && ((await pending.catch(() => undefined)) ?? before[name]);
+    const pendingSize = INSTANCE_SIZE_READERS[app.database.kind]?.(await getReader(app), app, 'home');
+    const size = pendingSize && ((await pendingSize.catch(() => undefined)) ?? previousSizes[name]);
     return size === undefined ? [] : [[name, { class: size.class, maxAcu: size.maxAcu }] as const];
   });
   return Object.fromEntries((await Promise.all(entries)).flat());

@@ -2,17 +2,20 @@ import type { ApplicationLoad, ServiceLoad } from '../../aws/load.ts';
 import type { ApplicationConfig, Config, ServiceConfig } from '../../base/config/schema.ts';
 import { type ReadAws, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { type LoadReader, QUOTAS_CHECK, SCALING_CHECK } from '../../compute/checks.ts';
-import { EC2_LOAD } from '../../compute/ec2/checks.ts';
-import { ECS_LOAD } from '../../compute/ecs/checks/quotas.ts';
+import { EC2_LOAD_READER } from '../../compute/ec2/checks.ts';
+import { ECS_LOAD_READER } from '../../compute/ecs/checks/quotas.ts';
 import { findGrowth, formatGrowth, type ServiceGrowth } from '../../plan/load.ts';
 
-const READERS: Readonly<Record<ServiceConfig['kind'], LoadReader>> = { ecs: ECS_LOAD, ec2: EC2_LOAD };
+const LOAD_READERS: Readonly<Record<ServiceConfig['kind'], LoadReader>> = {
+  ecs: ECS_LOAD_READER,
+  ec2: EC2_LOAD_READER,
+};
 const MAX_SAMPLES = 24;
 
 type GetReader = (app: ApplicationConfig) => Promise<ReadAws>;
 
 /** Returns the samples after this run, with the share of their growth that fits the standby's quota. Never rejects. */
-export async function sampleFleet(
+export async function sampleFleetLoad(
   fleet: Config['applications'],
   previousLoads: readonly ApplicationLoad[],
   getReader: GetReader,
@@ -23,30 +26,32 @@ export async function sampleFleet(
       if (!app.followLoad || app.services.length === 0) return [];
       const previousLoad = previousLoads.find((load) => load.application === application);
       const read = await getReader(app);
-      const countRequests = app.services.map((service) => READERS[service.kind].readCount(read, app, service.name));
-      const counts = await Promise.all(countRequests).catch(() => undefined);
+      const pendingCounts = app.services.map((service) =>
+        LOAD_READERS[service.kind].readDesiredCount(read, app, service.name),
+      );
+      const counts = await Promise.all(pendingCounts).catch(() => undefined);
       // The region that is silent may be the one with the load. So the samples of a lost home stay.
       if (counts === undefined) return previousLoad === undefined ? [] : [previousLoad];
       // Readiness also runs after a change. The runs of one hour make one sample, so that 24 of them cover a day.
       const isSameHour = previousLoad?.at.slice(0, 13) === now.slice(0, 13);
       const services = app.services.map(({ name }, index): ServiceLoad => {
-        const last = previousLoad?.services.find(({ service }) => service === name);
-        const samples = [...(last?.counts ?? [])];
+        const previousServiceLoad = previousLoad?.services.find(({ service }) => service === name);
+        const samples = [...(previousServiceLoad?.counts ?? [])];
         samples.push(Math.max(counts[index] ?? 0, (isSameHour ? samples.pop() : 0) ?? 0));
-        return { ...last, service: name, counts: samples.slice(-MAX_SAMPLES) };
+        return { ...previousServiceLoad, service: name, counts: samples.slice(-MAX_SAMPLES) };
       });
       return [{ application, at: now, services }];
     }),
   );
   const loads = sampled.flat();
-  return Promise.all(loads.map((load) => withShares(load, fleet, loads, getReader)));
+  return Promise.all(loads.map((load) => addQuotaShares(load, fleet, loads, getReader)));
 }
 
 const findServiceLoad = (loads: readonly ApplicationLoad[], name: string, service: string): ServiceLoad | undefined =>
   loads.find(({ application }) => application === name)?.services.find((load) => load.service === service);
 
 /** All applications that leave one home get the same share, so that the growth of one cannot starve another. */
-async function withShares(
+async function addQuotaShares(
   load: ApplicationLoad,
   fleet: Config['applications'],
   loads: readonly ApplicationLoad[],
@@ -54,26 +59,26 @@ async function withShares(
 ): Promise<ApplicationLoad> {
   const app = fleet[load.application];
   if (app === undefined) return load;
-  const getCount = (name: string, service: ServiceConfig): number =>
+  const getWantedCount = (name: string, service: ServiceConfig): number =>
     findGrowth(service, { counts: findServiceLoad(loads, name, service.name)?.counts ?? [] })?.count ??
     service.active.desired;
   const context = { app, fleet, read: await getReader(app) };
   const shares = new Map(
     [...new Set(app.services.map(({ kind }) => kind))].map((kind) => [
       kind,
-      READERS[kind].readShare?.(context, getCount).catch(() => undefined) ?? 1,
+      LOAD_READERS[kind].readGrowthShareInQuota?.(context, getWantedCount).catch(() => undefined) ?? 1,
     ]),
   );
-  const services = load.services.map(async ({ share: last = 1, ...rest }): Promise<ServiceLoad> => {
+  const services = load.services.map(async ({ share: previousShare = 1, ...rest }): Promise<ServiceLoad> => {
     const kind = app.services.find(({ name }) => name === rest.service)?.kind;
     // If the quota cannot be read, the last share stays.
-    const share = (kind && (await shares.get(kind))) ?? last;
+    const share = (kind && (await shares.get(kind))) ?? previousShare;
     return share < 1 ? { ...rest, share } : rest;
   });
   return { ...load, services: await Promise.all(services) };
 }
 
-const checkCap =
+const createGrowthCapCheck =
   (cap: ServiceGrowth['cap'], formatFix: (app: ApplicationConfig, service: string) => string): ReadinessCheck['run'] =>
   async ({ name, app, load = [] }) =>
     app.services.flatMap((service) => {
@@ -85,6 +90,12 @@ const checkCap =
 
 /** Only the hourly run has samples, so doctor does not run these. */
 export const LOAD_CHECKS: readonly ReadinessCheck[] = [
-  { ...SCALING_CHECK, run: checkCap('active.max', (_, service) => `raise active.max of ${service} in muster.yaml`) },
-  { ...QUOTAS_CHECK, run: checkCap('quota', ({ standby }) => `raise the Fargate quota of vCPUs in ${standby}`) },
+  {
+    ...SCALING_CHECK,
+    run: createGrowthCapCheck('active.max', (_, service) => `raise active.max of ${service} in muster.yaml`),
+  },
+  {
+    ...QUOTAS_CHECK,
+    run: createGrowthCapCheck('quota', ({ standby }) => `raise the Fargate quota of vCPUs in ${standby}`),
+  },
 ];

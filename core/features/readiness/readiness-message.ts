@@ -1,15 +1,15 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
-import { escapeInline, type Message, quoteText, SLACK_LIMITS, sections } from '../../engine/format/block-kit.ts';
-import { formatDuration, formatSlackDateTime, secondsBetween } from '../../engine/format/text.ts';
+import { escapeInline, type Message, packSections, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
+import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
 import {
-  countFindings,
+  countFindingsByVerdict,
   type Readiness,
   type ReadinessFinding,
   type ReadinessSnapshot,
 } from '../../engine/readiness.ts';
-import { isFlapping, type ReadinessChanges } from './changes.ts';
-import { getCheck } from './checks.ts';
+import { isFindingFlapping, type ReadinessChanges } from './changes.ts';
+import { getReadinessCheck } from './checks.ts';
 import { getFindingKey } from './ready.ts';
 
 /** The data for one application's answer. */
@@ -28,11 +28,11 @@ const OVERDUE_AFTER_S = 2 * 3600 + 600;
 
 /** Returns the text of `/dr readiness`: the answer first, then the findings with their fixes, worst first. */
 export function formatReadiness(
-  seen: readonly ApplicationReadiness[],
+  applications: readonly ApplicationReadiness[],
   checkedAt: string | undefined,
   now: string,
 ): string {
-  const sorted = seen.toSorted((a, b) => getSeverity(b.state) - getSeverity(a.state));
+  const sorted = applications.toSorted((a, b) => getSeverity(b.state) - getSeverity(a.state));
   const [soleApplication] = sorted;
   const lines =
     sorted.length === 1 && soleApplication !== undefined
@@ -42,31 +42,31 @@ export function formatReadiness(
 }
 
 /** Returns the lines that fit, worst first. It counts the lines that do not, and never drops them silently. */
-function fitLines(lines: readonly string[], last: string): string {
-  const fullText = [...lines, last].join('\n');
+function fitLines(lines: readonly string[], footer: string): string {
+  const fullText = [...lines, footer].join('\n');
   if (fullText.length <= SLACK_LIMITS.text) return fullText;
-  const more = (count: number): string =>
+  const formatOverflowLine = (count: number): string =>
     `• *${count} more lines have no room here:* \`npx muster readiness --json\` has all.`;
-  const availableLength = SLACK_LIMITS.text - last.length - more(lines.length).length - 2;
+  const availableLength = SLACK_LIMITS.text - footer.length - formatOverflowLine(lines.length).length - 2;
   const fittingLines = lines.filter((_, index) => lines.slice(0, index + 1).join('\n').length <= availableLength);
-  return [...fittingLines, more(lines.length - fittingLines.length), last].join('\n');
+  return [...fittingLines, formatOverflowLine(lines.length - fittingLines.length), footer].join('\n');
 }
 
 function getSeverity(state: Readiness): number {
-  const { fail, unknown, warn } = countFindings(state);
+  const { fail, unknown, warn } = countFindingsByVerdict(state);
   return fail * 1e6 + unknown * 1e3 + warn;
 }
 
 export function formatReadinessVerdict(state: Readiness): string {
-  const { fail, unknown, warn } = countFindings(state);
+  const { fail, unknown, warn } = countFindingsByVerdict(state);
   if (state.passed.length + state.findings.length === 0) return 'not checked yet';
-  const more = [
+  const otherCountTexts = [
     ...(unknown === 0 ? [] : [`${unknown} unknown`]),
     ...(warn === 0 ? [] : [`${warn} warning${warn === 1 ? '' : 's'}`]),
   ];
-  if (fail > 0) return [`NOT READY, ${fail} problem${fail === 1 ? '' : 's'}`, ...more].join(', ');
-  if (unknown > 0) return ['UNKNOWN', ...more].join(', ');
-  return ['ready', ...more].join(', ');
+  if (fail > 0) return [`NOT READY, ${fail} problem${fail === 1 ? '' : 's'}`, ...otherCountTexts].join(', ');
+  if (unknown > 0) return ['UNKNOWN', ...otherCountTexts].join(', ');
+  return ['ready', ...otherCountTexts].join(', ');
 }
 
 function formatDetailedLines({ name, app, state, history }: ApplicationReadiness, now: string): readonly string[] {
@@ -86,11 +86,11 @@ function formatFinding(finding: ReadinessFinding, history: readonly ReadinessSna
   const why =
     verdict === 'unknown' || id === undefined
       ? `Muster could not check this: ${checks.join(', ')}.`
-      : `${getCheck(id).why} (Check: ${id}.)`;
-  const last =
+      : `${getReadinessCheck(id).why} (Check: ${id}.)`;
+  const lastSeenNote =
     seen === undefined ? '' : ` Last seen ${formatSlackDateTime(seen)}. Muster could not check it since then.`;
-  const flappingNote = isFlapping(getFindingKey(finding), history, now) ? ' It comes and goes.' : '';
-  return `${VERDICT_EMOJI[verdict]} *${quoteText(what, 400)}*, since ${formatSlackDateTime(since)}.${last}${flappingNote} ${why}\n      ${formatFix(fix)}`;
+  const flappingNote = isFindingFlapping(getFindingKey(finding), history, now) ? ' It comes and goes.' : '';
+  return `${VERDICT_EMOJI[verdict]} *${quoteText(what, 400)}*, since ${formatSlackDateTime(since)}.${lastSeenNote}${flappingNote} ${why}\n      ${formatFix(fix)}`;
 }
 
 const formatFix = (fix: string): string =>
@@ -99,10 +99,10 @@ const formatFix = (fix: string): string =>
 /** With many applications, only the failures are shown, and where to read the rest. */
 const MAX_SHORT_FINDINGS = 3;
 function formatShortLines({ name, state }: ApplicationReadiness): readonly string[] {
-  const worst = state.findings.filter(({ verdict }) => verdict === 'fail').slice(0, MAX_SHORT_FINDINGS);
+  const shownFailures = state.findings.filter(({ verdict }) => verdict === 'fail').slice(0, MAX_SHORT_FINDINGS);
   return [
     `*${name}: ${formatReadinessVerdict(state)}*${state.findings.length === 0 ? '' : `  \`/dr readiness ${name}\``}`,
-    ...worst.map(({ what, fix }) => `${VERDICT_EMOJI.fail} ${quoteText(what, 300)}. ${formatFix(fix)}`),
+    ...shownFailures.map(({ what, fix }) => `${VERDICT_EMOJI.fail} ${quoteText(what, 300)}. ${formatFix(fix)}`),
   ];
 }
 
@@ -111,7 +111,7 @@ const TREND_DAYS = [7, 30] as const;
 /** Returns how many findings there were some days ago. */
 function formatTrend(history: readonly ReadinessSnapshot[], now: string): readonly string[] {
   const pastCounts = TREND_DAYS.flatMap((days) => {
-    const pastSnapshot = history.findLast(({ at }) => secondsBetween(at, now) >= days * 86_400);
+    const pastSnapshot = history.findLast(({ at }) => getElapsed_s(at, now) >= days * 86_400);
     return pastSnapshot === undefined ? [] : [`${pastSnapshot.state.findings.length} ${formatCount(days, 'day')} ago`];
   });
   const [last] = history.slice(-1);
@@ -122,7 +122,7 @@ function formatTrend(history: readonly ReadinessSnapshot[], now: string): readon
 
 function formatLastChecked(checkedAt: string | undefined, now: string): string {
   if (checkedAt === undefined) return 'Muster checks every application once an hour.';
-  const age_s = secondsBetween(checkedAt, now);
+  const age_s = getElapsed_s(checkedAt, now);
   const overdueNote =
     ' *That is too long ago:* Muster checks every hour, except while an operation runs. See the log of the function readiness.';
   return `Checked ${formatDuration(age_s < 60 ? age_s : age_s - (age_s % 60))} ago.${age_s > OVERDUE_AFTER_S ? overdueNote : ''}`;
@@ -134,7 +134,7 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
   const resolvedLines = [...changes].flatMap(([name, { resolved }]) =>
     resolved.map(({ what }) => `:white_check_mark: *${name}:* solved: ${quoteText(what, 300)}`),
   );
-  const lines = addedFindings.map(
+  const addedLines = addedFindings.map(
     ({ name, verdict, what, fix }) => `${VERDICT_EMOJI[verdict]} *${name}:* ${quoteText(what, 300)}. ${formatFix(fix)}`,
   );
   const failureCount = addedFindings.filter(({ verdict }) => verdict === 'fail').length;
@@ -146,12 +146,12 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
     ...(warningCount === 0 ? [] : [formatPlural(warningCount, 'new warning')]),
     ...(resolvedLines.length === 0 ? [] : [`${resolvedLines.length} solved`]),
   ].join(', ')}.`;
-  const allLines = [...lines, ...resolvedLines];
+  const allLines = [...addedLines, ...resolvedLines];
   const overflowText = allLines.length <= MAX_LINES ? '' : `${allLines.length - MAX_LINES} more, and all details`;
-  const more = `${overflowText || 'Details'}: \`/dr readiness\`. To ignore a finding, add it to \`readiness.leaveOut\` in muster.yaml.`;
+  const footer = `${overflowText || 'Details'}: \`/dr readiness\`. To ignore a finding, add it to \`readiness.leaveOut\` in muster.yaml.`;
   return {
     text: `${title} See /dr readiness.`,
-    blocks: sections(`*${title}*`, [...allLines.slice(0, MAX_LINES), more], 10),
+    blocks: packSections(`*${title}*`, [...allLines.slice(0, MAX_LINES), footer], 10),
   };
 }
 

@@ -1,17 +1,19 @@
-import { CHECK_IDS, type CheckId } from '../../base/readiness-ids.ts';
+import { READINESS_CHECK_IDS, type ReadinessCheckId } from '../../base/readiness-ids.ts';
 import type { ReadinessVerdict } from '../../base/verdicts.ts';
-import { type CheckContext, type CheckOutcome, runSafely } from '../../checks/check.ts';
+import { type CheckContext, type CheckOutcome, runCheckSafely } from '../../checks/check.ts';
 import type { Readiness, ReadinessFinding } from '../../engine/readiness.ts';
-import { getCheck } from './checks.ts';
+import { getReadinessCheck } from './checks.ts';
 
-export type CheckRunResults = ReadonlyMap<CheckId, readonly CheckOutcome[]>;
+export type CheckRunResults = ReadonlyMap<ReadinessCheckId, readonly CheckOutcome[]>;
 
 /** Runs all checks except those that muster.yaml leaves out. Never rejects. */
-export async function runAllChecks(context: CheckContext): Promise<CheckRunResults> {
+export async function runReadinessChecks(context: CheckContext): Promise<CheckRunResults> {
   const { leaveOut = [] } = context.app.readiness ?? {};
-  const ids = CHECK_IDS.filter((id) => leaveOut.every(({ check }) => check !== id));
+  const ids = READINESS_CHECK_IDS.filter((id) => leaveOut.every(({ check }) => check !== id));
   return new Map(
-    await Promise.all(ids.map(async (id) => [id, await runSafely(() => getCheck(id).run(context))] as const)),
+    await Promise.all(
+      ids.map(async (id) => [id, await runCheckSafely(() => getReadinessCheck(id).run(context))] as const),
+    ),
   );
 }
 
@@ -31,12 +33,12 @@ export function applyCheckResults(
   previousRunAt: string,
 ): Readiness {
   const findingsByKey = new Map<string, ReadinessFinding>();
-  const passed: CheckId[] = [];
-  const inconclusive = new Set<CheckId>();
+  const passed: ReadinessCheckId[] = [];
+  const inconclusiveChecks = new Set<ReadinessCheckId>();
   for (const [id, outcomes] of results) {
     const problems = outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [outcome]));
     if (outcomes.length > 0 && problems.length === 0) passed.push(id);
-    if (problems.some(({ verdict }) => verdict === 'unknown')) inconclusive.add(id);
+    if (problems.some(({ verdict }) => verdict === 'unknown')) inconclusiveChecks.add(id);
     for (const problem of problems) {
       const key = getFindingKey(problem);
       const { checks = [] } = findingsByKey.get(key) ?? {};
@@ -48,7 +50,7 @@ export function applyCheckResults(
     (finding) =>
       finding.verdict !== 'unknown' &&
       !findingsByKey.has(getFindingKey(finding)) &&
-      finding.checks.some((id) => inconclusive.has(id)),
+      finding.checks.some((id) => inconclusiveChecks.has(id)),
   );
   const findings = [
     ...findingsByKey.values(),

@@ -1,4 +1,4 @@
-import { addDays, type Day, daysBetween } from '../../base/calendar.ts';
+import { addDays, countDaysBetween, type Day } from '../../base/calendar.ts';
 import { formatCount } from '../../base/units.ts';
 import type { Postponement, ReminderState } from './fold.ts';
 
@@ -28,7 +28,7 @@ const WEEK_DAYS = 7;
 /** The first rehearsal is due so long after the first reminder of it, where no lead time is longer. */
 const FIRST_REHEARSAL_DAYS = 14;
 
-const rehearsalId = (after: string | null): string => `rehearsal:${after ?? 'first'}`;
+const getRehearsalTopicId = (lastPassedDrillId: string | null): string => `rehearsal:${lastPassedDrillId ?? 'first'}`;
 
 /**
  * Due is what the interval makes of the last one that passed. An application that was never rehearsed is reminded of at
@@ -40,8 +40,8 @@ export function getNextRehearsal(
   reminders: ReminderState,
   today: Day,
 ): DueRehearsal {
-  const after = lastPassedDrill?.id ?? null;
-  const id = rehearsalId(after);
+  const lastPassedDrillId = lastPassedDrill?.id ?? null;
+  const id = getRehearsalTopicId(lastPassedDrillId);
   const firstReminderDay = reminders.sent.find(({ about }) => about.includes(id))?.on ?? today;
   const due =
     lastPassedDrill === undefined
@@ -52,7 +52,7 @@ export function getNextRehearsal(
     .filter((day) => day > (lastPassedDrill?.on ?? ''))
     .sort();
   const [earliest = due, ...later] = lastPassedDrill === undefined ? [firstReminderDay, ...leadDays] : leadDays;
-  return { id, after, due, days: [earliest, ...later, due] };
+  return { id, after: lastPassedDrillId, due, days: [earliest, ...later, due] };
 }
 
 /**
@@ -61,19 +61,23 @@ export function getNextRehearsal(
  */
 export function getNextReminderDay(topic: ReminderTopic, { sent, postponement }: ReminderState): Day {
   const lastSent = sent.findLast(({ about }) => about.includes(topic.id));
-  if (postponement !== undefined && postponement.seq > (lastSent?.seq ?? 0) && appliesTo(postponement, topic)) {
-    return lastSent === undefined && postponement.on < topic.days[0] ? topic.days[0] : postponement.on;
+  if (
+    postponement !== undefined &&
+    postponement.seq > (lastSent?.seq ?? 0) &&
+    isTopicPostponedBy(postponement, topic)
+  ) {
+    return lastSent === undefined && postponement.remindOn < topic.days[0] ? topic.days[0] : postponement.remindOn;
   }
   if (lastSent === undefined) return topic.days[0];
   // Do not remind on the same day again, because people may have the message. Do not wait a week either, because they
   // may not have it.
-  if (lastSent.inDoubt) return addDays(lastSent.on, 1);
+  if (lastSent.isDeliveryUnknown) return addDays(lastSent.on, 1);
   return topic.days.find((day) => day > lastSent.on) ?? addDays(lastSent.on, WEEK_DAYS);
 }
 
 /** A snooze applies to all reminders of an application. A date applies only to the rehearsal that it was set for. */
-const appliesTo = (postponed: Postponement, topic: ReminderTopic): boolean =>
-  postponed.kind === 'snoozed' || topic.id === rehearsalId(postponed.after);
+const isTopicPostponedBy = (postponement: Postponement, topic: ReminderTopic): boolean =>
+  postponement.kind === 'snoozed' || topic.id === getRehearsalTopicId(postponement.after);
 
 /** Returns the matters of which people are reminded today. */
 export const filterDueTopics = <M extends ReminderTopic>(
@@ -88,14 +92,14 @@ export const findPlannedDate = (
   { postponement }: ReminderState,
   today: Day,
 ): Postponement | undefined =>
-  postponement?.kind === 'planned' && postponement.after === after && postponement.on >= today
+  postponement?.kind === 'planned' && postponement.after === after && postponement.remindOn >= today
     ? postponement
     : undefined;
 
 /** `in 14 days`, `today`, `3 days overdue`. */
 export function formatDueIn(due: Day, today: Day): string {
-  const days = daysBetween(today, due);
-  const count = formatCount(Math.abs(days), 'day');
+  const days = countDaysBetween(today, due);
+  const daysText = formatCount(Math.abs(days), 'day');
   if (days === 0) return 'today';
-  return days > 0 ? `in ${count}` : `${count} overdue`;
+  return days > 0 ? `in ${daysText}` : `${daysText} overdue`;
 }

@@ -8,7 +8,7 @@ interface SentReminder {
   readonly on: Day;
   readonly about: readonly string[];
   /** Muster does not know whether Slack took the message, because no answer came or the function died. */
-  readonly inDoubt: boolean;
+  readonly isDeliveryUnknown: boolean;
   /** The place of the message. Undefined while that is in doubt. */
   readonly message: { readonly channel: string; readonly ts: string } | undefined;
 }
@@ -18,13 +18,13 @@ export interface Postponement {
   readonly kind: 'snoozed' | 'planned';
   readonly after: string | null;
   readonly seq: number;
-  readonly on: Day;
+  readonly remindOn: Day;
   readonly by: string;
   readonly reason: string;
 }
 
 /** The person whose turn it is or was, and after which rehearsal. */
-export interface Turn {
+export interface RotaTurn {
   readonly after: string | null;
   readonly person: string | null;
   /** UTC, ISO 8601: since when. */
@@ -38,18 +38,18 @@ export interface ReminderState {
   readonly sent: readonly SentReminder[];
   readonly postponement: Postponement | undefined;
   /** One for each round, the newest last. */
-  readonly turns: readonly Turn[];
+  readonly turns: readonly RotaTurn[];
 }
 
 /** The stream drill# of one application, events of others in it left out. */
 export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
   const sent = new Map<string, SentReminder>();
-  const turns = new Map<string | null, Turn>();
+  const turns = new Map<string | null, RotaTurn>();
   let postponement: Postponement | undefined;
   for (const { type, data, id, seq, at, by } of events) {
     switch (type) {
       case 'reminder-begun': {
-        sent.set(id, { id, seq, on: data.on, about: data.about, inDoubt: true, message: undefined });
+        sent.set(id, { id, seq, on: data.on, about: data.about, isDeliveryUnknown: true, message: undefined });
         const turn = turns.get(data.after);
         if (turn?.person !== data.person) {
           turns.set(data.after, { passedBy: [], ...turn, after: data.after, person: data.person, since: at });
@@ -60,17 +60,17 @@ export function foldReminders(events: readonly LedgerEvent[]): ReminderState {
         const pendingReminder = sent.get(data.reminder);
         const message = { channel: data.channel, ts: data.ts };
         if (pendingReminder !== undefined)
-          sent.set(pendingReminder.id, { ...pendingReminder, inDoubt: false, message });
+          sent.set(pendingReminder.id, { ...pendingReminder, isDeliveryUnknown: false, message });
         break;
       }
       case 'reminder-refused':
         sent.delete(data.reminder);
         break;
       case 'reminder-snoozed':
-        postponement = { kind: 'snoozed', after: data.after, seq, on: data.until, by, reason: data.reason };
+        postponement = { kind: 'snoozed', after: data.after, seq, remindOn: data.until, by, reason: data.reason };
         break;
       case 'rehearsal-planned':
-        postponement = { kind: 'planned', after: data.after, seq, on: data.on, by, reason: '' };
+        postponement = { kind: 'planned', after: data.after, seq, remindOn: data.on, by, reason: '' };
         break;
       case 'turn-passed': {
         const { after, from, to } = data;

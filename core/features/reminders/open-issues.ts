@@ -3,14 +3,14 @@ import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
-import { messageUrl } from '../../engine/format/link.ts';
+import { formatMessageUrl } from '../../engine/format/link.ts';
 import { formatDuration } from '../../engine/format/text.ts';
 import { findDecidingOperation } from '../../engine/intent.ts';
 import type { LedgerEvent, PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { LOCK_REMINDER_DAYS } from '../../engine/person-locks.ts';
-import { getModeRules, getRunMode } from '../../plan/live-drill.ts';
-import { formatCommand } from '../../plan/requests.ts';
+import { getRunMode, getRunModeRules } from '../../plan/live-drill.ts';
+import { formatRequestCommand } from '../../plan/requests.ts';
 import { formatStaleStandby } from '../../slack/messages/follow-ups.ts';
 import { formatLock } from '../../slack/messages/locks.ts';
 import { wasIsolationStopped } from '../../steps/isolate/result.ts';
@@ -29,7 +29,7 @@ export const isPipelineRehearsal = ({ plan, request }: Operation, { people }: Pi
 /** Rehearsals and live drills count if they went well, and if people got their practice. */
 export function isPassedDrill(operation: Operation, config: Pick<Config, 'people'>): boolean {
   const { plan, ended } = operation;
-  if (!getModeRules(plan).isPractice || ended?.outcome !== 'succeeded') return false;
+  if (!getRunModeRules(plan).isPractice || ended?.outcome !== 'succeeded') return false;
   return !(
     isPipelineRehearsal(operation, config) ||
     wasIsolationStopped(operation) ||
@@ -37,9 +37,9 @@ export function isPassedDrill(operation: Operation, config: Pick<Config, 'people
   );
 }
 
-/** Returns the last drill that passed. `recent` are an application's operations, newest first. */
-export function findLastPassedDrill(recent: readonly Operation[], config: Config): PassedDrill | undefined {
-  const passedDrill = recent.find((operation) => isPassedDrill(operation, config));
+/** Returns the last drill that passed. `recentOperations` are an application's operations, newest first. */
+export function findLastPassedDrill(recentOperations: readonly Operation[], config: Config): PassedDrill | undefined {
+  const passedDrill = recentOperations.find((operation) => isPassedDrill(operation, config));
   return passedDrill?.ended === undefined
     ? undefined
     : { id: passedDrill.id, on: toLocalDay(passedDrill.ended.at, config.drills.timeZone) };
@@ -49,12 +49,14 @@ const toLocalDay = (at: string, timeZone: string): Day => toLocalTime(Date.parse
 
 /** Returns the duration of the last move, real or for practice. Undefined if none was measured. */
 export function formatLastRecovery(
-  recent: readonly Operation[],
+  recentOperations: readonly Operation[],
   app: ApplicationConfig | undefined,
   timeZone: string,
   today: Day,
 ): string | undefined {
-  const [run] = recent.map((operation) => toPastRun(operation, app)).filter((pastRun) => pastRun?.recovery_s != null);
+  const [run] = recentOperations
+    .map((operation) => toPastRun(operation, app))
+    .filter((pastRun) => pastRun?.recovery_s != null);
   if (run?.recovery_s == null) return undefined;
   return `The last recovery took ${formatDuration(run.recovery_s)}, on ${formatDay(toLocalDay(run.at, timeZone), today)}.`;
 }
@@ -66,11 +68,11 @@ export function formatLastRecovery(
 export function findAwayFromHomeIssue(
   application: string,
   { home, standby }: ApplicationConfig,
-  recent: readonly Operation[],
+  recentOperations: readonly Operation[],
   timeZone: string,
   today: Day,
 ): OpenIssue | undefined {
-  const lastMove = findDecidingOperation(recent);
+  const lastMove = findDecidingOperation(recentOperations);
   if (lastMove?.ended === undefined) return undefined;
   const startDay = toLocalDay(lastMove.ended.at, timeZone);
   if (lastMove.plan.to !== standby) {
@@ -83,7 +85,7 @@ export function findAwayFromHomeIssue(
     };
   }
   const noStandbyNote = hasNoStandby(lastMove) ? ', without a standby' : '';
-  const text = `It runs in ${standby} since ${formatDay(startDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatCommand('failback', application)}\`.`;
+  const text = `It runs in ${standby} since ${formatDay(startDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatRequestCommand('failback', application)}\`.`;
   return { id: `away:${lastMove.id}`, days: [addDays(startDay, 1)], text };
 }
 
@@ -97,18 +99,20 @@ const UNOWNED_REMINDER_DAYS = 3;
 export function listFindingIssues(config: Config, events: readonly LedgerEvent[], today: Day): readonly OpenIssue[] {
   const openFindings = filterOpenFindings(foldFindings(events));
   const dueIssues = openFindings.flatMap((finding): readonly OpenIssue[] => {
-    const { id, what, due, owner: who, operation } = finding;
-    if (due === null || who === null) return [];
-    const text = `${formatMention(config, who)}, a finding is due ${formatDay(due, today)}: ${quoteText(what, 300)} (${formatThreadLink(events, operation)})`;
+    const { id, what, due, owner, operation } = finding;
+    if (due === null || owner === null) return [];
+    const text = `${formatMention(config, owner)}, a finding is due ${formatDay(due, today)}: ${quoteText(what, 300)} (${formatThreadLink(events, operation)})`;
     return [{ id: `finding:${id}`, days: [due], text }];
   });
-  const unowned = groupBy(
+  const unownedByOperation = groupBy(
     openFindings.filter(({ due }) => due === null),
     ({ operation }) => operation,
   );
   return [
     ...dueIssues,
-    ...[...unowned].flatMap(([operation, findings]) => listUnownedIssues(config, events, operation, findings)),
+    ...[...unownedByOperation].flatMap(([operation, findings]) =>
+      listUnownedIssues(config, events, operation, findings),
+    ),
   ];
 }
 
@@ -120,15 +124,17 @@ function listUnownedIssues(
   [first, ...otherFindings]: readonly Finding[],
 ): readonly OpenIssue[] {
   if (first === undefined) return [];
-  const count = otherFindings.length === 0 ? 'A finding has' : `${otherFindings.length + 1} findings have`;
-  const text = `${count} no owner yet, such as: ${quoteText(first.what, 200)} (${formatThreadLink(events, operation)})`;
+  const subjectText = otherFindings.length === 0 ? 'A finding has' : `${otherFindings.length + 1} findings have`;
+  const text = `${subjectText} no owner yet, such as: ${quoteText(first.what, 200)} (${formatThreadLink(events, operation)})`;
   const days = [addDays(toLocalDay(first.openedAt, drills.timeZone), UNOWNED_REMINDER_DAYS)] as const;
   return [{ id: `findings:${operation}`, days, text }];
 }
 
 function formatThreadLink(events: readonly LedgerEvent[], operation: string): string {
   const findingsMessage = findFindingsMessage(events, operation);
-  return findingsMessage === undefined ? `of \`${operation}\`` : `<${messageUrl(findingsMessage)}|open its thread>`;
+  return findingsMessage === undefined
+    ? `of \`${operation}\``
+    : `<${formatMessageUrl(findingsMessage)}|open its thread>`;
 }
 
 export const listLockIssues = (
@@ -139,7 +145,7 @@ export const listLockIssues = (
 ): readonly OpenIssue[] =>
   locks.map((lock) => {
     const startDay = toLocalDay(lock.at, timeZone);
-    const [first, ...later] = LOCK_REMINDER_DAYS.map((days) => addDays(startDay, days));
+    const [firstDay, ...laterDays] = LOCK_REMINDER_DAYS.map((days) => addDays(startDay, days));
     const text = `${formatLock(config, lock)}. Deployments wait. To unlock it: \`/dr unlock ${application}\`.`;
-    return { id: `lock:${lock.seq}`, days: [first ?? startDay, ...later], text: `:lock: Locked by ${text}` };
+    return { id: `lock:${lock.seq}`, days: [firstDay ?? startDay, ...laterDays], text: `:lock: Locked by ${text}` };
   });

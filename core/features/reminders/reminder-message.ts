@@ -1,4 +1,4 @@
-import { type Day, daysBetween, formatDay } from '../../base/calendar.ts';
+import { countDaysBetween, type Day, formatDay } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
 import {
@@ -23,8 +23,8 @@ import type { AssignedReminder } from './round.ts';
 export interface ReminderContent extends AssignedReminder {
   readonly lastPassedDrill: PassedDrill | undefined;
   /** The last measured duration, in words. Undefined if there is none. */
-  readonly lastRecovery: string | undefined;
-  readonly openFindings: number;
+  readonly lastRecoveryText: string | undefined;
+  readonly openFindingCount: number;
 }
 
 /** The most reminders that fit into one message. Each takes two of its 50 blocks. */
@@ -40,7 +40,7 @@ export function renderReminderMessage(
   remainingCount: number,
   today: Day,
 ): Message {
-  const [content] = entries;
+  const [firstEntry] = entries;
   const intro = entries.length === 1 ? '' : `${entries.length} applications need you.`;
   const overflowBlocks =
     remainingCount === 0
@@ -50,7 +50,10 @@ export function renderReminderMessage(
     [formatHeadline(config, entry, today), ...entry.openIssues.map(({ text }) => text)].join(' '),
   );
   return {
-    text: truncateMrkdwn([content === undefined ? '' : intro, ...texts].filter(Boolean).join('\n'), SLACK_LIMITS.text),
+    text: truncateMrkdwn(
+      [firstEntry === undefined ? '' : intro, ...texts].filter(Boolean).join('\n'),
+      SLACK_LIMITS.text,
+    ),
     blocks: [
       ...(intro === '' ? [] : [section(`*${intro}*`)]),
       ...entries.flatMap((entry) => renderEntry(config, entry, today)),
@@ -76,25 +79,29 @@ function formatHeadline(
   today: Day,
 ): string {
   const plannedDate = findPlannedDate(rehearsal, reminders, today);
-  const due = `${formatDay(rehearsal.due, today)}, ${formatDueIn(rehearsal.due, today)}`;
+  const dueText = `${formatDay(rehearsal.due, today)}, ${formatDueIn(rehearsal.due, today)}`;
   const subject = !isRehearsalDue
     ? `*${application}* needs attention.`
-    : plannedDate?.on === today
+    : plannedDate?.remindOn === today
       ? `*${application}*: the rehearsal is planned for today.`
-      : `*${application}*: a rehearsal is due ${due}.`;
+      : `*${application}*: a rehearsal is due ${dueText}.`;
   return `${subject} ${person === null ? NO_ONE_LEFT : `${formatMention(config, person)}, it is your turn.`}`;
 }
 
 const NO_ONE_LEFT = 'No one in the rota can take it. Correct drills.rota in muster.yaml.';
 
-function formatLastRehearsal({ lastPassedDrill, lastRecovery, openFindings }: ReminderContent, today: Day): string {
-  const days = lastPassedDrill === undefined ? 0 : daysBetween(lastPassedDrill.on, today);
+function formatLastRehearsal(
+  { lastPassedDrill, lastRecoveryText, openFindingCount }: ReminderContent,
+  today: Day,
+): string {
+  const daysSinceRehearsal = lastPassedDrill === undefined ? 0 : countDaysBetween(lastPassedDrill.on, today);
   const lastRehearsalText =
     lastPassedDrill === undefined
       ? 'It was never rehearsed.'
-      : `The last rehearsal passed ${days === 1 ? 'yesterday' : `${formatCount(days, 'day')} ago`}, on ${formatDay(lastPassedDrill.on, today)}.`;
-  const findings = openFindings === 0 ? '' : ` ${openFindings} finding${openFindings === 1 ? ' is' : 's are'} open.`;
-  return `${lastRehearsalText}${lastRecovery === undefined ? '' : ` ${lastRecovery}`}${findings}`;
+      : `The last rehearsal passed ${daysSinceRehearsal === 1 ? 'yesterday' : `${formatCount(daysSinceRehearsal, 'day')} ago`}, on ${formatDay(lastPassedDrill.on, today)}.`;
+  const findingsText =
+    openFindingCount === 0 ? '' : ` ${openFindingCount} finding${openFindingCount === 1 ? ' is' : 's are'} open.`;
+  return `${lastRehearsalText}${lastRecoveryText === undefined ? '' : ` ${lastRecoveryText}`}${findingsText}`;
 }
 
 const formatPassedOver = (config: Config, { person, why }: PassedOverPerson): string =>

@@ -20,11 +20,11 @@ export interface ReminderModalState {
 const formatName = ({ people }: Config, id: string): string => quoteText(people[id]?.name ?? id, 80);
 
 function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, today }: ReminderModalState): string {
-  const due = `The rehearsal of *${ids.reminder}* is due ${formatDay(rehearsal.due, today)}.`;
-  if (postponement === undefined || postponement.on <= today) return due;
+  const dueText = `The rehearsal of *${ids.reminder}* is due ${formatDay(rehearsal.due, today)}.`;
+  if (postponement === undefined || postponement.remindOn <= today) return dueText;
   const verb = postponement.kind === 'planned' ? 'planned it for' : 'snoozed its reminders until';
   const why = postponement.reason === '' ? '' : ` (${quoteText(postponement.reason)})`;
-  return `${due} ${formatName(config, postponement.by)} ${verb} ${formatDay(postponement.on, today)}${why}. What you choose here replaces that.`;
+  return `${dueText} ${formatName(config, postponement.by)} ${verb} ${formatDay(postponement.remindOn, today)}${why}. What you choose here replaces that.`;
 }
 
 /**

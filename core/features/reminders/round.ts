@@ -29,7 +29,7 @@ export interface ApplicationReminders {
   readonly reminders: ReminderState;
   readonly openIssues: readonly OpenIssue[];
   /** It cannot be rehearsed now, for example because an operation is under way. Then Muster does not ask people to. */
-  readonly isOnHold: boolean;
+  readonly isRehearsalOnHold: boolean;
 }
 
 export interface DueReminder {
@@ -57,10 +57,11 @@ export const getRota = ({ drills, people }: Config): readonly string[] =>
 
 /** Returns today's reminder for one application, or undefined if there is none. */
 export function findDueReminder(config: Config, state: ApplicationReminders, today: Day): DueReminder | undefined {
-  const { application, lastPassedDrill, reminders, isOnHold } = state;
+  const { application, lastPassedDrill, reminders, isRehearsalOnHold } = state;
   const interval = getRehearsalInterval(config, application);
   const rehearsal = getNextRehearsal(interval, lastPassedDrill, reminders, today);
-  const isRehearsalDue = interval.every_days > 0 && !isOnHold && getNextReminderDay(rehearsal, reminders) <= today;
+  const isRehearsalDue =
+    interval.every_days > 0 && !isRehearsalOnHold && getNextReminderDay(rehearsal, reminders) <= today;
   const openIssues = filterDueTopics(state.openIssues, reminders, today);
   return isRehearsalDue || openIssues.length > 0
     ? { application, rehearsal, isRehearsalDue, openIssues, reminders }
@@ -74,7 +75,7 @@ export const listTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueRemin
 ];
 
 /** Returns the `most` most urgent entries. The others stay due, and come with the next run. */
-export const takeMostUrgent = (entries: readonly DueReminder[], max: number): readonly DueReminder[] =>
+export const takeMostUrgentReminders = (entries: readonly DueReminder[], max: number): readonly DueReminder[] =>
   entries.toSorted((a, b) => compareStrings(a.rehearsal.due, b.rehearsal.due)).slice(0, max);
 
 /** Assigns each entry to a person, in their order. `all` are all applications, for a fair share. */
@@ -82,7 +83,7 @@ export function assignReminders(
   entries: readonly DueReminder[],
   allApplications: readonly ApplicationReminders[],
   rota: readonly string[],
-  leftSlack: ReadonlySet<string>,
+  peopleWhoLeftSlack: ReadonlySet<string>,
   now: string,
 ): readonly AssignedReminder[] {
   const turns: TurnWithStatus[] = allApplications.flatMap(({ reminders, lastPassedDrill }) =>
@@ -91,7 +92,7 @@ export function assignReminders(
   return entries.map((entry) => {
     const { after } = entry.rehearsal;
     const currentTurn = findTurn(entry.reminders, after);
-    const { person, passedOver } = resolveTurn(rota, leftSlack, currentTurn, turns);
+    const { person, passedOver } = resolveTurn(rota, peopleWhoLeftSlack, currentTurn, turns);
     if (person !== currentTurn?.person) turns.push({ after, person, since: now, passedBy: [], isOpen: true });
     return { ...entry, person, passedOver };
   });

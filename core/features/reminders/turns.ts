@@ -1,21 +1,21 @@
 import { compareStrings } from '../../base/order.ts';
 import type { PassedOverPerson } from './events.ts';
-import type { ReminderState, Turn } from './fold.ts';
+import type { ReminderState, RotaTurn } from './fold.ts';
 
 /** Turns of all applications, each with whether its round still goes on. */
-export interface TurnWithStatus extends Turn {
+export interface TurnWithStatus extends RotaTurn {
   readonly isOpen: boolean;
 }
 
-export const findTurn = ({ turns }: ReminderState, after: string | null): Turn | undefined =>
-  turns.findLast((turn) => turn.after === after);
+export const findTurn = ({ turns }: ReminderState, lastPassedDrill: string | null): RotaTurn | undefined =>
+  turns.findLast((turn) => turn.after === lastPassedDrill);
 
 /**
- * Returns the turns of an application that count for the choice of the next person. `after` is the last rehearsal that
+ * Returns the turns of an application that count for the choice of the next person. `lastPassedDrill` is the last rehearsal that
  * passed.
  */
-export const listTurns = ({ turns }: ReminderState, after: string | null): readonly TurnWithStatus[] =>
-  turns.map((turn) => ({ ...turn, isOpen: turn.after === after }));
+export const listTurns = ({ turns }: ReminderState, lastPassedDrill: string | null): readonly TurnWithStatus[] =>
+  turns.map((turn) => ({ ...turn, isOpen: turn.after === lastPassedDrill }));
 
 /**
  * Returns the person whose turn is next: first by fewest open turns, then by longest wait, then by the order of the
@@ -31,9 +31,9 @@ export function pickNextPerson(
     .filter((person) => !excluded.includes(person))
     .map((person, order) => {
       const personTurns = turns.filter((turn) => turn.person === person);
-      const openTurns = personTurns.filter(({ isOpen }) => isOpen).length;
+      const openTurnCount = personTurns.filter(({ isOpen }) => isOpen).length;
       const lastTurnAt = personTurns.reduce((latest, { since }) => (since > latest ? since : latest), '');
-      return { person, open: openTurns, last: lastTurnAt, order };
+      return { person, open: openTurnCount, last: lastTurnAt, order };
     });
   return ranking.sort((a, b) => a.open - b.open || compareStrings(a.last, b.last) || a.order - b.order)[0]?.person;
 }
@@ -44,34 +44,37 @@ export function pickNextPerson(
  */
 export function pickSuccessor(
   rota: readonly string[],
-  turn: Turn | undefined,
+  turn: RotaTurn | undefined,
   turns: readonly TurnWithStatus[],
 ): string | undefined {
-  const current = turn?.person == null ? [] : [turn.person];
-  return pickNextPerson(rota, turns, [...current, ...(turn?.passedBy ?? [])]) ?? pickNextPerson(rota, turns, current);
+  const currentHolders = turn?.person == null ? [] : [turn.person];
+  return (
+    pickNextPerson(rota, turns, [...currentHolders, ...(turn?.passedBy ?? [])]) ??
+    pickNextPerson(rota, turns, currentHolders)
+  );
 }
 
 /**
- * Returns the person to remind: the one whose turn it is, or the next one. `leftSlack` holds people whose accounts are
+ * Returns the person to remind: the one whose turn it is, or the next one. `deactivatedPeople` holds people whose accounts are
  * all deactivated. They are passed over, and so are people who are no longer in the rota.
  */
 export function resolveTurn(
   rota: readonly string[],
-  leftSlack: ReadonlySet<string>,
-  turn: Turn | undefined,
+  deactivatedPeople: ReadonlySet<string>,
+  turn: RotaTurn | undefined,
   turns: readonly TurnWithStatus[],
 ): { readonly person: string | null; readonly passedOver: readonly PassedOverPerson[] } {
   const passedOver: PassedOverPerson[] = [];
   const holder = turn?.person ?? undefined;
   if (holder !== undefined) {
-    if (rota.includes(holder) && !leftSlack.has(holder)) return { person: holder, passedOver };
+    if (rota.includes(holder) && !deactivatedPeople.has(holder)) return { person: holder, passedOver };
     passedOver.push({ person: holder, why: rota.includes(holder) ? 'left Slack' : 'left the rota' });
   }
   const excluded = [...passedOver.map(({ person }) => person), ...(turn?.passedBy ?? [])];
   for (;;) {
-    const person = pickNextPerson(rota, turns, excluded) ?? pickNextPerson(rota, turns, [...leftSlack]);
+    const person = pickNextPerson(rota, turns, excluded) ?? pickNextPerson(rota, turns, [...deactivatedPeople]);
     if (person === undefined) return { person: null, passedOver };
-    if (!leftSlack.has(person)) return { person, passedOver };
+    if (!deactivatedPeople.has(person)) return { person, passedOver };
     passedOver.push({ person, why: 'left Slack' });
     excluded.push(person);
   }

@@ -6,7 +6,7 @@ import type { Report } from '../../engine/report.ts';
 import { getRunMode, type RunMode } from '../../plan/live-drill.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatOutageSentence } from '../../slack/messages/measured.ts';
-import { findIsolation } from '../../steps/isolate/result.ts';
+import { findIsolationResult } from '../../steps/isolate/result.ts';
 import { stripMrkdwn } from './plain.ts';
 
 /** A target, the measured value, and how it was measured. */
@@ -53,16 +53,16 @@ const NOT_MEASURED = { measured: null, verdict: 'not measured' } as const;
 export function evaluateCriteria(operation: Operation, app: ApplicationConfig | undefined): readonly Criterion[] {
   const { ended, plan, steps } = operation;
   const { recoveryTarget_s, lossTarget_s } = getRecoveryTargets(app);
-  const verify = steps.get('verify');
+  const verifyStep = steps.get('verify');
   const verifyCriterion: Criterion = {
     name: 'Served and verified from outside',
     target: 'yes',
-    how: verify?.detail ?? '',
-    ...(verify?.outcome === undefined
+    how: verifyStep?.detail ?? '',
+    ...(verifyStep?.outcome === undefined
       ? NOT_MEASURED
-      : verify.outcome === 'done'
+      : verifyStep.outcome === 'done'
         ? { measured: 'yes', verdict: 'met' }
-        : { measured: `no: ${verify.outcome}`, verdict: 'missed' }),
+        : { measured: `no: ${verifyStep.outcome}`, verdict: 'missed' }),
   };
   if (!isMove(plan)) return [];
   return [
@@ -74,7 +74,7 @@ export function evaluateCriteria(operation: Operation, app: ApplicationConfig | 
 }
 
 function listIsolationCriteria(operation: Operation): readonly Criterion[] {
-  const { result, detail: how = '' } = findIsolation(operation) ?? {};
+  const { result, detail: how = '' } = findIsolationResult(operation) ?? {};
   const [passed, stopped] = [
     { measured: 'yes', verdict: 'met' },
     { measured: `no (${how})`, verdict: 'missed' },
@@ -87,10 +87,10 @@ function listIsolationCriteria(operation: Operation): readonly Criterion[] {
 function evaluateLossCriterion(target_s: number | null, report: Report | undefined): Criterion {
   const criterion = compareWithTarget('Data loss (RPO)', target_s, report?.rpo_s, report?.rpoHow ?? '');
   const storesText = stripMrkdwn(formatStoreLosses(report?.data, true));
-  const isPartial = report?.data?.some(({ loss }) => loss === 'not-measured') === true;
+  const hasUnmeasuredStore = report?.data?.some(({ loss }) => loss === 'not-measured') === true;
   return {
     ...criterion,
-    ...(isPartial && criterion.verdict === 'met' ? { verdict: 'not measured' as const } : {}),
+    ...(hasUnmeasuredStore && criterion.verdict === 'met' ? { verdict: 'not measured' as const } : {}),
     ...(storesText === '' ? {} : { how: [criterion.how, storesText].filter((part) => part !== '').join('. ') }),
   };
 }
@@ -99,10 +99,10 @@ function compareWithTarget(
   name: string,
   target_s: number | null,
   measured_s: number | null | undefined,
-  how: string,
+  howMeasured: string,
 ): Criterion {
   const target = target_s === null ? null : `at most ${formatDuration(target_s)}`;
-  if (measured_s == null) return { name, target, how, ...NOT_MEASURED };
+  if (measured_s == null) return { name, target, how: howMeasured, ...NOT_MEASURED };
   const verdict = target_s === null ? 'no target' : measured_s <= target_s ? 'met' : 'missed';
-  return { name, target, measured: formatDuration(measured_s), how, verdict };
+  return { name, target, measured: formatDuration(measured_s), how: howMeasured, verdict };
 }

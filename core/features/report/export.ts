@@ -9,7 +9,7 @@ const REDACTED = '[redacted]';
  * Returns an event as one line of JSON for another program, with the MAC that Muster signed it with. A text with
  * redacted parts is no longer the signed one. `muster ledger verify` checks the table itself. Pure.
  */
-export const toExportLine = ({ body, mac }: LedgerRecord): string =>
+export const toLedgerExportLine = ({ body, mac }: LedgerRecord): string =>
   JSON.stringify({ ...(JSON.parse(body) as object), mac }, (key, value: unknown) =>
     REDACTED_KEYS.includes(key) && typeof value === 'string' ? REDACTED : value,
   );

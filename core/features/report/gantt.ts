@@ -1,5 +1,5 @@
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
-import { formatElapsed } from './sections.ts';
+import { formatSpanDuration } from './sections.ts';
 import { formatSpanOutcome, type TimelineSpan } from './timeline.ts';
 
 const ROW_HEIGHT = 38;
@@ -32,7 +32,7 @@ const renderTick = (x: number, label: string, height: number): Markup =>
 function renderBar(span: TimelineSpan, y: number, toPercent: (at: string) => number): Markup {
   const { at, until, what, outcome } = span;
   const x = toPercent(at);
-  const captions = [formatElapsed(span), outcome === 'done' ? '' : formatSpanOutcome(span)].filter(
+  const captions = [formatSpanDuration(span), outcome === 'done' ? '' : formatSpanOutcome(span)].filter(
     (caption) => caption !== '',
   );
   const shape =

@@ -15,7 +15,7 @@ export function formatHistory(history: HistoryData): string {
   }
   const lines = [
     `*${scope}: ${formatCount(total, 'operation')}, newest first${formatPageNumber(history)}*`,
-    ...formatUnreadable(history),
+    ...formatUnreadableOperations(history),
     ...operations.map((operation) => formatOperation(operation, application === null)),
     ...(application === null ? [] : formatTrend(operations)),
   ];
@@ -24,7 +24,7 @@ export function formatHistory(history: HistoryData): string {
   return `${truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text - footer.length - 1)}\n${footer}`;
 }
 
-function formatUnreadable({ unreadable = [] }: HistoryData): readonly string[] {
+function formatUnreadableOperations({ unreadable = [] }: HistoryData): readonly string[] {
   if (unreadable.length === 0) return [];
   const ids = unreadable.map((id) => `\`${escapeInline(id)}\``).join(', ');
   return [
@@ -39,17 +39,17 @@ const formatPageNumber = ({ application, page, pages, total, operations, unreada
 };
 
 function formatNextCommands({ application, page, pages, operations: [first] }: HistoryData): string {
-  const report = first === undefined ? '' : `\`/dr report ${first.id}\` shows all about one. `;
-  if (application === null) return `${report}\`/dr history <application>\` goes further back.`;
-  return page < pages ? `${report}\`/dr history ${application} ${page + 1}\` shows older ones.` : report.trim();
+  const reportHint = first === undefined ? '' : `\`/dr report ${first.id}\` shows all about one. `;
+  if (application === null) return `${reportHint}\`/dr history <application>\` goes further back.`;
+  return page < pages ? `${reportHint}\`/dr history ${application} ${page + 1}\` shows older ones.` : reportHint.trim();
 }
 
 function formatOperation(operation: PastOperation, showsApplication: boolean): string {
   const { id, application, title, requestedAt, requester, reason, refused } = operation;
   const requestedBy = `asked by ${quoteText(requester, 80)}${reason === '' ? '' : ` (${quoteText(reason, 60)})`}`;
   const parts = [formatOutcome(operation), requestedBy, ...formatApproval(operation), ...formatMeasurements(operation)];
-  const votes = refused.length === 0 ? [] : [`${formatCount(refused.length, 'vote')} refused`];
-  return `• ${formatSlackDateTime(requestedAt)} *${title}${showsApplication ? ` of ${application}` : ''}* ${[...parts, ...votes].join('; ')}. \`${id}\``;
+  const refusedVoteNotes = refused.length === 0 ? [] : [`${formatCount(refused.length, 'vote')} refused`];
+  return `• ${formatSlackDateTime(requestedAt)} *${title}${showsApplication ? ` of ${application}` : ''}* ${[...parts, ...refusedVoteNotes].join('; ')}. \`${id}\``;
 }
 
 function formatOutcome({ outcome, took_s, why }: PastOperation): string {

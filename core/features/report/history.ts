@@ -1,7 +1,7 @@
 import type { Config } from '../../base/config/schema.ts';
 import type { OperationKind } from '../../base/kinds.ts';
 import { formatNamesById } from '../../base/people.ts';
-import { kindTitle, secondsBetween } from '../../engine/format/text.ts';
+import { getElapsed_s, getOperationKindTitle } from '../../engine/format/text.ts';
 import type { LedgerEvent, OperationOutcome } from '../../engine/ledger.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
@@ -69,17 +69,17 @@ export function toPastOperation(operation: Operation, votes: readonly LedgerEven
     application,
     kind: plan.kind,
     nature: getRunMode(plan),
-    title: kindTitle(plan),
+    title: getOperationKindTitle(plan),
     requester: formatNamesById(config, [requester]),
     reason,
     requestedAt,
     approvedBy: (findApprovedRound(operation)?.decision?.by ?? []).map((personId) =>
       formatNamesById(config, [personId]),
     ),
-    approval_s: firstApproval === undefined ? null : secondsBetween(requestedAt, firstApproval.at),
+    approval_s: firstApproval === undefined ? null : getElapsed_s(requestedAt, firstApproval.at),
     outcome: ended?.outcome ?? null,
     why: ended?.why ?? null,
-    took_s: ended === undefined ? null : secondsBetween(requestedAt, ended.at),
+    took_s: ended === undefined ? null : getElapsed_s(requestedAt, ended.at),
     recovery_s: run?.recovery_s ?? null,
     loss_s: run?.loss_s ?? null,
     ...(run === undefined

@@ -1,9 +1,9 @@
 import { renderGantt } from './gantt.ts';
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
 import type { OperationReport } from './report.ts';
-import { buildSections, type ReportSection } from './sections.ts';
-import { STYLE } from './style.ts';
-import { renderTrends } from './trend.ts';
+import { buildReportSections, type ReportSection } from './sections.ts';
+import { REPORT_CSS } from './style.ts';
+import { renderTrendCharts } from './trend.ts';
 
 /** The page is complete by itself. It runs no script and loads no address, whatever text it contains. */
 const CONTENT_SECURITY_POLICY = "default-src 'none'; style-src 'unsafe-inline'";
@@ -12,7 +12,7 @@ const MODE_LABELS = { real: 'REAL', 'live drill': 'LIVE DRILL', rehearsal: 'REHE
 
 export function renderReportHtml(report: OperationReport): string {
   const { id, nature, title } = report;
-  const sections = buildSections(report);
+  const sections = buildReportSections(report);
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -21,7 +21,7 @@ export function renderReportHtml(report: OperationReport): string {
 <meta http-equiv="Content-Security-Policy" content="${CONTENT_SECURITY_POLICY}">
 <meta name="color-scheme" content="light dark">
 <title>${MODE_LABELS[nature]}: ${id}</title>
-<style>${{ markup: STYLE }}</style>
+<style>${{ markup: REPORT_CSS }}</style>
 </head>
 <body class="${nature.replace(' ', '-')}">
 <header><p class="mark">${MODE_LABELS[nature]}</p><h1>${title}</h1></header>
@@ -45,7 +45,7 @@ const renderCriteriaCards = ({ criteria }: OperationReport): Markup =>
 
 function renderChart({ id }: ReportSection, { timeline, past }: OperationReport): Markup {
   if (id === 'timeline') return renderGantt(timeline);
-  return id === 'past' ? renderTrends(past) : EMPTY_MARKUP;
+  return id === 'past' ? renderTrendCharts(past) : EMPTY_MARKUP;
 }
 
 const renderSection = ({ id, title, content }: ReportSection, chart: Markup): Markup =>
@@ -80,10 +80,9 @@ const renderTable = ({ columns, rows }: Extract<ReportSection['content'], { read
   )}</tbody></table>`;
 
 const getCellClass = (cell: string): string =>
-  CELL_CLASSES[cell] ?? (/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/.test(cell) ? 'time' : '');
+  CSS_CLASS_BY_CELL_TEXT[cell] ?? (/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/.test(cell) ? 'time' : '');
 
-/** Words that are coloured as well. */
-const CELL_CLASSES: Readonly<Record<string, string>> = {
+const CSS_CLASS_BY_CELL_TEXT: Readonly<Record<string, string>> = {
   met: 'good',
   pass: 'good',
   done: 'good',

@@ -1,9 +1,9 @@
 import type { OperationReport } from './report.ts';
-import { buildSections, type ReportSection } from './sections.ts';
+import { buildReportSections, type ReportSection } from './sections.ts';
 
 /** For a wiki or a ticket: GitHub's Markdown. */
 export function renderReportMarkdown(report: OperationReport): string {
-  const sections = buildSections(report).map((section) => `## ${section.title}\n\n${renderContent(section)}`);
+  const sections = buildReportSections(report).map((section) => `## ${section.title}\n\n${renderContent(section)}`);
   return `${[`# Report: ${escapeMarkdown(report.title)}`, ...sections].join('\n\n')}\n`;
 }
 

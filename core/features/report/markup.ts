@@ -3,7 +3,7 @@ export interface Markup {
   readonly markup: string;
 }
 
-type Value = string | number | Markup | readonly Markup[];
+type TemplateValue = string | number | Markup | readonly Markup[];
 
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -13,7 +13,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-const toHtml = (value: Value): string => {
+const toHtml = (value: TemplateValue): string => {
   if (typeof value === 'string')
     return value.replace(/[^\P{Cc}\n\t]/gu, ' ').replace(/[&<>"']/g, (character) => ENTITIES[character] ?? '');
   if (typeof value === 'number') return String(value);
@@ -21,7 +21,7 @@ const toHtml = (value: Value): string => {
 };
 
 /** Makes HTML or SVG from a template. It escapes every value, so that no text of others becomes markup. */
-export const html = (parts: TemplateStringsArray, ...values: readonly Value[]): Markup => ({
+export const html = (parts: TemplateStringsArray, ...values: readonly TemplateValue[]): Markup => ({
   markup: parts.map((part, index) => `${part}${index < values.length ? toHtml(values[index] ?? '') : ''}`).join(''),
 });
 

@@ -29,7 +29,7 @@ export interface Participant {
   readonly roles: readonly string[];
 }
 
-export const listDecisions = ({ rounds }: Operation, config: Config): readonly RoundDecision[] =>
+export const listRoundDecisions = ({ rounds }: Operation, config: Config): readonly RoundDecision[] =>
   rounds.map(({ round, askedAt, planHash, decision }) => ({
     round,
     askedAt,
@@ -56,20 +56,20 @@ export function listParticipants(
   votes: readonly LedgerEvent[],
   config: Config,
 ): readonly Participant[] {
-  const roles = new Map<string, Set<string>>();
-  const add = (name: string, role: string): void => {
-    roles.set(name, (roles.get(name) ?? new Set()).add(role));
+  const rolesByName = new Map<string, Set<string>>();
+  const addRole = (name: string, role: string): void => {
+    rolesByName.set(name, (rolesByName.get(name) ?? new Set()).add(role));
   };
-  add(formatNamesById(config, [operation.request.requester]), 'requester');
+  addRole(formatNamesById(config, [operation.request.requester]), 'requester');
   for (const id of operation.rounds.flatMap(({ decision }) => (decision?.outcome === 'approved' ? decision.by : []))) {
-    add(formatNamesById(config, [id]), 'approver');
+    addRole(formatNamesById(config, [id]), 'approver');
   }
   for (const event of votes) {
     if (event.type !== 'vote' || !event.data.accepted) continue;
     const { identity, slackUser, choice } = event.data;
-    add(formatVoter(identity, slackUser, config), ROLE_BY_CHOICE[choice]);
+    addRole(formatVoter(identity, slackUser, config), ROLE_BY_CHOICE[choice]);
   }
-  return [...roles].map(([name, ownRoles]) => ({ name, roles: [...ownRoles] }));
+  return [...rolesByName].map(([name, personRoles]) => ({ name, roles: [...personRoles] }));
 }
 
 const ROLE_BY_CHOICE = {

@@ -1,11 +1,17 @@
-import { canonicalJson, type Digest } from '../../base/canonical.ts';
+import { type Digest, toCanonicalJson } from '../../base/canonical.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { formatNamesById } from '../../base/people.ts';
 import type { StoreLoss } from '../../data/store.ts';
 import { formatLoss } from '../../engine/format/loss.ts';
-import { formatResourceInRegion, formatValue } from '../../engine/format/resources.ts';
-import { formatMethodTitle, formatUtc, kindTitle, planTitle, stepTitle } from '../../engine/format/text.ts';
+import { formatResourceInRegion, formatResourceValue } from '../../engine/format/resources.ts';
+import {
+  formatMethodTitle,
+  formatPlanTitle,
+  formatUtc,
+  getOperationKindTitle,
+  getStepTitle,
+} from '../../engine/format/text.ts';
 import type { OperationOutcome } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { DriftState } from '../../engine/report.ts';
@@ -20,11 +26,11 @@ import { formatLocations, getPlannedAt } from '../../slack/messages/state.ts';
 import { getAwaySince } from '../../steps/report/failback-summary.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 import type { Finding } from '../findings/fold.ts';
-import { listLockOverrides } from '../locks/locks-message.ts';
+import { formatLockOverrideLines } from '../locks/locks-message.ts';
 import { type Criterion, evaluateCriteria, type PastRun } from './criteria.ts';
 import {
-  listDecisions,
   listParticipants,
+  listRoundDecisions,
   listVotes,
   type Participant,
   type RoundDecision,
@@ -37,7 +43,7 @@ import { buildTimeline, type TimelineSpan } from './timeline.ts';
 export interface ReportContext {
   readonly findings: readonly Finding[];
   /** Earlier runs of the application, oldest first. */
-  readonly past: readonly PastRun[];
+  readonly pastRuns: readonly PastRun[];
 }
 
 /**
@@ -114,7 +120,7 @@ export function buildReport(
     version: 1,
     id: operation.id,
     nature: getRunMode(plan),
-    title: planTitle(plan),
+    title: formatPlanTitle(plan),
     application: operation.application,
     scenario: { reason: operation.request.reason, home: operation.facts.verdict },
     criteria: evaluateCriteria(operation, getApprovedApp(operation)),
@@ -127,7 +133,7 @@ export function buildReport(
         : stripMrkdwn(formatLoss(plan, operation.facts, getPlannedAt(operation))),
     },
     participants: listParticipants(operation, history.votes, config),
-    decisions: listDecisions(operation, config),
+    decisions: listRoundDecisions(operation, config),
     votes: listVotes(history.votes, config),
     timeline: buildTimeline(operation),
     result: ended === undefined ? null : buildResult(operation, ended),
@@ -141,10 +147,10 @@ export function buildReport(
       ...finding,
       owner: finding.owner === null ? null : formatNamesById(config, [finding.owner]),
     })),
-    past: context.past,
+    past: context.pastRuns,
     ledger: { events: history.events.length, votes: history.votes.length, head: history.head },
   };
-  return { ...content, contentHash: digest(canonicalJson(content)) };
+  return { ...content, contentHash: digest(toCanonicalJson(content)) };
 }
 
 /** A rehearsal only checks, and moves nothing. */
@@ -155,20 +161,20 @@ function buildScope({ plan, facts }: Operation): OperationReport['scope'] {
   if (KIND_TRAITS[plan.kind].hasVerdict)
     return { from, to, database: NOT_MOVED, services: [NOT_MOVED], traffic: NOT_MOVED };
   const { strategy } = plan.traffic;
-  const counts = (facts.load?.grown ?? []).map(formatGrowth);
+  const growthNotes = (facts.load?.grown ?? []).map(formatGrowth);
   return {
     from: plan.from,
     to: plan.to,
     database: formatMethodTitle(plan),
     services: plan.capacity.map(({ service }) => service),
-    ...(counts.length === 0 ? {} : { counts }),
+    ...(growthNotes.length === 0 ? {} : { counts: growthNotes }),
     traffic: getTrafficMove(plan) === undefined ? 'not moved' : `${formatTrafficNames(plan.traffic)} by ${strategy}`,
   };
 }
 
-type Ended = NonNullable<Operation['ended']>;
+type OperationEnd = NonNullable<Operation['ended']>;
 
-function buildResult(operation: Operation, ended: Ended): OperationReport['result'] {
+function buildResult(operation: Operation, ended: OperationEnd): OperationReport['result'] {
   const { outcome, why, at } = ended;
   if (KIND_TRAITS[operation.plan.kind].hasVerdict) {
     const leftovers = listDrillLeftovers(operation);
@@ -197,15 +203,15 @@ function listReportChecks(operation: Operation): OperationReport['checks'] {
     }));
   }
   const { outcome, detail } = operation.steps.get('verify') ?? { outcome: undefined, detail: '' };
-  return outcome === undefined ? [] : [{ what: stepTitle('verify'), outcome, detail }];
+  return outcome === undefined ? [] : [{ what: getStepTitle('verify'), outcome, detail }];
 }
 
-function formatDrift(ended: Ended | undefined): OperationReport['drift'] {
+function formatDrift(ended: OperationEnd | undefined): OperationReport['drift'] {
   if (ended?.report === undefined) return null;
   return ended.report.drift.map(({ before, after, now, ...place }) => ({
     resource: formatResourceInRegion(place),
-    before: formatValue(before),
-    after: formatValue(after),
+    before: formatResourceValue(before),
+    after: formatResourceValue(after),
     now: DRIFT_LABELS[now],
   }));
 }
@@ -219,26 +225,26 @@ const DRIFT_LABELS = {
 export function listDeviations(operation: Operation): readonly string[] {
   const { steps, rounds, plan } = operation;
   const states = [...steps.values()];
-  const abnormalEnds = states.flatMap(({ step, outcome, detail }) =>
+  const abnormalEndNotes = states.flatMap(({ step, outcome, detail }) =>
     outcome === 'skipped' || outcome === 'unconfirmed' || outcome === 'failed'
-      ? [`${stepTitle(step, operation)}: ${outcome}${detail === '' ? '' : ` (${detail})`}`]
+      ? [`${getStepTitle(step, operation)}: ${outcome}${detail === '' ? '' : ` (${detail})`}`]
       : [],
   );
   const retryNotes = states.flatMap(({ step, retries }) =>
     retries === 0
       ? []
-      : [`${stepTitle(step, operation)}: people said Retry ${retries === 1 ? 'once' : `${retries} times`}`],
+      : [`${getStepTitle(step, operation)}: people said Retry ${retries === 1 ? 'once' : `${retries} times`}`],
   );
-  const repeatedApprovals = rounds.flatMap(({ why, round }) =>
+  const reapprovalNotes = rounds.flatMap(({ why, round }) =>
     why === null ? [] : [`approval was asked for again (round ${round}): ${why}`],
   );
-  const wasDrill = hasDrillBecomeReal(operation);
+  const beganAsLiveDrill = hasDrillBecomeReal(operation);
   return [
-    ...(wasDrill ? [`it began as a live drill and became a ${kindTitle(plan)}`] : []),
-    ...listLockOverrides(operation),
-    ...abnormalEnds,
+    ...(beganAsLiveDrill ? [`it began as a live drill and became a ${getOperationKindTitle(plan)}`] : []),
+    ...formatLockOverrideLines(operation),
+    ...abnormalEndNotes,
     ...retryNotes,
-    ...repeatedApprovals,
+    ...reapprovalNotes,
   ];
 }
 

@@ -1,6 +1,6 @@
 import { formatCount } from '../../base/units.ts';
 import { formatStoreLoss, formatStoreName } from '../../engine/format/stores.ts';
-import { formatDuration, formatUtc, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
 import type { PastRun } from './criteria.ts';
 import type { OperationReport } from './report.ts';
 import { formatSpanOutcome, type TimelineSpan } from './timeline.ts';
@@ -42,7 +42,7 @@ const listSection = (id: string, title: string, items: readonly string[], emptyT
   content: { kind: 'list', items: items.length === 0 ? [emptyText] : items },
 });
 
-export function buildSections(report: OperationReport): readonly ReportSection[] {
+export function buildReportSections(report: OperationReport): readonly ReportSection[] {
   return [
     ...buildOverviewSections(report),
     ...buildApprovalSections(report),
@@ -139,8 +139,8 @@ const buildApprovalSections = ({ participants, decisions, votes }: OperationRepo
 ];
 
 /** `1 min 25 s`; empty for an instant. */
-export const formatElapsed = ({ at, until }: Pick<TimelineSpan, 'at' | 'until'>): string =>
-  until === null ? 'not finished' : until === at ? '' : formatDuration(secondsBetween(at, until));
+export const formatSpanDuration = ({ at, until }: Pick<TimelineSpan, 'at' | 'until'>): string =>
+  until === null ? 'not finished' : until === at ? '' : formatDuration(getElapsed_s(at, until));
 
 function buildOutcomeSections({ timeline, result, checks, data }: OperationReport): readonly ReportSection[] {
   return [
@@ -151,7 +151,7 @@ function buildOutcomeSections({ timeline, result, checks, data }: OperationRepor
       timeline.map((span) => [
         formatUtc(span.at).slice(0, 19),
         span.region === null ? span.what : `${span.what} (${span.region})`,
-        formatElapsed(span),
+        formatSpanDuration(span),
         formatSpanOutcome(span),
         span.detail,
       ]),
@@ -215,20 +215,21 @@ function buildFollowUpSections({ drift, deviations, failback, findings }: Operat
   ];
 }
 
-const buildPastRunsSection = (past: readonly PastRun[]): ReportSection =>
+const buildPastRunsSection = (pastRuns: readonly PastRun[]): ReportSection =>
   tableSection(
     'past',
     'Recovery time and data loss, run by run',
     ['Run', 'Type', 'Recovery time', 'Target', 'Data loss', 'Target'],
-    past.map((run) => [
+    pastRuns.map((run) => [
       `${formatUtc(run.at).slice(0, 10)} ${run.id}`,
       run.nature,
-      formatMeasured(run.recovery_s),
+      formatMeasuredDuration(run.recovery_s),
       run.recoveryTarget_s === null ? 'none' : formatDuration(run.recoveryTarget_s),
-      formatMeasured(run.loss_s),
+      formatMeasuredDuration(run.loss_s),
       run.lossTarget_s === null ? 'none' : formatDuration(run.lossTarget_s),
     ]),
     '',
   );
 
-const formatMeasured = (span_s: number | null): string => (span_s === null ? NOT_MEASURED : formatDuration(span_s));
+const formatMeasuredDuration = (span_s: number | null): string =>
+  span_s === null ? NOT_MEASURED : formatDuration(span_s);

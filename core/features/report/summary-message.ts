@@ -2,14 +2,14 @@ import { formatCount } from '../../base/units.ts';
 import { formatList, quoteText } from '../../engine/format/block-kit.ts';
 import {
   capitalize,
-  firstSentences,
   formatDuration,
   formatSlackDateTime,
+  shortenToSentences,
   withFullStop,
 } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from '../../slack/messages/measured.ts';
-import { getAwsShare_s } from '../../steps/report/aws-share.ts';
+import { getAwsWait_s } from '../../steps/report/aws-share.ts';
 import type { OperationReport } from './report.ts';
 
 /**
@@ -23,23 +23,23 @@ export function formatReportSummary(
 ): string {
   const { id, title, result, deviations, findings, contentHash } = report;
   const outcomeText = result === null ? 'it has not ended' : `${result.outcome}, ${formatSlackDateTime(result.at)}`;
-  const openCount = findings.filter(({ closed }) => closed === null).length;
-  const [deviation, ...others] = deviations;
-  const overflowNote = others.length === 0 ? '' : `, and ${others.length} more`;
+  const openFindingCount = findings.filter(({ closed }) => closed === null).length;
+  const [deviation, ...otherDeviations] = deviations;
+  const overflowNote = otherDeviations.length === 0 ? '' : `, and ${otherDeviations.length} more`;
   const command = `\`npx muster report ${id} --html FILE\``;
   return [
     `*Report: ${quoteText(title)}:* ${outcomeText}.`,
-    ...(result === null || result.outcome === 'succeeded' ? [] : [`*Why:* ${formatShort(result.why)}.`]),
+    ...(result === null || result.outcome === 'succeeded' ? [] : [`*Why:* ${quoteShortened(result.why)}.`]),
     formatPeople(report),
-    ...(report.nature === 'rehearsal' ? formatChecks(report) : formatCosts(report, operation)),
-    ...(deviation === undefined ? [] : [`*Not as planned:* ${formatShort(deviation)}${overflowNote}.`]),
-    ...(findings.length === 0 ? [] : [`*Findings:* ${openCount} of ${findings.length} open.`]),
+    ...(report.nature === 'rehearsal' ? formatChecks(report) : formatDowntimeAndLoss(report, operation)),
+    ...(deviation === undefined ? [] : [`*Not as planned:* ${quoteShortened(deviation)}${overflowNote}.`]),
+    ...(findings.length === 0 ? [] : [`*Findings:* ${openFindingCount} of ${findings.length} open.`]),
     `*Full report:* ${threadUrl === undefined ? command : `<${threadUrl}|the files in the thread>, or ${command}`}`,
     `Hash \`${contentHash.slice(0, 12)}\``,
   ].join('\n');
 }
 
-const formatShort = (text: string): string => quoteText(firstSentences(text, 120));
+const quoteShortened = (text: string): string => quoteText(shortenToSentences(text, 120));
 
 function formatPeople({ participants, scenario }: OperationReport): string {
   const formatPeopleInRole = (role: string): string =>
@@ -55,17 +55,17 @@ function formatPeople({ participants, scenario }: OperationReport): string {
 }
 
 function formatChecks({ checks }: OperationReport): readonly string[] {
-  const others = checks.filter(({ outcome }) => outcome !== 'pass');
+  const checksNotPassed = checks.filter(({ outcome }) => outcome !== 'pass');
   return [
-    `*Checks:* ${checks.length - others.length} of ${formatCount(checks.length, 'check')} passed.`,
-    ...others
+    `*Checks:* ${checks.length - checksNotPassed.length} of ${formatCount(checks.length, 'check')} passed.`,
+    ...checksNotPassed
       .slice(0, 3)
-      .map(({ what, outcome, detail }) => `• ${capitalize(outcome)}: ${quoteText(what)}: ${formatShort(detail)}.`),
+      .map(({ what, outcome, detail }) => `• ${capitalize(outcome)}: ${quoteText(what)}: ${quoteShortened(detail)}.`),
   ];
 }
 
 /** Only a move that has ended has measured anything. */
-function formatCosts({ criteria }: OperationReport, operation: Operation): readonly string[] {
+function formatDowntimeAndLoss({ criteria }: OperationReport, operation: Operation): readonly string[] {
   const endReport = operation.ended?.report;
   if (endReport === undefined || criteria.length === 0) return [];
   const verdicts = criteria.flatMap(({ name, target, verdict }) => (target === null ? [] : [`${name}: ${verdict}`]));
@@ -73,7 +73,7 @@ function formatCosts({ criteria }: OperationReport, operation: Operation): reado
   const lines = [`*Downtime:* ${formatMeasuredDowntime(operation)}.`];
   if (outage != null) {
     const { noticing_s = 0, deciding_s, approval_s, muster_s } = outage;
-    const aws_s = outage.aws_s ?? getAwsShare_s(operation, outage);
+    const aws_s = outage.aws_s ?? getAwsWait_s(operation, outage);
     const people_s = noticing_s + deciding_s + approval_s;
     lines.push(
       `*Of that:* People ${formatDuration(people_s)}, AWS ${formatDuration(aws_s)}, Muster ${formatDuration(muster_s - aws_s)}.`,

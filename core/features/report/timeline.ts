@@ -1,6 +1,6 @@
-import { byTime } from '../../base/order.ts';
+import { compareByTime } from '../../base/order.ts';
 import { formatAct } from '../../engine/format/acts.ts';
-import { stepTitle } from '../../engine/format/text.ts';
+import { getStepTitle } from '../../engine/format/text.ts';
 import type { StepOutcome } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 
@@ -23,7 +23,7 @@ export const formatSpanOutcome = ({ outcome }: TimelineSpan): string =>
 export function buildTimeline(operation: Operation): readonly TimelineSpan[] {
   const { noReturn, rounds, steps, ended } = operation;
   const { draftedAt } = operation.request;
-  const instant = (at: string, what: string, detail = ''): TimelineSpan => ({
+  const toInstantSpan = (at: string, what: string, detail = ''): TimelineSpan => ({
     at,
     until: at,
     what,
@@ -47,17 +47,17 @@ export function buildTimeline(operation: Operation): readonly TimelineSpan[] {
       ({ step, startedAt, endedAt, outcome, region, detail }): TimelineSpan => ({
         at: startedAt,
         until: endedAt ?? null,
-        what: stepTitle(step, operation),
+        what: getStepTitle(step, operation),
         region,
         outcome: outcome ?? 'not finished',
         detail,
       }),
     );
   return [
-    instant(draftedAt, 'Planned'),
+    toInstantSpan(draftedAt, 'Planned'),
     ...approvalSpans,
     ...stepSpans,
-    ...(noReturn === undefined ? [] : [instant(noReturn.at, 'Point of no return', formatAct(noReturn.act))]),
-    ...(ended === undefined ? [] : [instant(ended.at, 'Ended', ended.outcome)]),
-  ].toSorted(byTime);
+    ...(noReturn === undefined ? [] : [toInstantSpan(noReturn.at, 'Point of no return', formatAct(noReturn.act))]),
+    ...(ended === undefined ? [] : [toInstantSpan(ended.at, 'Ended', ended.outcome)]),
+  ].toSorted(compareByTime);
 }

@@ -3,19 +3,19 @@ import type { PastRun } from './criteria.ts';
 import { EMPTY_MARKUP, html, type Markup } from './markup.ts';
 
 /** One run, with its measured value and its target. Null if it was not measured, or had no target. */
-interface Point {
+interface TrendPoint {
   readonly run: PastRun;
   readonly value_s: number | null;
   readonly target_s: number | null;
 }
 
 const MAX_RUNS = 10;
-const TOP = 22;
-const HEIGHT = 120;
+const PLOT_TOP = 22;
+const PLOT_HEIGHT = 120;
 
 /** Recovery time and data loss of the newest runs, each bar against the target that held then. */
-export function renderTrends(past: readonly PastRun[]): Markup {
-  const runs = past.slice(-MAX_RUNS);
+export function renderTrendCharts(pastRuns: readonly PastRun[]): Markup {
+  const runs = pastRuns.slice(-MAX_RUNS);
   if (runs.length === 0) return EMPTY_MARKUP;
   return html`<div class="trends">
 ${renderTrend(
@@ -29,32 +29,32 @@ ${renderTrend(
 </div>`;
 }
 
-function renderTrend(title: string, points: readonly Point[]): Markup {
+function renderTrend(title: string, points: readonly TrendPoint[]): Markup {
   const max_s = Math.max(1, ...points.flatMap(({ value_s, target_s }) => [value_s ?? 0, target_s ?? 0]));
   const slotWidth = 100 / points.length;
   const hasTarget = points.some(({ target_s }) => target_s !== null);
   return html`<figure><figcaption>${title}</figcaption>
-<svg class="trend" width="100%" height="${TOP + HEIGHT + 36}" role="img" aria-label="${title}: ${points.map(describePoint).join('; ')}">
-<line class="grid" x1="0" x2="100%" y1="${TOP + HEIGHT}" y2="${TOP + HEIGHT}"/>
+<svg class="trend" width="100%" height="${PLOT_TOP + PLOT_HEIGHT + 36}" role="img" aria-label="${title}: ${points.map(describePoint).join('; ')}">
+<line class="grid" x1="0" x2="100%" y1="${PLOT_TOP + PLOT_HEIGHT}" y2="${PLOT_TOP + PLOT_HEIGHT}"/>
 ${points.map((point, index) => renderColumn(point, index * slotWidth, slotWidth, max_s))}
 </svg>
 <p class="legend">${hasTarget ? 'The line is the target; ▲ is over it.' : 'No target is configured.'}</p></figure>`;
 }
 
-const describePoint = ({ run, value_s, target_s }: Point): string =>
+const describePoint = ({ run, value_s, target_s }: TrendPoint): string =>
   `${formatUtc(run.at).slice(0, 10)} ${run.nature} ${value_s === null ? 'not measured' : formatDuration(value_s)}${target_s === null ? '' : ` of ${formatDuration(target_s)}`}`;
 
-function renderColumn({ run, value_s, target_s }: Point, x: number, slotWidth: number, max_s: number): Markup {
-  const toY = (span_s: number): number => Math.round(TOP + HEIGHT * (1 - span_s / max_s));
+function renderColumn({ run, value_s, target_s }: TrendPoint, x: number, slotWidth: number, max_s: number): Markup {
+  const toY = (span_s: number): number => Math.round(PLOT_TOP + PLOT_HEIGHT * (1 - span_s / max_s));
   const middle = x + slotWidth / 2;
   const isOverTarget = value_s !== null && target_s !== null && value_s > target_s;
-  const top = value_s === null ? TOP + HEIGHT : Math.min(toY(value_s), TOP + HEIGHT - 2);
+  const top = value_s === null ? PLOT_TOP + PLOT_HEIGHT : Math.min(toY(value_s), PLOT_TOP + PLOT_HEIGHT - 2);
   const label = value_s === null ? 'n/m' : `${isOverTarget ? '▲ ' : ''}${formatShortDuration(value_s)}`;
-  return html`<g><rect class="bar ${isOverTarget ? 'failed' : run.nature.replace(' ', '-')}" x="${x + slotWidth * 0.2}%" width="${slotWidth * 0.6}%" y="${top}" height="${TOP + HEIGHT - top}"/>
+  return html`<g><rect class="bar ${isOverTarget ? 'failed' : run.nature.replace(' ', '-')}" x="${x + slotWidth * 0.2}%" width="${slotWidth * 0.6}%" y="${top}" height="${PLOT_TOP + PLOT_HEIGHT - top}"/>
 ${target_s === null ? EMPTY_MARKUP : html`<line class="target" x1="${x + slotWidth * 0.05}%" x2="${x + slotWidth * 0.95}%" y1="${toY(target_s)}" y2="${toY(target_s)}"/>`}
 <text x="${middle}%" y="${top - 6}" text-anchor="middle">${label}</text>
-<text class="mark" x="${middle}%" y="${TOP + HEIGHT + 15}" text-anchor="middle">${formatUtc(run.at).slice(5, 10)}</text>
-<text class="mark" x="${middle}%" y="${TOP + HEIGHT + 30}" text-anchor="middle">${run.nature === 'real' ? 'real' : 'drill'}</text></g>
+<text class="mark" x="${middle}%" y="${PLOT_TOP + PLOT_HEIGHT + 15}" text-anchor="middle">${formatUtc(run.at).slice(5, 10)}</text>
+<text class="mark" x="${middle}%" y="${PLOT_TOP + PLOT_HEIGHT + 30}" text-anchor="middle">${run.nature === 'real' ? 'real' : 'drill'}</text></g>
 `;
 }
 

@@ -1,4 +1,4 @@
-import { getHost } from '../../aws/alias.ts';
+import { getHostToResolve } from '../../aws/alias.ts';
 import { getMinimumHealthy } from '../../aws/capacity.ts';
 import type { ApplicationConfig, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { shellQuote } from '../../base/shell.ts';
@@ -16,7 +16,7 @@ export interface ManualStep {
   /** Its place in a planned move. */
   readonly plannedOrder: number;
   readonly lines: readonly string[];
-  readonly expected: string;
+  readonly expectedResult: string;
   readonly troubleshooting: string;
 }
 
@@ -41,7 +41,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
           ]
         : []),
     ],
-    expected: 'a desired count of 0.',
+    expectedResult: 'a desired count of 0.',
     troubleshooting:
       mode === 'forced'
         ? `after 3 seconds without an answer go on, and do this again when ${app.home} wakes up.`
@@ -53,7 +53,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
     lines: app.services.flatMap((service) =>
       getComputeRules(service).listScaleCommands('standby', app.standby, service.active),
     ),
-    expected: `running: ${app.services.map((service) => `${service.name} ${getMinimumHealthy(service.active.desired, app.enough_percent)} or more`).join(', ')}.`,
+    expectedResult: `running: ${app.services.map((service) => `${service.name} ${getMinimumHealthy(service.active.desired, app.enough_percent)} or more`).join(', ')}.`,
     troubleshooting:
       'the events of the service in the console say why its tasks do not start. A service without scaling needs no `register-scalable-target`.',
   }),
@@ -68,7 +68,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
             `# Stop everything that writes to ${listOneRegionTables(app).join(', ')} in ${app.home}. muster.yaml does not name it.`,
           ]),
     ],
-    expected: hasStoppableWriters(app)
+    expectedResult: hasStoppableWriters(app)
       ? 'a running count of 0 when you type it again after a minute. Then wait 5 minutes, until DynamoDB has copied the last writes.'
       : 'no writes there. Then wait 5 minutes, until DynamoDB has copied the last ones.',
     troubleshooting: 'stop here: two regions would write to the same items.',
@@ -79,13 +79,13 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'standby', app.standby, true)),
     ],
-    expected: 'no message, or the new state.',
+    expectedResult: 'no message, or the new state.',
     troubleshooting: 'go on, and switch it in the console once users are back.',
   }),
   'restart-tasks': (app) => ({
     plannedOrder: 6,
     lines: app.services.flatMap((service) => getComputeRules(service).listRestartCommands('standby', app.standby)),
-    expected: 'the name of the service.',
+    expectedResult: 'the name of the service.',
     troubleshooting: 'go on, and watch the errors of the application.',
   }),
   'promote-caches': ({ caches = [], standby }) => ({
@@ -94,7 +94,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       (cache) =>
         `aws elasticache failover-global-replication-group --region ${standby} --global-replication-group-id ${shellQuote(cache.globalDatastore)} --primary-region ${standby} --primary-replication-group-id ${shellQuote(cache.standby)} --query GlobalReplicationGroup.Status`,
     ),
-    expected: '`modifying`; a minute later the cache takes writes.',
+    expectedResult: '`modifying`; a minute later the cache takes writes.',
     troubleshooting: 'go on: users are served without what the application writes there.',
   }),
   'switch-listener': ({ listener, standby }) => ({
@@ -102,14 +102,14 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
     lines: [
       `aws elbv2 modify-listener --region ${standby} --listener-arn ${shellQuote(listener?.arn ?? '')} --default-actions ${shellQuote(`Type=forward,TargetGroupArn=${listener?.activeTargetGroupArn}`)}`,
     ],
-    expected: 'the listener with its new action.',
+    expectedResult: 'the listener with its new action.',
     troubleshooting:
       'switch it in the console. Does it sign users in first? Then only there: this command would drop that.',
   }),
   'switch-traffic': (app) => {
     const { commands, troubleshooting } = getTrafficRunbook(app, 'standby');
-    const expected = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHost(app)}\` answers what \`dig +short ${app.traffic.standby.target}\` does.`;
-    return { plannedOrder: 9, lines: commands, expected, troubleshooting };
+    const expectedResult = `within ${app.traffic.ttl_s + 60} seconds \`dig +short ${getHostToResolve(app)}\` answers what \`dig +short ${app.traffic.standby.target}\` does.`;
+    return { plannedOrder: 9, lines: commands, expectedResult, troubleshooting };
   },
   verify: ({ verify }) => ({
     plannedOrder: 10,
@@ -117,7 +117,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       `curl -sS -m 5 -o /dev/null -w '%{http_code}\\n' ${shellQuote(verify.healthUrl)}`,
       ...(verify.writeUrl === undefined ? [] : [`curl -sS -m 5 -X POST ${shellQuote(verify.writeUrl)}`]),
     ],
-    expected: '200, and a write that is taken. Write down the time.',
+    expectedResult: '200, and a write that is taken. Write down the time.',
     troubleshooting: 'old connections to the database: restart the tasks.',
   }),
 };
@@ -128,13 +128,13 @@ export const getManualStep = (id: StepId, app: ApplicationConfig, mode: MoveMode
 const listStopCommands = (service: ServiceConfig, { home }: ApplicationConfig): readonly string[] =>
   getComputeRules(service).listScaleCommands('home', home, { min: 0, desired: 0, max: service.active.max });
 
-function formatWorkerCommand(worker: WorkerConfig, side: Side, region: string, isOn: boolean): string {
+function formatWorkerCommand(worker: WorkerConfig, side: Side, region: string, shouldEnable: boolean): string {
   switch (worker.kind) {
     case 'eventbridge-rule':
-      return `aws events ${isOn ? 'enable' : 'disable'}-rule --region ${region} --name ${shellQuote(worker[side].name)} --event-bus-name ${shellQuote(worker[side].bus)}`;
+      return `aws events ${shouldEnable ? 'enable' : 'disable'}-rule --region ${region} --name ${shellQuote(worker[side].name)} --event-bus-name ${shellQuote(worker[side].bus)}`;
     case 'event-source-mapping':
-      return `aws lambda update-event-source-mapping --region ${region} --uuid ${worker[side].uuid} ${isOn ? '--enabled' : '--no-enabled'} --query State`;
+      return `aws lambda update-event-source-mapping --region ${region} --uuid ${worker[side].uuid} ${shouldEnable ? '--enabled' : '--no-enabled'} --query State`;
     case 'schedule':
-      return `# ${isOn ? 'enable' : 'disable'} it in the console (EventBridge Scheduler, ${region}): ${shellQuote(worker[side].name)}`;
+      return `# ${shouldEnable ? 'enable' : 'disable'} it in the console (EventBridge Scheduler, ${region}): ${shellQuote(worker[side].name)}`;
   }
 }

@@ -1,23 +1,23 @@
-import { OWN_POINTS, type OwnPoint } from '../../base/config/own-steps.ts';
+import { OWN_STEP_POINTS, type OwnStepPoint } from '../../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
-import { buildOwnCall, findOwnStep } from '../../plan/own-steps.ts';
+import { buildOwnStepEvent, findOwnStep } from '../../plan/own-steps.ts';
 import type { Plan } from '../../plan/plan.ts';
 
 type Move = Pick<Plan, 'application' | 'kind' | 'from' | 'to' | 'forced'>;
 
-const EXPECTED_RESULT = 'the status "done". Type it again while the status is "again".';
+const EXPECTED_INVOKE_RESULT = 'the status "done". Type it again while the status is "again".';
 
 /** Returns what people type or ask at a point. `fileb://` works with both versions of the AWS command line. */
-export function describeOwnStep(point: OwnPoint, app: ApplicationConfig, move: Move) {
+export function buildManualOwnStep(point: OwnStepPoint, app: ApplicationConfig, move: Move) {
   const step = findOwnStep(point, app, move);
   if (step === undefined) return undefined;
   if (step.function === undefined) return { title: step.title, line: `# ${step.ask}`, expect: 'yes.' };
-  const event = JSON.stringify(buildOwnCall(`${move.kind}-${move.application}-by-hand-%s`, point, move));
+  const event = JSON.stringify(buildOwnStepEvent(`${move.kind}-${move.application}-by-hand-%s`, point, move));
   const payload = `fileb://<(printf ${shellQuote(event)} "$(date -u +%Y%m%d-%H)")`;
   const line = `aws lambda invoke --region ${move.to} --function-name ${step.function} --payload ${payload} /dev/stdout`;
-  return { title: step.title, line, expect: EXPECTED_RESULT };
+  return { title: step.title, line, expect: EXPECTED_INVOKE_RESULT };
 }
 
 /** Returns the functions `run_own_capacity`, `run_own_ready` and `run_own_served` of a script. They print, and people act. */
@@ -26,16 +26,16 @@ export function renderOwnStepsBash(application: string, app: ApplicationConfig, 
     to === 'standby'
       ? ({ application, kind: 'promote', from: app.home, to: app.standby } as const)
       : ({ application, kind: 'failback', from: app.standby, to: app.home } as const);
-  return OWN_POINTS.flatMap((point) => {
-    const [planned, forced] = [false, true].map((forced) => describeOwnStep(point, app, { ...move, forced }));
-    if (planned === undefined || forced === undefined) return [`run_own_${point}() { :; }`];
+  return OWN_STEP_POINTS.flatMap((point) => {
+    const [plannedStep, forced] = [false, true].map((forced) => buildManualOwnStep(point, app, { ...move, forced }));
+    if (plannedStep === undefined || forced === undefined) return [`run_own_${point}() { :; }`];
     return [
       `run_own_${point}() {`,
-      `  local line=${shellQuote(planned.line)}`,
+      `  local line=${shellQuote(plannedStep.line)}`,
       `  [ "$METHOD" = switchover ] || line=${shellQuote(forced.line)}`,
-      `  print_heading ${shellQuote(planned.title)}`,
+      `  print_heading ${shellQuote(plannedStep.title)}`,
       `  printf '%s\\n' "$line"`,
-      `  confirm ${shellQuote(`This step is yours. Expect: ${planned.expect}`)} yes`,
+      `  confirm ${shellQuote(`This step is yours. Expect: ${plannedStep.expect}`)} yes`,
       '}',
     ];
   }).join('\n');

@@ -1,11 +1,11 @@
-import type { OwnPoint } from '../../base/config/own-steps.ts';
+import type { OwnStepPoint } from '../../base/config/own-steps.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listOneRegionTables } from '../../data/stores.ts';
 import { listSteps } from '../../operations/registry.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { getManualStep, type ManualStep, type MoveMode } from './commands.ts';
-import { describeOwnStep } from './own-steps.ts';
+import { buildManualOwnStep } from './own-steps.ts';
 import { FAILBACK_SCRIPT, FORCE_HOME_SCRIPT, PROMOTE_SCRIPT } from './scripts.ts';
 
 /**
@@ -14,11 +14,11 @@ import { FAILBACK_SCRIPT, FORCE_HOME_SCRIPT, PROMOTE_SCRIPT } from './scripts.ts
  */
 export function renderRunbookPage(name: string, app: ApplicationConfig): string {
   const { home, standby } = app;
-  const { manualWayHome } = getDatabaseRunbook(app);
-  const [plannedMove, wayHome] =
-    manualWayHome === null
+  const { manualFailbackSection } = getDatabaseRunbook(app);
+  const [plannedMoveText, failbackText] =
+    manualFailbackSection === null
       ? [`\`bash ${PROMOTE_SCRIPT} switchover\``, `\`bash ${FAILBACK_SCRIPT}\``]
-      : ['no script: "By hand, planned" below', `no script: "${manualWayHome}" below`];
+      : ['no script: "By hand, planned" below', `no script: "${manualFailbackSection}" below`];
   return `${[
     `# ${name}: moving it without Muster`,
     `From ${home} to ${standby}, and back. For when Muster does not answer: bash and the AWS command line are enough.
@@ -31,15 +31,15 @@ Does Muster answer? Then use it: \`/dr promote ${name}\`, or \`npx muster promot
     `| what you see | run |
 |---|---|
 | ${home} is gone, or its database is | \`bash ${PROMOTE_SCRIPT}\` |
-| ${home} works, and you want to leave it | ${plannedMove} |
+| ${home} works, and you want to leave it | ${plannedMoveText} |
 | users are served, and only AWS's consoles and APIs fail | nothing: a move would cut users off |
-| ${home} is back, and ${name} runs in ${standby} | ${wayHome} |
+| ${home} is back, and ${name} runs in ${standby} | ${failbackText} |
 | ${name} runs in ${standby}, and ${standby} is gone | \`bash ${FORCE_HOME_SCRIPT}\` |`,
     `It stopped? Its last lines say why and what to do. Run it again at any time: it does only what remains. When ${home} wakes up
 after a forced move it must stay quiet: \`bash ${PROMOTE_SCRIPT} fence\`.`,
     ...renderManualSteps(name, app, 'forced'),
     ...renderManualSteps(name, app, 'planned'),
-    ...getDatabaseRunbook(app).formatRebuild(name),
+    ...getDatabaseRunbook(app).formatRebuildSection(name),
   ].join('\n\n')}\n`;
 }
 
@@ -51,16 +51,25 @@ const MODE_TEXTS = {
 } as const satisfies Record<MoveMode, object>;
 
 /** After the scale-out, before the listener, and after the verification. */
-const OWN_PLANNED_ORDER = { capacity: 1.5, ready: 6.5, served: 11 } as const;
+const PLANNED_ORDER_BY_OWN_POINT = { capacity: 1.5, ready: 6.5, served: 11 } as const;
 
-function listOwnStep(point: OwnPoint, app: ApplicationConfig, plan: Plan): { title: string; command: ManualStep }[] {
-  const step = describeOwnStep(point, app, plan);
+function listManualOwnSteps(
+  point: OwnStepPoint,
+  app: ApplicationConfig,
+  plan: Plan,
+): { title: string; command: ManualStep }[] {
+  const step = buildManualOwnStep(point, app, plan);
   if (step === undefined) return [];
   const troubleshooting = 'decide together whether to go on without it.';
   return [
     {
       title: step.title,
-      command: { plannedOrder: OWN_PLANNED_ORDER[point], lines: [step.line], expected: step.expect, troubleshooting },
+      command: {
+        plannedOrder: PLANNED_ORDER_BY_OWN_POINT[point],
+        lines: [step.line],
+        expectedResult: step.expect,
+        troubleshooting,
+      },
     },
   ];
 }
@@ -69,30 +78,30 @@ function listOwnStep(point: OwnPoint, app: ApplicationConfig, plan: Plan): { tit
 function renderManualSteps(name: string, app: ApplicationConfig, mode: MoveMode): readonly string[] {
   const plan = buildRunbookPlan(name, app, mode);
   const steps = listSteps('promote').flatMap((step) => {
-    if (step.point !== undefined) return listOwnStep(step.point, app, plan);
+    if (step.point !== undefined) return listManualOwnSteps(step.point, app, plan);
     const description = step.describe(plan, app);
     const command = description.applies ? getManualStep(step.id, app, mode) : undefined;
     return command === undefined ? [] : [{ title: step.title, command }];
   });
   // A switchover waits until the standby can carry the load. A forced move does not wait.
-  const ordered =
+  const orderedSteps =
     mode === 'forced' ? steps : [...steps].sort((a, b) => a.command.plannedOrder - b.command.plannedOrder);
   return [
     `## By hand, ${MODE_TEXTS[mode].title}`,
     MODE_TEXTS[mode].says,
-    ...ordered.map(({ title, command }, index) => formatStep(`${index + 1}. ${title}`, command)),
+    ...orderedSteps.map(({ title, command }, index) => formatStep(`${index + 1}. ${title}`, command)),
   ];
 }
 
-const formatStep = (title: string, { lines, expected, troubleshooting }: ManualStep): string =>
-  `**${title}**\n${codeBlock(lines)}\nExpect: ${expected} Otherwise: ${troubleshooting}`;
+const formatStep = (title: string, { lines, expectedResult, troubleshooting }: ManualStep): string =>
+  `**${title}**\n${codeBlock(lines)}\nExpect: ${expectedResult} Otherwise: ${troubleshooting}`;
 
 /** Returns a plan like that of core/plan/plan.ts. The commands themselves look up which clusters exist. */
 function buildRunbookPlan(name: string, app: ApplicationConfig, mode: MoveMode): Plan {
   const { traffic } = app;
   const isForced = mode === 'forced';
   // Muster's own plan leaves them out if it can stop nothing. People can.
-  const oneRegion = isForced ? [] : listOneRegionTables(app);
+  const oneRegionTables = isForced ? [] : listOneRegionTables(app);
   return {
     version: 1,
     kind: 'promote',
@@ -104,6 +113,6 @@ function buildRunbookPlan(name: string, app: ApplicationConfig, mode: MoveMode):
     capacity: app.services.map((service) => ({ service: service.name, ...service.active })),
     traffic: { strategy: traffic.strategy, record: traffic.record, target: traffic.standby.target },
     maxLoss_s: null,
-    ...(oneRegion.length === 0 ? {} : { oneRegion }),
+    ...(oneRegionTables.length === 0 ? {} : { oneRegion: oneRegionTables }),
   };
 }

@@ -1,6 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { renderRunbookPage } from './page.ts';
-import { renderScripts } from './scripts.ts';
+import { renderRunbookScripts } from './scripts.ts';
 
 export interface RunbookFile {
   readonly name: string;
@@ -13,5 +13,5 @@ export interface RunbookFile {
 export function renderRunbook(config: Config, name: string): readonly RunbookFile[] {
   const app = config.applications[name];
   if (app === undefined) throw new Error(`muster.yaml has no application ${name}`);
-  return [{ name: 'runbook.md', text: renderRunbookPage(name, app) }, ...renderScripts(config, name, app)];
+  return [{ name: 'runbook.md', text: renderRunbookPage(name, app) }, ...renderRunbookScripts(config, name, app)];
 }

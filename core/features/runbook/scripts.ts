@@ -11,9 +11,9 @@ import { FAILBACK_MAIN_BASH } from './bash/failback.ts';
 import { FENCE_BASH } from './bash/fence.ts';
 import { FORCE_HOME_MAIN_BASH } from './bash/force-home.ts';
 import { HELPERS_BASH } from './bash/helpers.ts';
-import { LAST_WRITES_BASH, MANUAL_STOP_WRITES_BASH, STOP_WRITES_BASH } from './bash/one-region.ts';
+import { AWAIT_LAST_WRITES_BASH, MANUAL_STOP_WRITES_BASH, STOP_WRITES_BASH } from './bash/one-region.ts';
 import { PROMOTE_MAIN_BASH } from './bash/promote.ts';
-import { CACHES_BASH, LISTENER_BASH, VERIFY_TRAFFIC_BASH, WORKERS_BASH } from './bash/traffic.ts';
+import { CACHES_BASH, SWITCH_LISTENER_BASH, VERIFY_TRAFFIC_BASH, WORKERS_BASH } from './bash/traffic.ts';
 import { renderOwnStepsBash } from './own-steps.ts';
 import { renderScriptSettings } from './settings.ts';
 
@@ -27,42 +27,51 @@ const FENCE_ARGUMENT = ['fence', 'stops what runs in the region that was left, w
 const IDLE_ARGUMENT = ['idle', 'later: gives the region that was left its idle capacity'] as const;
 
 /** Returns the three scripts of an application by their names. */
-export function renderScripts(config: Config, name: string, app: ApplicationConfig) {
+export function renderRunbookScripts(config: Config, name: string, app: ApplicationConfig) {
   const { home, standby } = app;
-  const database = getDatabaseRunbook(app);
-  const unlessManual = (help: string): string =>
-    database.manualWayHome === null ? help : 'stops and points to runbook.md: this move needs people';
+  const databaseRunbook = getDatabaseRunbook(app);
+  const toPlannedMoveHelp = (help: string): string =>
+    databaseRunbook.manualFailbackSection === null ? help : 'stops and points to runbook.md: this move needs people';
   const promoteArguments: Usage = [
     ['', 'looks at both regions, and proposes what loses least'],
-    ['switchover', unlessManual('planned: nothing is lost, home must answer')],
+    ['switchover', toPlannedMoveHelp('planned: nothing is lost, home must answer')],
     ['failover', 'forced: what was not copied is lost'],
   ];
-  const render = (file: string, to: Side, purpose: string, usage: Usage, ownParts: readonly string[]) => ({
+  const renderScript = (
+    file: string,
+    to: Side,
+    purpose: string,
+    usage: Usage,
+    scriptSpecificParts: readonly string[],
+  ) => ({
     name: file,
     text: `${[
       renderHeader(file, purpose, usage),
       renderScriptSettings({ config, name, app, from: getOtherSide(to), to }),
       ...listSharedFunctions(app, to),
       renderOwnStepsBash(name, app, to),
-      ...ownParts,
+      ...scriptSpecificParts,
     ].join('\n\n')}\n`,
   });
   return [
-    render(
+    renderScript(
       PROMOTE_SCRIPT,
       'standby',
       `Moves ${name} from ${home} to ${standby}`,
-      [...promoteArguments, ...database.methods, FENCE_ARGUMENT, IDLE_ARGUMENT],
-      [...database.promote, PROMOTE_MAIN_BASH],
+      [...promoteArguments, ...databaseRunbook.extraMethods, FENCE_ARGUMENT, IDLE_ARGUMENT],
+      [...databaseRunbook.promoteBash, PROMOTE_MAIN_BASH],
     ),
-    render(
+    renderScript(
       FAILBACK_SCRIPT,
       'home',
       `Brings ${name} from ${standby} home to ${home}`,
-      [['', unlessManual('waits until home has everything, asks, and brings writer and users home')], IDLE_ARGUMENT],
-      [...database.failback, FAILBACK_MAIN_BASH],
+      [
+        ['', toPlannedMoveHelp('waits until home has everything, asks, and brings writer and users home')],
+        IDLE_ARGUMENT,
+      ],
+      [...databaseRunbook.failbackBash, FAILBACK_MAIN_BASH],
     ),
-    render(
+    renderScript(
       FORCE_HOME_SCRIPT,
       'home',
       `Brings ${name} home to ${home} by force when ${standby} is lost`,
@@ -71,15 +80,15 @@ export function renderScripts(config: Config, name: string, app: ApplicationConf
         ['failover', 'also if the standby answers'],
         FENCE_ARGUMENT,
       ],
-      [...database.forceHome, FORCE_HOME_MAIN_BASH],
+      [...databaseRunbook.forceHomeBash, FORCE_HOME_MAIN_BASH],
     ),
   ];
 }
 
 function listSharedFunctions(app: ApplicationConfig, to: Side): readonly string[] {
   const { listener, restartTasks, caches = [] } = app;
-  const afterMove = [
-    ...(restartTasks ? getDatabaseRunbook(app).reconnect : []),
+  const finishMoveLines = [
+    ...(restartTasks ? getDatabaseRunbook(app).reconnectBash : []),
     ...(listener === undefined ? [] : ['  [ "$TO" != "$STANDBY" ] || switch_listener']),
     ...caches.map(
       (cache) => `  promote_cache ${[cache.globalDatastore, cache.home, cache.standby].map(shellQuote).join(' ')}`,
@@ -94,11 +103,11 @@ function listSharedFunctions(app: ApplicationConfig, to: Side): readonly string[
     VERIFY_TRAFFIC_BASH,
     ...(listOneRegionTables(app).length === 0
       ? ['stop_writes() { :; }']
-      : [LAST_WRITES_BASH, hasStoppableWriters(app) ? STOP_WRITES_BASH : MANUAL_STOP_WRITES_BASH]),
+      : [AWAIT_LAST_WRITES_BASH, hasStoppableWriters(app) ? STOP_WRITES_BASH : MANUAL_STOP_WRITES_BASH]),
     getTrafficRunbook(app, to).script,
-    ...(listener === undefined ? [] : [LISTENER_BASH]),
+    ...(listener === undefined ? [] : [SWITCH_LISTENER_BASH]),
     ...(caches.length === 0 ? [] : [CACHES_BASH]),
-    ['finish_move() {', ...(afterMove.length === 0 ? ['  :'] : afterMove), '}'].join('\n'),
+    ['finish_move() {', ...(finishMoveLines.length === 0 ? ['  :'] : finishMoveLines), '}'].join('\n'),
   ];
 }
 

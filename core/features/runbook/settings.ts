@@ -1,12 +1,12 @@
-import { getHost } from '../../aws/alias.ts';
+import { getHostToResolve } from '../../aws/alias.ts';
 import { getMinimumHealthy } from '../../aws/capacity.ts';
 import type { ApplicationConfig, Config, ServiceConfig, WorkerConfig } from '../../base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../../base/names.ts';
-import { formatAssignments, shellQuote } from '../../base/shell.ts';
+import { formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listOneRegionTables } from '../../data/stores.ts';
-import { isWorker } from '../../plan/capacity-calls.ts';
+import { isWorkerService } from '../../plan/capacity-calls.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 
 type Side = 'home' | 'standby';
@@ -24,29 +24,42 @@ export interface ScriptContext {
 export function renderScriptSettings({ config, name, app, from, to }: ScriptContext): string {
   const { traffic, verify } = app;
   const lines = [
-    formatAssignments({ APP: name, FROM: app[from], TO: app[to], HOME_REGION: app.home, STANDBY: app.standby }),
+    formatShellAssignments({ APP: name, FROM: app[from], TO: app[to], HOME_REGION: app.home, STANDBY: app.standby }),
     // The account whose credentials are needed, if muster.yaml names it, and Muster's own account.
-    formatAssignments({
+    formatShellAssignments({
       APP_ACCOUNT: app.account?.id ?? config.account ?? '',
       MUSTER_ACCOUNT: config.account ?? '',
       MUSTER: DEFAULT_PREFIX,
     }),
     ...getDatabaseRunbook(app).listVariables(from, to),
-    formatAssignments({ RECORD: traffic.record, FROM_TARGET: traffic[from].target, TO_TARGET: traffic[to].target }),
-    formatAssignments(getTrafficRunbook(app, to).variables),
-    formatAssignments({ SERVICE_COUNT: app.services.length }),
-    formatAssignments({ HOST: getHost(app), HEALTH_URL: verify.healthUrl, WRITE_URL: verify.writeUrl ?? '' }),
-    formatAssignments({
+    formatShellAssignments({
+      RECORD: traffic.record,
+      FROM_TARGET: traffic[from].target,
+      TO_TARGET: traffic[to].target,
+    }),
+    formatShellAssignments(getTrafficRunbook(app, to).variables),
+    formatShellAssignments({ SERVICE_COUNT: app.services.length }),
+    formatShellAssignments({
+      HOST: getHostToResolve(app),
+      HEALTH_URL: verify.healthUrl,
+      WRITE_URL: verify.writeUrl ?? '',
+    }),
+    formatShellAssignments({
       RESOLVERS: verify.resolvers.join(' '),
       IN_A_ROW: verify.inARow,
       VERIFY_TIMEOUT_S: verify.within_minutes * 60,
     }),
     ...(listOneRegionTables(app).length === 0
       ? []
-      : [formatAssignments({ ONE_REGION_TABLES: listOneRegionTables(app).join(' ') })]),
+      : [formatShellAssignments({ ONE_REGION_TABLES: listOneRegionTables(app).join(' ') })]),
     ...(app.listener === undefined
       ? []
-      : [formatAssignments({ LISTENER: app.listener.arn, LISTENER_TARGET_GROUP: app.listener.activeTargetGroupArn })]),
+      : [
+          formatShellAssignments({
+            LISTENER: app.listener.arn,
+            LISTENER_TARGET_GROUP: app.listener.activeTargetGroupArn,
+          }),
+        ]),
   ];
   return [...lines, '', ...renderIterators({ config, name, app, from, to })].join('\n');
 }
@@ -57,57 +70,56 @@ function renderIterators({ app, from, to }: ScriptContext): readonly string[] {
     ['to', 'TO', to],
   ] as const;
   return [
-    ...sides.flatMap(([prefix, region, side]) => [
+    ...sides.flatMap(([prefix, regionVariable, side]) => [
       renderIterator(
         `each_${prefix}_service`,
         app.services.map((service) => toServiceItem(service, side, app.enough_percent)),
-        region,
+        regionVariable,
       ),
       renderIterator(
         `each_${prefix}_worker`,
         app.workers.map((worker) => toWorkerItem(worker, side)),
-        region,
+        regionVariable,
       ),
     ]),
     renderIterator(
       'each_home_listener',
-      (app.fence?.listeners ?? []).map((arn) => ({ call: shellQuote(arn) })),
+      (app.fence?.listeners ?? []).map((arn) => ({ extraArguments: shellQuote(arn) })),
     ),
     ...Object.entries(getTrafficRunbook(app, to).lists).map(([list, items]) =>
       renderIterator(
         list,
-        items.map((values) => ({ values })),
+        items.map((variables) => ({ variables })),
       ),
     ),
   ];
 }
 
 interface IteratorItem {
-  readonly values?: Readonly<Record<string, string | number>>;
-  /** Further arguments of the function. */
-  readonly call?: string;
+  readonly variables?: Readonly<Record<string, string | number>>;
+  readonly extraArguments?: string;
 }
 
 /** A function that calls what it is given for each of a list, and fails when one of them does. */
-function renderIterator(name: string, items: readonly IteratorItem[], region?: string): string {
+function renderIterator(name: string, items: readonly IteratorItem[], regionVariable?: string): string {
   if (items.length === 0) return `${name}() { :; }`;
-  const calls = items.flatMap(({ values, call }) => [
-    ...(values === undefined ? [] : [`  ${formatAssignments(values)}`]),
-    `  "$@"${call === undefined ? '' : ` ${call}`} || failed=1`,
+  const calls = items.flatMap(({ variables, extraArguments }) => [
+    ...(variables === undefined ? [] : [`  ${formatShellAssignments(variables)}`]),
+    `  "$@"${extraArguments === undefined ? '' : ` ${extraArguments}`} || failed=1`,
   ]);
-  const localsLine = region === undefined ? '  local failed=0' : `  local failed=0 REGION=$${region}`;
+  const localsLine = regionVariable === undefined ? '  local failed=0' : `  local failed=0 REGION=$${regionVariable}`;
   return [`${name}() {`, localsLine, ...calls, '  return "$failed"', '}'].join('\n');
 }
 
 function toServiceItem(service: ServiceConfig, side: Side, enough_percent: number): IteratorItem {
   const { active, idle } = service;
   return {
-    values: {
+    variables: {
       NAME: service.name,
       KIND: service.kind,
       ...getComputeRules(service).getScriptValues(side),
       TARGET_GROUP: service[side].targetGroupArn ?? '',
-      WORKER: isWorker(service) ? 'yes' : 'no',
+      WORKER: isWorkerService(service) ? 'yes' : 'no',
       MIN: active.min,
       DESIRED: active.desired,
       MAX: active.max,
@@ -123,10 +135,10 @@ function toWorkerItem(worker: WorkerConfig, side: Side): IteratorItem {
   const values = { NAME: worker.name, KIND: worker.kind };
   switch (worker.kind) {
     case 'eventbridge-rule':
-      return { values: { ...values, ID: worker[side].name, GROUP: worker[side].bus } };
+      return { variables: { ...values, ID: worker[side].name, GROUP: worker[side].bus } };
     case 'schedule':
-      return { values: { ...values, ID: worker[side].name, GROUP: worker[side].group } };
+      return { variables: { ...values, ID: worker[side].name, GROUP: worker[side].group } };
     case 'event-source-mapping':
-      return { values: { ...values, ID: worker[side].uuid, GROUP: '' } };
+      return { variables: { ...values, ID: worker[side].uuid, GROUP: '' } };
   }
 }

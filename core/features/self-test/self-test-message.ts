@@ -1,6 +1,6 @@
 import { assertNever } from '../../base/refusals.ts';
 import { context, type Message, quoteText, section } from '../../engine/format/block-kit.ts';
-import { formatDuration, formatSlackDateTime, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { SelfTestStatus } from '../status/data.ts';
 
@@ -24,7 +24,7 @@ export function renderSelfTestMessage(operation: Operation, now: string): Messag
 
 function formatResult({ ended, request: { draftedAt } }: Operation): string {
   if (ended === undefined) return 'running. It changes nothing. No action needed.';
-  const durationText = formatDuration(secondsBetween(draftedAt, ended.at));
+  const durationText = formatDuration(getElapsed_s(draftedAt, ended.at));
   if (ended.outcome === 'succeeded') return `passed in ${durationText}. Nothing was changed. No action needed.`;
   return `*FAILED* after ${durationText}: ${quoteText(ended.why, 300)}. Muster may not work when it is needed: ${SELF_TEST_RUNBOOK}.`;
 }

@@ -1,5 +1,5 @@
 import { listRecordNames } from '../../aws/alias.ts';
-import type { ScheduledObserved, ServiceObserved } from '../../aws/topology.ts';
+import type { ScheduledActionObserved, ServiceObserved } from '../../aws/topology.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import type { Observed } from '../../base/observed.ts';
 import { findDecidingOperation, findFenceHolder } from '../../engine/intent.ts';
@@ -15,10 +15,10 @@ import type { Topology } from '../../plan/topology.ts';
 import { isOutage, summarizeUsers } from '../../plan/users.ts';
 import { getMoveDuration_s } from '../../slack/messages/measured.ts';
 import { getPhase } from '../../slack/messages/state.ts';
-import { getLatestFenceVerdict, isUnfenced } from '../../steps/fence/verdict.ts';
+import { getLatestFenceVerdict, lacksConfirmedFence } from '../../steps/fence/verdict.ts';
 import { getAwaySince } from '../../steps/report/failback-summary.ts';
 import { findLastMove } from '../../steps/switch-traffic/moved.ts';
-import { isEndpointVerified } from '../../steps/verify/endpoint.ts';
+import { isDatabaseEndpointVerified } from '../../steps/verify/endpoint.ts';
 import type {
   ApplicationState,
   ApplicationStatus,
@@ -33,7 +33,7 @@ import type {
   TrafficStatus,
 } from './data.ts';
 import { buildDatabaseStatus, isReplicating } from './database.ts';
-import { toMoveCost, toRefusalData } from './move.ts';
+import { toMoveEstimate, toRefusalData } from './move.ts';
 import { formatPhase, isAwaitingDecision } from './operation.ts';
 import { type ApplicationRecords, buildDrillsStatus, buildReadinessStatus, buildWatchStatus } from './recorded.ts';
 import { formatStatusSentence } from './sentence.ts';
@@ -42,48 +42,48 @@ import { formatStatusSentence } from './sentence.ts';
 export interface StatusInput {
   readonly topology: Topology;
   /** Newest first. */
-  readonly recent: readonly Operation[];
+  readonly recentOperations: readonly Operation[];
   readonly locks?: readonly PersonLock[];
-  /** Without those that people have dismissed. Left out: all of `recent`. */
+  /** Without those that people have dismissed. Left out: all of `recentOperations`. */
   readonly followUps?: readonly FollowUp[];
   /** Link to the message of the newest operation. Undefined if there is none, or if Muster did not look for it. */
-  readonly url?: string | undefined;
+  readonly messageUrl?: string | undefined;
   readonly details?: DetailedObservation | undefined;
   readonly records?: ApplicationRecords | undefined;
-  /** Why the ledger could not be read. Then `recent` and `locks` are empty. */
+  /** Why the ledger could not be read. Then `recentOperations` and `locks` are empty. */
   readonly ledgerError?: string | undefined;
   readonly now: string;
 }
 
 /** Read only if the caller asked about one application. */
 export interface DetailedObservation {
-  readonly answers: readonly DnsAnswer[];
+  readonly dnsAnswers: readonly DnsAnswer[];
   readonly healthCheck: HealthCheckStatus | null;
   /** The scheduled actions of home's services. The standby's are already read for the plan. */
-  readonly homeSchedules: Observed<readonly ScheduledObserved[]>;
+  readonly homeSchedules: Observed<readonly ScheduledActionObserved[]>;
 }
 
 /** Returns the status of one application from what was observed. Pure. */
 export function buildApplicationStatus(app: ApplicationConfig, config: Config, input: StatusInput): ApplicationStatus {
-  const { recent, details, records } = input;
+  const { recentOperations, details, records } = input;
   const topology: Topology = {
     ...input.topology,
-    lastMove: findLastMove(recent),
-    isEndpointVerified: isEndpointVerified(recent),
+    lastMove: findLastMove(recentOperations),
+    isEndpointVerified: isDatabaseEndpointVerified(recentOperations),
   };
   const { canWrite, regions } = summarizeUsers(toPlacement(topology, app));
-  const runningOperation = recent[0]?.ended === undefined ? recent[0] : undefined;
-  const partial: Omit<ApplicationStatus, 'says' | 'state'> = {
+  const runningOperation = recentOperations[0]?.ended === undefined ? recentOperations[0] : undefined;
+  const statusWithoutState: Omit<ApplicationStatus, 'says' | 'state'> = {
     application: topology.application,
     at: topology.at,
     home: buildHomeStatus(topology, app),
-    standby: buildStandbyStatus(topology, app, findDecidingOperation(recent)),
+    standby: buildStandbyStatus(topology, app, findDecidingOperation(recentOperations)),
     traffic: buildTrafficStatus(topology, app, details),
     users: {
       canWrite,
       regions,
       outageSince: canWrite === 'all' ? null : (topology.since?.outage ?? null),
-      ...(isSingleTimeout(topology) ? { isUnconfirmed: true } : {}),
+      ...(isUnconfirmedOutage(topology) ? { isUnconfirmed: true } : {}),
     },
     operation: runningOperation === undefined ? null : buildOperationStatus(runningOperation, config, input),
     locks: input.locks ?? [],
@@ -102,26 +102,27 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
       ...listUnobservedSchedules(app.standby, details === undefined ? undefined : topology.standbySchedules),
     ],
     healthCheck: details?.healthCheck ?? null,
-    fence: buildFenceStatus(findFenceHolder(recent)),
-    awaySince: findAwaySince(topology, app, findDecidingOperation(recent)),
+    fence: buildFenceStatus(findFenceHolder(recentOperations)),
+    awaySince: findAwaySince(topology, app, findDecidingOperation(recentOperations)),
     // Only an operation's own end records that a stale standby is missing. That it follows again is observed here.
-    followUps: (input.followUps ?? listFollowUps(recent)).filter(
+    followUps: (input.followUps ?? listFollowUps(recentOperations)).filter(
       ({ kind }) => kind !== 'standby' || isReplicating(topology, app) !== true,
     ),
-    leftovers: listAllDrillLeftovers(recent),
+    leftovers: listAllDrillLeftovers(recentOperations),
     unread: input.ledgerError ?? null,
     drills: records === undefined ? null : buildDrillsStatus(topology.application, config, records, input.now),
-    readiness: records === undefined ? null : buildReadinessStatus(records, recent.find(findApprovedRound)?.ended?.at),
+    readiness:
+      records === undefined ? null : buildReadinessStatus(records, recentOperations.find(findApprovedRound)?.ended?.at),
     watch: records === undefined ? null : buildWatchStatus(records),
     ...(app.armed && { armed: app.armed }),
-    measured: measureMoveDurations(recent, app.standby),
+    measured: measureMoveDurations(recentOperations, app.standby),
   };
-  const state = getState(partial);
-  return { ...partial, state, says: formatStatusSentence({ ...partial, state }) };
+  const state = getState(statusWithoutState);
+  return { ...statusWithoutState, state, says: formatStatusSentence({ ...statusWithoutState, state }) };
 }
 
 /** Returns whether only this check, and not the watch, has found users without an answer. */
-const isSingleTimeout = (topology: Topology): boolean =>
+const isUnconfirmedOutage = (topology: Topology): boolean =>
   topology.since?.outage === undefined && topology.home.samples.length === 1 && areUsersUnanswered(topology);
 
 function getState({
@@ -156,10 +157,10 @@ function buildStandbyStatus(
   app: ApplicationConfig,
   decidingOperation: Operation | undefined,
 ): ApplicationStatus['standby'] {
-  const follows = isReplicating(topology, app);
+  const hasFollower = isReplicating(topology, app);
   const report = decidingOperation?.ended?.report;
-  const missingSince = follows === false ? (report?.noStandbySince ?? null) : null;
-  return { region: app.standby, follows, missingSince };
+  const missingSince = hasFollower === false ? (report?.noStandbySince ?? null) : null;
+  return { region: app.standby, follows: hasFollower, missingSince };
 }
 
 function findAwaySince(
@@ -169,8 +170,8 @@ function findAwaySince(
 ): string | null {
   // People have undone that move by hand.
   if (flag?.known === true && !flag.value) return null;
-  const isRouted = traffic.known && traffic.value.answer === 'standby';
-  return isRouted && decidingOperation?.plan.to === app.standby ? getAwaySince(decidingOperation) : null;
+  const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby';
+  return isRoutedToStandby && decidingOperation?.plan.to === app.standby ? getAwaySince(decidingOperation) : null;
 }
 
 function buildTrafficStatus(
@@ -179,14 +180,14 @@ function buildTrafficStatus(
   details: DetailedObservation | undefined,
 ): TrafficStatus {
   const names = listRecordNames(app.traffic);
-  const answers = details?.answers ?? [];
+  const answers = details?.dnsAnswers ?? [];
   if (!traffic.known) return { names, led: { to: null, why: traffic.why }, addresses: [], answers };
   const { answer, addresses } = traffic.value;
   const to = { home: app.home, standby: app.standby, mixed: 'both', neither: 'neither' }[answer];
   return { names, led: { to, why: null }, addresses, answers };
 }
 
-function buildOperationStatus(operation: Operation, config: Config, { now, url }: StatusInput): OperationStatus {
+function buildOperationStatus(operation: Operation, config: Config, { now, messageUrl }: StatusInput): OperationStatus {
   const phase = getPhase(operation, config, now);
   return {
     id: operation.id,
@@ -195,14 +196,14 @@ function buildOperationStatus(operation: Operation, config: Config, { now, url }
     requestedAt: operation.request.requestedAt ?? operation.request.draftedAt,
     now: formatPhase(operation, phase, now),
     needsPeople: isAwaitingDecision(phase),
-    url: url ?? null,
+    url: messageUrl ?? null,
   };
 }
 
 function buildPromoteStatus(topology: Topology, app: ApplicationConfig): PromoteStatus {
   const planResult = planPromote(topology.application, app, topology);
   return planResult.ok
-    ? { ready: true, ...toMoveCost(planResult.value.plan, planResult.value.facts) }
+    ? { ready: true, ...toMoveEstimate(planResult.value.plan, planResult.value.facts) }
     : { ready: false, ...toRefusalData(planResult.failure) };
 }
 
@@ -224,7 +225,7 @@ function listServiceStatuses(
 
 const listScheduleStatuses = (
   region: string,
-  observed: Observed<readonly ScheduledObserved[]> | undefined,
+  observed: Observed<readonly ScheduledActionObserved[]> | undefined,
 ): readonly ScheduleStatus[] =>
   observed?.known === true
     ? observed.value.map(({ min = null, max = null, ...entry }) => ({ ...entry, region, min, max }))
@@ -236,28 +237,28 @@ const listUnobservedSchedules = (
 ): ApplicationStatus['schedulesUnseen'] =>
   observed === undefined || observed.known ? [] : [{ region, why: observed.why }];
 
-function buildFenceStatus(holder: Operation | undefined): FenceStatus | null {
-  if (holder === undefined) return null;
-  const verdict = getLatestFenceVerdict(holder);
+function buildFenceStatus(fenceHolder: Operation | undefined): FenceStatus | null {
+  if (fenceHolder === undefined) return null;
+  const verdict = getLatestFenceVerdict(fenceHolder);
   return {
-    operation: holder.id,
-    region: holder.plan.from,
+    operation: fenceHolder.id,
+    region: fenceHolder.plan.from,
     seen: verdict?.fence ?? null,
     seenAt: verdict?.at ?? null,
     detail: verdict?.detail ?? '',
-    isConfirmed: !isUnfenced(holder),
+    isConfirmed: !lacksConfirmedFence(fenceHolder),
     // Refused while it runs: it decides what works at home.
-    canEnd: holder.ended !== undefined,
+    canEnd: fenceHolder.ended !== undefined,
   };
 }
 
 /** Returns how long moves into a region took, from the last approval until they were verified. Pure. */
 function measureMoveDurations(operations: readonly Operation[], to: string): ApplicationStatus['measured'] {
-  const took_s = operations
+  const durations_s = operations
     .filter(({ plan, ended }) => plan.to === to && plan.from !== to && ended?.outcome === 'succeeded')
     .flatMap((operation) => getMoveDuration_s(operation) ?? [])
     .toSorted((a, b) => a - b);
-  return { runs: took_s.length, p50_s: percentile(took_s, 50), p95_s: percentile(took_s, 95) };
+  return { runs: durations_s.length, p50_s: percentile(durations_s, 50), p95_s: percentile(durations_s, 95) };
 }
 
 /** Returns a percentile by the nearest rank, which is always a measured value. Null if there is none. */

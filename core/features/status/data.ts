@@ -148,10 +148,10 @@ export interface OperationStatus {
   readonly url: string | null;
 }
 
-export type PromoteStatus = ({ readonly ready: true } & MoveCost) | ({ readonly ready: false } & RefusalData);
+export type PromoteStatus = ({ readonly ready: true } & MoveEstimate) | ({ readonly ready: false } & RefusalData);
 
 /** The estimated cost of a move, from its plan. */
-export interface MoveCost {
+export interface MoveEstimate {
   readonly method: DatabaseMethod;
   /** The method in the words of its kind of database. */
   readonly methodTitle: string;

@@ -21,7 +21,7 @@ export function buildDatabaseStatus({ database }: Topology, app: ApplicationConf
     writer: state === undefined ? null : findWriterRegion(state, app.standby),
     status: state === undefined ? null : formatGlobalStatus(state),
     standby: state?.standbyCluster.known === true ? formatStandbyCluster(state, state.standbyCluster.value) : null,
-    why: getUnknownReason(database) ?? getUnknownReason(state?.standbyCluster) ?? null,
+    why: findWhyUnknown(database) ?? findWhyUnknown(state?.standbyCluster) ?? null,
     resynchronising: (state?.members ?? []).flatMap(({ region, synchronization }) =>
       synchronization === 'pending-resync' ? [region] : [],
     ),
@@ -29,7 +29,7 @@ export function buildDatabaseStatus({ database }: Topology, app: ApplicationConf
   };
 }
 
-const getUnknownReason = (observed: Observed<unknown> | undefined): string | undefined =>
+const findWhyUnknown = (observed: Observed<unknown> | undefined): string | undefined =>
   observed === undefined || observed.known ? undefined : observed.why;
 
 const formatGlobalStatus = ({ status, failover }: DatabaseObserved): string =>

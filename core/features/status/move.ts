@@ -1,12 +1,12 @@
 import type { Refusal } from '../../base/refusals.ts';
-import { largestLoss_s } from '../../data/stores.ts';
+import { getLargestLoss_s } from '../../data/stores.ts';
 import { formatMethodTitle } from '../../engine/format/text.ts';
 import type { Plan, PlanFacts } from '../../plan/plan.ts';
-import type { MoveCost, RefusalData } from './data.ts';
+import type { MoveEstimate, RefusalData } from './data.ts';
 
-export const toMoveCost = (plan: Plan, facts: PlanFacts): MoveCost => {
+export const toMoveEstimate = (plan: Plan, facts: PlanFacts): MoveEstimate => {
   const { data, expectedDowntime_s, isDowntimeOpen, notices, stay = null, why } = facts;
-  const loss = largestLoss_s(facts.expectedLoss_s, data);
+  const loss = getLargestLoss_s(facts.expectedLoss_s, data);
   return {
     method: plan.database.method,
     methodTitle: formatMethodTitle(plan),

@@ -1,6 +1,6 @@
 import { assertNever } from '../../base/refusals.ts';
 import { formatCount } from '../../base/units.ts';
-import { formatDuration, secondsBetween, stepTitle } from '../../engine/format/text.ts';
+import { formatDuration, getElapsed_s, getStepTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { Phase } from '../../slack/messages/state.ts';
 
@@ -9,7 +9,7 @@ export const isAwaitingDecision = ({ phase }: Phase): boolean => phase === 'aski
 
 /** Returns what an operation does or waits for now, in a few words that follow its name. Pure. */
 export function formatPhase(operation: Operation, phase: Phase, now: string): string {
-  const formatElapsed = (at: string): string => `for ${formatDuration(secondsBetween(at, now))}`;
+  const formatElapsed = (at: string): string => `for ${formatDuration(getElapsed_s(at, now))}`;
   switch (phase.phase) {
     case 'starting':
       return 'starting';
@@ -20,12 +20,12 @@ export function formatPhase(operation: Operation, phase: Phase, now: string): st
     case 'aborting':
       return 'being aborted';
     case 'paused':
-      return `PAUSED at "${phase.steps.map(({ step }) => stepTitle(step, operation)).join('" and "')}", a decision is needed`;
+      return `PAUSED at "${phase.steps.map(({ step }) => getStepTitle(step, operation)).join('" and "')}", a decision is needed`;
     case 'running':
       return phase.steps.length === 0
         ? 'running'
         : phase.steps
-            .map(({ step, startedAt }) => `"${stepTitle(step, operation)}" ${formatElapsed(startedAt)}`)
+            .map(({ step, startedAt }) => `"${getStepTitle(step, operation)}" ${formatElapsed(startedAt)}`)
             .join(' and ');
     case 'ended':
       return phase.ended.outcome;

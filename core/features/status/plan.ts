@@ -5,8 +5,8 @@ import type { Result } from '../../base/result.ts';
 import type { PlanChoice } from '../../engine/ledger.ts';
 import { describeSteps } from '../../operations/describe.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { MoveCost, RefusalData } from './data.ts';
-import { toMoveCost, toRefusalData } from './move.ts';
+import type { MoveEstimate, RefusalData } from './data.ts';
+import { toMoveEstimate, toRefusalData } from './move.ts';
 
 /** The answer of `npx muster plan --json`: the plans that people would approve now. */
 export interface PlanData {
@@ -25,7 +25,7 @@ interface PlannedChoice {
   /** SHA-256 of `plan` as canonical JSON. Approvals are bound to it. */
   readonly planHash: string;
   readonly plan: Plan;
-  readonly cost: MoveCost;
+  readonly cost: MoveEstimate;
   readonly steps: readonly PlannedStep[];
 }
 
@@ -47,13 +47,13 @@ export function buildPlanData(
   { at, kind, choices }: Pick<PlanData, 'at' | 'kind'> & { readonly choices: Result<readonly PlanChoice[], Refusal> },
 ): PlanData {
   if (!choices.ok) return { application, at, kind, choices: [], refusal: toRefusalData(choices.failure) };
-  const planned = choices.value.map(({ plan, planHash, facts }) => ({
+  const plannedChoices = choices.value.map(({ plan, planHash, facts }) => ({
     planHash,
     plan,
-    cost: toMoveCost(plan, facts),
+    cost: toMoveEstimate(plan, facts),
     steps: listPlannedSteps(plan, app, facts),
   }));
-  return { application, at, kind, choices: planned, refusal: null };
+  return { application, at, kind, choices: plannedChoices, refusal: null };
 }
 
 const listPlannedSteps = (plan: Plan, app: ApplicationConfig, facts: PlanChoice['facts']): readonly PlannedStep[] =>

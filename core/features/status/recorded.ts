@@ -14,14 +14,14 @@ import type { DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
 /** The ledger's other records of an application. They are read only if the caller asked about one application. */
 export interface ApplicationRecords {
   /** The events of the stream drill#. */
-  readonly drills: readonly LedgerEvent[];
+  readonly drillEvents: readonly LedgerEvent[];
   /** The operations that may contain the last drill that passed, newest first. */
   readonly operations: readonly Operation[];
   readonly readiness: Readiness;
   /** When readiness was last checked. Undefined if it never was. */
   readonly readinessCheckedAt: string | undefined;
   /** The watch's last record, written before people were told. Undefined if there is none. */
-  readonly watch: WatchEvents['service-changed'] | undefined;
+  readonly lastAvailabilityChange: WatchEvents['service-changed'] | undefined;
 }
 
 /**
@@ -35,16 +35,16 @@ export function buildDrillsStatus(
 ): DrillsStatus {
   const { timeZone } = config.drills;
   const today = toLocalTime(Date.parse(now), timeZone).day;
-  const reminders = foldReminders(records.drills);
+  const reminders = foldReminders(records.drillEvents);
   const interval = getRehearsalInterval(config, application);
-  const passed = findLastPassedDrill(records.operations, config);
-  const nextRehearsal = getNextRehearsal(interval, passed, reminders, today);
-  const openFindings = filterOpenFindings(foldFindings(records.drills));
+  const lastPassedDrill = findLastPassedDrill(records.operations, config);
+  const nextRehearsal = getNextRehearsal(interval, lastPassedDrill, reminders, today);
+  const openFindings = filterOpenFindings(foldFindings(records.drillEvents));
   return {
     today,
-    passed: passed === undefined ? null : { operation: passed.id, on: passed.on },
+    passed: lastPassedDrill === undefined ? null : { operation: lastPassedDrill.id, on: lastPassedDrill.on },
     due: interval.every_days === 0 ? null : nextRehearsal.due,
-    planned: findPlannedDate(nextRehearsal, reminders, today)?.on ?? null,
+    planned: findPlannedDate(nextRehearsal, reminders, today)?.remindOn ?? null,
     findings: openFindings.length,
     overdue: openFindings.filter(({ due }) => due !== null && due < today).length,
   };
@@ -54,15 +54,24 @@ export function buildReadinessStatus(
   { readiness, readinessCheckedAt }: ApplicationRecords,
   movedAt?: string,
 ): ReadinessStatus {
-  const [worst] = readiness.findings;
+  const [worstFinding] = readiness.findings;
   return {
     isOutdated: readinessCheckedAt !== undefined && movedAt !== undefined && readinessCheckedAt < movedAt,
     lookedAt: readinessCheckedAt ?? null,
     passed: readiness.passed.length,
     findings: readiness.findings.length,
-    worst: worst === undefined ? null : { verdict: worst.verdict, what: worst.what, fix: worst.fix },
+    worst:
+      worstFinding === undefined
+        ? null
+        : { verdict: worstFinding.verdict, what: worstFinding.what, fix: worstFinding.fix },
   };
 }
 
-export const buildWatchStatus = ({ watch }: ApplicationRecords): WatchStatus | null =>
-  watch === undefined ? null : { service: watch.service, since: watch.since, fails: watch.fails };
+export const buildWatchStatus = ({ lastAvailabilityChange }: ApplicationRecords): WatchStatus | null =>
+  lastAvailabilityChange === undefined
+    ? null
+    : {
+        service: lastAvailabilityChange.service,
+        since: lastAvailabilityChange.since,
+        fails: lastAvailabilityChange.fails,
+      };

@@ -1,10 +1,10 @@
-import { secondsBetween } from '../../engine/format/text.ts';
+import { getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { SELF_TEST_OVERDUE_HOURS } from '../self-test/self-test.ts';
 import type { SelfTestStatus } from './data.ts';
 
 /** Returns the status if Muster could not read the self-tests. */
-export const unknownSelfTest = (why: string): SelfTestStatus => ({
+export const buildUnknownSelfTestStatus = (why: string): SelfTestStatus => ({
   state: 'unknown',
   at: null,
   passedAt: null,
@@ -13,21 +13,21 @@ export const unknownSelfTest = (why: string): SelfTestStatus => ({
 });
 
 /**
- * Returns what the newest self-tests say. `recent` is newest first. `commandAt` is the time of the last slash command,
+ * Returns what the newest self-tests say. `recentSelfTests` is newest first. `commandAt` is the time of the last slash command,
  * which no self-test can replace. Pure.
  */
 export function buildSelfTestStatus(
-  recent: readonly Operation[],
+  recentSelfTests: readonly Operation[],
   now: string,
   commandAt: string | null,
 ): SelfTestStatus {
-  const lastEnd = recent.find((operation) => operation.ended !== undefined)?.ended;
-  const passedAt = recent.find((operation) => operation.ended?.outcome === 'succeeded')?.ended?.at ?? null;
+  const lastEnd = recentSelfTests.find((operation) => operation.ended !== undefined)?.ended;
+  const passedAt = recentSelfTests.find((operation) => operation.ended?.outcome === 'succeeded')?.ended?.at ?? null;
   if (lastEnd === undefined) {
-    return { state: recent.length === 0 ? 'never' : 'running', at: null, passedAt, why: null, commandAt };
+    return { state: recentSelfTests.length === 0 ? 'never' : 'running', at: null, passedAt, why: null, commandAt };
   }
   const { at } = lastEnd;
   if (lastEnd.outcome !== 'succeeded') return { state: 'failed', at, passedAt, why: lastEnd.why, commandAt };
-  const isOverdue = secondsBetween(at, now) / 3600 > SELF_TEST_OVERDUE_HOURS;
+  const isOverdue = getElapsed_s(at, now) / 3600 > SELF_TEST_OVERDUE_HOURS;
   return { state: isOverdue ? 'overdue' : 'passed', at, passedAt, why: null, commandAt };
 }

@@ -1,6 +1,6 @@
 import { known, unknown } from '../../base/observed.ts';
 import { formatLossShort } from '../../engine/format/loss.ts';
-import { formatDuration, formatUtc, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { isOutage } from '../../plan/users.ts';
 import type { ApplicationStatus, PromoteStatus } from './data.ts';
@@ -9,10 +9,10 @@ type StatusFacts = Omit<ApplicationStatus, 'says'>;
 
 /** How to write times and text of others. */
 export interface TextFormatters {
-  readonly time: (at: string) => string;
-  readonly text: (raw: string) => string;
+  readonly formatTime: (at: string) => string;
+  readonly escapeText: (raw: string) => string;
 }
-const PLAIN_FORMATTERS: TextFormatters = { time: formatUtc, text: (raw) => raw };
+const PLAIN_FORMATTERS: TextFormatters = { formatTime: formatUtc, escapeText: (raw) => raw };
 
 /** Returns the status in one sentence, with faults first. Pure. */
 export function formatStatusSentence(status: StatusFacts, formatters: TextFormatters = PLAIN_FORMATTERS): string {
@@ -21,7 +21,8 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
   const unfencedWarning =
     fence !== null && !fence.isConfirmed ? `${fencedSide} ${fence.region} IS NOT FENCED` : undefined;
   // A home that the application has left need not work.
-  const isHomeFailing = !isAway(status) && fence === null && (home.verdict === 'lost' || home.verdict === 'impaired');
+  const isHomeFailing =
+    !isAwayFromHome(status) && fence === null && (home.verdict === 'lost' || home.verdict === 'impaired');
   const checkedOnceNote = home.lookedAt.length === 1 ? ' (checked once)' : '';
   const verdict = home.isUnconfirmed
     ? formatNoAnswerYet(`home ${home.region}`)
@@ -36,7 +37,7 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
   const ledgerWarning =
     status.unread === null
       ? undefined
-      : `MUSTER’S LEDGER COULD NOT BE READ (${formatters.text(status.unread)}), so an operation may be under way`;
+      : `MUSTER’S LEDGER COULD NOT BE READ (${formatters.escapeText(status.unread)}), so an operation may be under way`;
   return [
     unfencedWarning,
     formatOutage(status, formatters),
@@ -51,47 +52,50 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
 }
 
 /** Returns undefined unless users were observed to be unable to write. */
-export function formatOutage(status: StatusFacts, { time }: Pick<TextFormatters, 'time'>): string | undefined {
+export function formatOutage(
+  status: StatusFacts,
+  { formatTime }: Pick<TextFormatters, 'formatTime'>,
+): string | undefined {
   const { home, users } = status;
   if (!isOutage(users)) return undefined;
   // At home, its own verdict says that already.
   if (users.isUnconfirmed)
-    return home.isUnconfirmed && !isAway(status) ? undefined : formatNoAnswerYet('the users’ address');
-  const since = users.outageSince === null ? '' : ` since ${time(users.outageSince)}`;
+    return home.isUnconfirmed && !isAwayFromHome(status) ? undefined : formatNoAnswerYet('the users’ address');
+  const since = users.outageSince === null ? '' : ` since ${formatTime(users.outageSince)}`;
   return `${users.canWrite === 'some' ? 'some ' : ''}users are not served${since}`;
 }
 
 /** The application runs in the standby, and no operation moves it. */
-export const isAway = ({ operation, promote }: StatusFacts): boolean =>
+export const isAwayFromHome = ({ operation, promote }: StatusFacts): boolean =>
   operation === null && !promote.ready && promote.code === 'already-promoted';
 
 const formatOperation = (
   { at }: StatusFacts,
   { kind, requester, requestedAt, now }: NonNullable<StatusFacts['operation']>,
-  { text }: TextFormatters,
-): string => `${kind} asked by ${text(requester)} ${formatDuration(secondsBetween(requestedAt, at))} ago, ${now}`;
+  { escapeText }: TextFormatters,
+): string => `${kind} asked by ${escapeText(requester)} ${formatDuration(getElapsed_s(requestedAt, at))} ago, ${now}`;
 
 function formatPlacement(
   { awaySince, home, promote, standby, application }: StatusFacts,
-  { time, text }: TextFormatters,
+  { formatTime, escapeText }: TextFormatters,
 ): string {
   if (promote.ready)
-    return `ready to promote to ${standby.region}${home.isUnconfirmed ? '' : ` (${formatMoveCost(promote)})`}`;
+    return `ready to promote to ${standby.region}${home.isUnconfirmed ? '' : ` (${formatMethodAndLoss(promote)})`}`;
   if (promote.code !== 'already-promoted')
-    return `NOT ready to promote: ${text(promote.why.replace(LONG_DETAIL, '').replace(/\.$/, ''))}`;
-  const since = (at: string | null): string => (at === null ? '' : ` since ${time(at)}`);
+    return `NOT ready to promote: ${escapeText(promote.why.replace(LONG_PARENTHESIS_PATTERN, '').replace(/\.$/, ''))}`;
+  const formatSince = (at: string | null): string => (at === null ? '' : ` since ${formatTime(at)}`);
   return [
-    `runs in ${standby.region}, not home${since(awaySince)}`,
-    ...(standby.follows === false ? [`NO STANDBY${since(standby.missingSince)}`] : []),
+    `runs in ${standby.region}, not home${formatSince(awaySince)}`,
+    ...(standby.follows === false ? [`NO STANDBY${formatSince(standby.missingSince)}`] : []),
     `next is \`/dr failback ${application}\` when home is healthy`,
   ].join('; ');
 }
 
 /** Long details in brackets are left out, because they also appear further below. */
-const LONG_DETAIL = / \((?:[^()]|\([^()]*\)){60,}\)/;
+const LONG_PARENTHESIS_PATTERN = / \((?:[^()]|\([^()]*\)){60,}\)/;
 
 /** `Switchover (planned), no data lost`. */
-function formatMoveCost({
+function formatMethodAndLoss({
   method,
   methodTitle,
   loss_s,
@@ -109,14 +113,14 @@ function formatRouting(status: StatusFacts): string | undefined {
   if (to === null) return 'where users are sent is not known';
   if (to === 'both') return 'users are sent to BOTH regions';
   if (to === 'neither') return 'users are sent to NEITHER region';
-  if (to === standby.region && isAway(status)) return undefined;
+  if (to === standby.region && isAwayFromHome(status)) return undefined;
   return to === home.region && home.verdict === 'healthy' && status.users.canWrite === 'all'
     ? `${to} serves users and is healthy`
     : `users are sent to ${to}`;
 }
 
 /** Returns what an armed application lets Muster do now. */
-export function formatArmed(status: ApplicationStatus): string {
+export function formatArmedStatus(status: ApplicationStatus): string {
   if (status.locks.length > 0) return '*Armed,* but the lock keeps Muster from promoting it.';
-  return isAway(status) ? '*Armed* once it is home again.' : '*Armed:* Muster may promote it by itself.';
+  return isAwayFromHome(status) ? '*Armed* once it is home again.' : '*Armed:* Muster may promote it by itself.';
 }

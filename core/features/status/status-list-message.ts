@@ -27,11 +27,11 @@ export function formatStatusList(worstFirst: readonly ApplicationStatus[], reque
 }
 
 function formatSummary(statuses: readonly ApplicationStatus[]): string {
-  const count = (states: readonly ApplicationState[]): number =>
+  const countInStates = (states: readonly ApplicationState[]): number =>
     statuses.filter(({ state }) => states.includes(state)).length;
-  const attentionCount = statuses.length - count(NO_ACTION_STATES);
-  const readyCount = count(['ready']);
-  const movedCount = count(['moving', 'away']);
+  const attentionCount = statuses.length - countInStates(NO_ACTION_STATES);
+  const readyCount = countInStates(['ready']);
+  const movedCount = countInStates(['moving', 'away']);
   const healthyParts = [
     ...(readyCount === 0 ? [] : [`${readyCount} ready to promote`]),
     ...(movedCount === 0 ? [] : [`${movedCount} moved or moving`]),
@@ -53,18 +53,18 @@ function paginate(lines: readonly string[]): readonly (readonly string[])[] {
   // All pages get the same number of lines, so that the last one does not have a single line.
   const linesPerPage = Math.ceil(lines.length / minPages);
   const pages: string[][] = [[]];
-  let length = 0;
+  let pageCharacters = 0;
   for (const line of lines) {
     const lastPage = pages.at(-1) ?? [];
     if (
       lastPage.length > 0 &&
-      (lastPage.length >= linesPerPage || length + line.length > SLACK_LIMITS.text - RESERVED_CHARACTERS)
+      (lastPage.length >= linesPerPage || pageCharacters + line.length > SLACK_LIMITS.text - RESERVED_CHARACTERS)
     ) {
       pages.push([line]);
-      length = line.length + 1;
+      pageCharacters = line.length + 1;
     } else {
       lastPage.push(line);
-      length += line.length + 1;
+      pageCharacters += line.length + 1;
     }
   }
   return pages;

@@ -5,8 +5,8 @@ import { formatDuration, formatSlackDateTime } from '../../engine/format/text.ts
 import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatHomeLines, formatStayAdvice } from '../../slack/messages/home.ts';
 import type { ApplicationStatus, DnsAnswer, FenceStatus, ServiceStatus } from './data.ts';
-import { formatArmed, formatStatusSentence } from './sentence.ts';
-import { formatRecordedLines } from './status-recorded-message.ts';
+import { formatArmedStatus, formatStatusSentence } from './sentence.ts';
+import { formatLedgerStatusLines } from './status-recorded-message.ts';
 
 /** Returns `/dr status` of one application: the answer first, then the facts behind it, each with its age. Pure. */
 export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: string): string {
@@ -18,7 +18,7 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
     ),
     ...(status.armed
       ? [
-          `• ${formatArmed(status)} Veto window: ${formatDuration(status.armed.veto_s)}. Loss: at most ${formatDuration(status.armed.maxLoss_s)}.`,
+          `• ${formatArmedStatus(status)} Veto window: ${formatDuration(status.armed.veto_s)}. Loss: at most ${formatDuration(status.armed.maxLoss_s)}.`,
         ]
       : []),
     ...formatPromote(status),
@@ -27,7 +27,7 @@ export function formatStatusDetails(status: ApplicationStatus, runbookUrl?: stri
     ...(status.home.verdict === null ? [] : [...formatDatabase(status), ...formatServices(status)]),
     ...formatTraffic(status),
     ...formatHealthCheck(status),
-    ...formatRecordedLines(status),
+    ...formatLedgerStatusLines(status),
   ];
   return truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.text);
 }
@@ -44,15 +44,15 @@ export const formatRecheckedDetails = (status: ApplicationStatus): string =>
   );
 
 const formatSentence = (status: ApplicationStatus): string =>
-  formatStatusSentence(status, { time: formatSlackDateTime, text: escapeEntities });
+  formatStatusSentence(status, { formatTime: formatSlackDateTime, escapeText: escapeEntities });
 
 function formatSummaryLines(status: ApplicationStatus): readonly string[] {
   const { application, fence, leftovers, operation, promote } = status;
   const link = operation?.url == null ? '' : ` <${operation.url}|Open its message>`;
-  const next = promote.ready || operation !== null || promote.code === 'already-promoted' ? [] : [promote.next];
+  const nextActions = promote.ready || operation !== null || promote.code === 'already-promoted' ? [] : [promote.next];
   return [
     `*${application}: ${formatSentence(status)}*${link}`,
-    ...next.map((action) => `• *Next:* ${escapeEntities(action)}`),
+    ...nextActions.map((action) => `• *Next:* ${escapeEntities(action)}`),
     ...(fence === null ? [] : [formatFence(fence, status)]),
     ...leftovers.map(
       (leftover) =>
@@ -66,13 +66,13 @@ function formatFence(fence: FenceStatus, { application, home }: ApplicationStatu
   const { region, seen, seenAt, canEnd, detail, isConfirmed } = fence;
   const state = isConfirmed ? 'checked' : `${seen}, checked`;
   const lastCheck = seen === null || seenAt === null ? 'not checked yet' : `${state} ${formatSlackDateTime(seenAt)}`;
-  const what = `${lastCheck}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
+  const checkText = `${lastCheck}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
   const homeHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
   const [side, unfenceHint] =
     region === home.region ? ['Home', homeHint] : ['Standby', ' The fence ends when its database follows again.'];
   return isConfirmed
-    ? `• *${side} ${region} is fenced:* ${what}. Muster checks it every minute.${unfenceHint}`
-    : `• *${side} ${region} is not fenced:* ${what}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${unfenceHint}`;
+    ? `• *${side} ${region} is fenced:* ${checkText}. Muster checks it every minute.${unfenceHint}`
+    : `• *${side} ${region} is not fenced:* ${checkText}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${unfenceHint}`;
 }
 
 function formatPromote({ home, measured, operation, promote }: ApplicationStatus): readonly string[] {
@@ -121,28 +121,31 @@ function formatRegionServices(
   region: string,
   side: string,
 ): readonly string[] {
-  const inRegion = services.filter((service) => service.region === region);
-  if (inRegion.length === 0) return [];
+  const regionServices = services.filter((service) => service.region === region);
+  if (regionServices.length === 0) return [];
   const scheduleTexts = schedules
     .filter((schedule) => schedule.region === region)
-    .map(({ service, name, when: at, min, max }) => {
+    .map(({ service, name, when: scheduleExpression, min, max }) => {
       const bounds = [min === null ? [] : `min ${min}`, max === null ? [] : `max ${max}`].flat().join(', ');
-      return `${quoteText(name, 60)} sets ${service} to ${bounds || 'nothing'} (${quoteText(at, 60)})`;
+      return `${quoteText(name, 60)} sets ${service} to ${bounds || 'nothing'} (${quoteText(scheduleExpression, 60)})`;
     });
-  const suspended = inRegion
+  const suspended = regionServices
     .filter((status) => status.suspended.length > 0)
-    .map(({ name, suspended: what }) => `scaling of ${name} is SUSPENDED (${formatList(what, 5)})`);
+    .map(
+      ({ name, suspended: suspendedProcesses }) =>
+        `scaling of ${name} is SUSPENDED (${formatList(suspendedProcesses, 5)})`,
+    );
   // If no service can be read, the lines about the services already say so.
-  const unobserved = schedulesUnseen.filter(
-    (entry) => entry.region === region && inRegion.some(({ why }) => why === null),
+  const unobservedSchedules = schedulesUnseen.filter(
+    (entry) => entry.region === region && regionServices.some(({ why }) => why === null),
   );
   const scalingNotes = [
     ...suspended,
     ...(scheduleTexts.length === 0 ? [] : [`scheduled: ${formatList(scheduleTexts, 4)}`]),
-    ...unobserved.map(({ why }) => `scheduled actions unknown (${quoteText(why, 100)})`),
+    ...unobservedSchedules.map(({ why }) => `scheduled actions unknown (${quoteText(why, 100)})`),
   ];
   return [
-    `• *Services in ${region}* (${side}): ${[formatList(inRegion.map(formatService), 12), ...scalingNotes].join('; ')}.`,
+    `• *Services in ${region}* (${side}): ${[formatList(regionServices.map(formatService), 12), ...scalingNotes].join('; ')}.`,
   ];
 }
 
@@ -192,12 +195,12 @@ function formatHealthCheck({ healthCheck }: ApplicationStatus): readonly string[
   const { isPinned, seesFlag, checkers, why } = healthCheck;
   if (isPinned === null) return [`• *Health check:* unknown: ${quoteText(why ?? '')}.`];
   if (why !== null) return [`• *Health check:* does not follow the flag: ${quoteText(why)}.`];
-  const flag =
+  const checkersText =
     seesFlag === null || checkers === null
       ? 'what its checkers see is unknown'
       : `${seesFlag} of ${checkers} checkers see the flag that leads users to the standby`;
   return [
-    `• *Health check:* ${isPinned ? 'PINNED: users stay in the standby' : 'not pinned: it follows the flag'}; ${flag}.`,
+    `• *Health check:* ${isPinned ? 'PINNED: users stay in the standby' : 'not pinned: it follows the flag'}; ${checkersText}.`,
   ];
 }
 

@@ -5,7 +5,7 @@ import { formatDueIn } from '../reminders/due.ts';
 import type { ApplicationStatus, DrillsStatus, ReadinessStatus, WatchStatus } from './data.ts';
 
 /** Returns the lines of `/dr status` that come from the ledger alone, worst first. Pure. */
-export const formatRecordedLines = ({
+export const formatLedgerStatusLines = ({
   application,
   drills,
   readiness,
@@ -34,15 +34,15 @@ const VERDICT_PREFIXES = { fail: ':x: NOT READY:', unknown: 'unknown:', warn: 'r
 function formatReadinessLine(
   application: string,
   { findings, isOutdated, lookedAt, passed, worst }: ReadinessStatus,
-  follows: boolean | null,
+  hasFollower: boolean | null,
 ): string {
   if (lookedAt === null || findings + passed === 0) return '• *Standby:* not checked yet.';
   if (isOutdated) return '• *Standby:* not checked since the last move. The next check begins within the hour.';
-  if (follows === false && worst?.verdict !== 'fail')
+  if (hasFollower === false && worst?.verdict !== 'fail')
     return '• *Standby:* there is none, because no database follows the writer.';
-  const more = findings < 2 ? '' : `, and ${findings - 1} more`;
+  const overflowNote = findings < 2 ? '' : `, and ${findings - 1} more`;
   const verdictText =
-    worst === null ? 'ready' : `${VERDICT_PREFIXES[worst.verdict]} ${quoteText(worst.what, 200)}${more}`;
+    worst === null ? 'ready' : `${VERDICT_PREFIXES[worst.verdict]} ${quoteText(worst.what, 200)}${overflowNote}`;
   return `• *Standby:* ${verdictText} (checked ${formatSlackDateTime(lookedAt)}).${worst === null ? '' : ` \`/dr readiness ${application}\` says what fixes it.`}`;
 }
 
@@ -54,6 +54,6 @@ function formatDrills(application: string, { due, findings, overdue, passed, pla
   const plannedText = planned === null ? '' : `, planned for ${formatDay(planned, today)}`;
   const overdueText = overdue === 0 ? '' : `, ${overdue} overdue`;
   const findingsText = findings === 0 ? '' : `; ${findings} finding${findings === 1 ? '' : 's'} open${overdueText}`;
-  const more = passed === null ? `/dr drill ${application} rehearsal` : `/dr report ${passed.operation}`;
-  return `• *Drills:* ${lastText}; ${nextText}${plannedText}${findingsText}. \`${more}\``;
+  const nextCommand = passed === null ? `/dr drill ${application} rehearsal` : `/dr report ${passed.operation}`;
+  return `• *Drills:* ${lastText}; ${nextText}${plannedText}${findingsText}. \`${nextCommand}\``;
 }

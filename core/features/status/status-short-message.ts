@@ -4,18 +4,18 @@ import { escapeEntities, formatList, quoteText, SLACK_LIMITS, truncateMrkdwn } f
 import { formatStoreName } from '../../engine/format/stores.ts';
 import {
   capitalize,
-  firstSentence,
   formatDowntime,
   formatDuration,
   formatSlackTime,
-  secondsBetween,
+  getElapsed_s,
+  quoteFirstSentence,
 } from '../../engine/format/text.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
 import { SELF_TEST_RUNBOOK } from '../self-test/self-test-message.ts';
 import type { ApplicationStatus, OperationStatus, SelfTestStatus } from './data.ts';
-import { formatArmed, formatOutage, formatStatusSentence, isAway } from './sentence.ts';
+import { formatArmedStatus, formatOutage, formatStatusSentence, isAwayFromHome } from './sentence.ts';
 
 /**
  * Returns `/dr status` of one application in at most five lines: the answer, the cost of a move, both regions, and what
@@ -24,8 +24,8 @@ import { formatArmed, formatOutage, formatStatusSentence, isAway } from './sente
 export function formatShortStatus(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): string {
   const { home, standby } = status;
   const lines = [
-    `${formatHeadline(status)}${formatLocks(config, status.locks)}${status.armed ? ` ${formatArmed(status)}` : ''}`,
-    ...formatCost(status),
+    `${formatHeadline(status)}${formatLocks(config, status.locks)}${status.armed ? ` ${formatArmedStatus(status)}` : ''}`,
+    ...formatPromoteEstimate(status),
     // If Muster could not access the account, everything is unknown, and the first line already says why.
     ...(home.verdict === null ? [] : [formatRegion(status, home.region), formatRegion(status, standby.region)]),
     formatFooter(status, config, selfTest),
@@ -35,7 +35,10 @@ export function formatShortStatus(status: ApplicationStatus, config: Config, sel
 
 /** Returns the second answer, after further checks of home. */
 export const formatRecheckedStatus = (status: ApplicationStatus): string =>
-  truncateMrkdwn([`Checked again. ${formatHeadline(status)}`, ...formatCost(status)].join('\n'), SLACK_LIMITS.text);
+  truncateMrkdwn(
+    [`Checked again. ${formatHeadline(status)}`, ...formatPromoteEstimate(status)].join('\n'),
+    SLACK_LIMITS.text,
+  );
 
 /** Beside the answer, since a lock changes what people decide. */
 function formatLocks(config: Config, locks: ApplicationStatus['locks']): string {
@@ -47,7 +50,7 @@ function formatLocks(config: Config, locks: ApplicationStatus['locks']): string 
 
 function formatHeadline(status: ApplicationStatus): string {
   const { application, fence, home, operation, promote, standby, traffic, unread } = status;
-  const outage = formatOutage(status, { time: formatSlackTime });
+  const outage = formatOutage(status, { formatTime: formatSlackTime });
   const outageNote = outage === undefined ? '' : ` *${capitalize(outage)}.*`;
   const isSimplyReady =
     promote.ready && promote.stay === null && operation === null && fence === null && unread === null;
@@ -59,12 +62,12 @@ function formatHeadline(status: ApplicationStatus): string {
     if (home.verdict === 'lost') return `*${home.region} does not answer.*${readyText}`;
   }
   if (unread === null && operation !== null) return formatOperationHeadline(status, operation, outageNote);
-  if (unread === null && isAway(status) && traffic.led.to === standby.region) {
+  if (unread === null && isAwayFromHome(status) && traffic.led.to === standby.region) {
     const since = status.awaySince === null ? '' : ` since ${formatSlackTime(status.awaySince)}`;
     return `*${application} runs in ${standby.region}*${since}, away from its home ${home.region}.${outageNote}`;
   }
   const link = operation?.url == null ? '' : ` <${operation.url}|Open its message>`;
-  return `*${application}: ${formatStatusSentence(status, { time: formatSlackTime, text: escapeEntities })}*${link}`;
+  return `*${application}: ${formatStatusSentence(status, { formatTime: formatSlackTime, escapeText: escapeEntities })}*${link}`;
 }
 
 /** Returns what people do now, and what it means for users. */
@@ -73,9 +76,9 @@ function formatOperationHeadline(
   { kind, now, requestedAt, requester, url }: OperationStatus,
   outageNote: string,
 ): string {
-  const requestedText = `${escapeEntities(requester)} requested it ${formatDuration(secondsBetween(requestedAt, at))} ago.`;
+  const requestedText = `${escapeEntities(requester)} requested it ${formatDuration(getElapsed_s(requestedAt, at))} ago.`;
   const { to } = traffic.led;
-  const users =
+  const routingSentence =
     to === null
       ? 'Muster does not know where users are sent.'
       : to === 'both' || to === 'neither'
@@ -84,16 +87,16 @@ function formatOperationHeadline(
           ? `Users are still sent to ${to}, which does not answer.`
           : `Users are sent to ${to}${to === standby.region ? ' now' : ''}.`;
   const link = url === null ? '' : ` <${url}|Open its message>`;
-  return `*${application}: ${kind} under way,* ${escapeEntities(now)}. ${requestedText} ${users}${outageNote}${link}`;
+  return `*${application}: ${kind} under way,* ${escapeEntities(now)}. ${requestedText} ${routingSentence}${outageNote}${link}`;
 }
 
-function formatCost({ home, operation, promote }: ApplicationStatus): readonly string[] {
+function formatPromoteEstimate({ home, operation, promote }: ApplicationStatus): readonly string[] {
   // The method, and with it the cost, follows from the verdict.
   if (operation !== null || (promote.ready && home.isUnconfirmed)) return [];
   if (!promote.ready) return promote.code === 'already-promoted' ? [] : [`*Next:* ${escapeEntities(promote.next)}`];
   const { data, loss_s, lossWhy, downtime_s, stay } = promote;
-  const unmeasured = (data ?? []).filter(({ loss }) => loss === 'not-measured').map(formatStoreName);
-  const unmeasuredNote = unmeasured.length === 0 ? '' : ` (not measured: ${formatList(unmeasured, 3)})`;
+  const unmeasuredStores = (data ?? []).filter(({ loss }) => loss === 'not-measured').map(formatStoreName);
+  const unmeasuredNote = unmeasuredStores.length === 0 ? '' : ` (not measured: ${formatList(unmeasuredStores, 3)})`;
   const loss =
     loss_s === 0
       ? 'no data loss'
@@ -108,15 +111,15 @@ function formatCost({ home, operation, promote }: ApplicationStatus): readonly s
 
 function formatRegion(status: ApplicationStatus, region: string): string {
   const { home, services } = status;
-  const tasks = services
+  const serviceTexts = services
     .filter((service) => service.region === region)
     .map(({ name, running, desired, suspended }) => {
       const count = running === null ? 'unknown' : `${running} of ${desired} tasks`;
       return `${name} ${count}${suspended.length === 0 ? '' : ' (scaling SUSPENDED)'}`;
     });
   const side = region === home.region ? 'home' : 'standby';
-  const parts = [...formatDatabaseRole(status, region), ...tasks.slice(0, 6)];
-  const overflowNote = tasks.length > 6 ? `, and ${tasks.length - 6} more` : '';
+  const parts = [...formatDatabaseRole(status, region), ...serviceTexts.slice(0, 6)];
+  const overflowNote = serviceTexts.length > 6 ? `, and ${serviceTexts.length - 6} more` : '';
   return `*${region}* (${side}): ${parts.join(', ') || 'nothing runs'}${overflowNote}`;
 }
 
@@ -138,31 +141,33 @@ function formatDatabaseRole({ database, home, standby }: ApplicationStatus, regi
 
 /** Returns only the most urgent action, and where the others are. */
 function formatFooter(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): string {
-  const details = `\`/dr status ${status.application} details\``;
+  const detailsCommand = `\`/dr status ${status.application} details\``;
   const [first, ...others] = listToDos(status, config, selfTest);
-  if (first === undefined) return `All facts: ${details}`;
-  return `*To do:* ${first}. ${others.length === 0 ? 'All facts' : `${others.length} more to do`}: ${details}`;
+  if (first === undefined) return `All facts: ${detailsCommand}`;
+  return `*To do:* ${first}. ${others.length === 0 ? 'All facts' : `${others.length} more to do`}: ${detailsCommand}`;
 }
 
 function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTestStatus): readonly string[] {
   const { application, drills, followUps, leftovers, readiness, standby } = status;
-  const worst = readiness?.isOutdated ? undefined : readiness?.worst;
-  const format = (...kinds: readonly string[]): readonly string[] =>
+  const worstFinding = readiness?.isOutdated ? undefined : readiness?.worst;
+  const formatFollowUpsOfKinds = (...kinds: readonly string[]): readonly string[] =>
     followUps
       .filter(({ kind }) => kinds.includes(kind))
       .map((followUp) => formatFollowUp(followUp, config.deployment.runbookUrl).replace(/\.$/, ''));
   return [
-    ...format('fence'),
-    ...(isAway(status)
+    ...formatFollowUpsOfKinds('fence'),
+    ...(isAwayFromHome(status)
       ? [
           `${standby.follows === false ? 'there is no standby now. Run' : 'run'} \`/dr failback ${application}\` when ${status.home.region} is healthy`,
         ]
       : status.operation === null && standby.follows === false
         ? [`the database in ${standby.region} does not follow. Run \`/dr readiness ${application}\``]
         : []),
-    ...format('code', 'snapshot', 'pin'),
-    ...(worst?.verdict === 'fail'
-      ? [`the standby is NOT ready: ${firstSentence(worst.what, 120)}. Run \`/dr readiness ${application}\``]
+    ...formatFollowUpsOfKinds('code', 'snapshot', 'pin'),
+    ...(worstFinding?.verdict === 'fail'
+      ? [
+          `the standby is NOT ready: ${quoteFirstSentence(worstFinding.what, 120)}. Run \`/dr readiness ${application}\``,
+        ]
       : []),
     // The details contain a self-test that passed.
     ...(selfTest.state === 'failed' || selfTest.state === 'overdue'

@@ -1,9 +1,9 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { formatDuration, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import { evaluateHomePart, type Probe } from '../../plan/home.ts';
 import { canReachWriter, getUserAccess, type Placement } from '../../plan/placement.ts';
-import { listProbes, summarizeUsers, toFrontDoorProbe, type UsersObserved } from '../../plan/users.ts';
+import { listRegionProbes, summarizeUsers, toFrontDoorProbe, type UsersObserved } from '../../plan/users.ts';
 import type { Alert } from './alerts.ts';
 
 /**
@@ -12,13 +12,13 @@ import type { Alert } from './alerts.ts';
  */
 export const AVAILABILITIES = ['served', 'at-risk', 'not-served'] as const;
 export type Availability = (typeof AVAILABILITIES)[number];
-const getSeverity = (service: Availability): number => AVAILABILITIES.indexOf(service);
+const getSeverity = (availability: Availability): number => AVAILABILITIES.indexOf(availability);
 
 /** The most checks in one run, and how many of them must report a worse state. */
-export const WATCH_SAMPLES = 5;
+export const MAX_WATCH_SAMPLES = 5;
 const MIN_AGREEING_SAMPLES = 4;
 /** Seconds between two probes. Five probes span 42 s, so short blips do not alert. */
-export const WATCH_INTERVAL_S = 10.5;
+export const WATCH_SAMPLE_INTERVAL_S = 10.5;
 
 /**
  * Returns what a placement says of the service, or undefined if it does not tell. `region` is where the application
@@ -33,8 +33,10 @@ export function evaluateAvailability(
   if (!access.known) return undefined;
   if (access.value.canWrite !== 'all') return 'not-served';
   const probes = listEvidence(placement, app, region);
-  const parts = (['frontDoor', 'database', 'controlPlane'] as const).map((part) => evaluateHomePart(part, probes));
-  return parts.some((verdict) => verdict === 'lost' || verdict === 'impaired') ? 'at-risk' : 'served';
+  const partVerdicts = (['frontDoor', 'database', 'controlPlane'] as const).map((part) =>
+    evaluateHomePart(part, probes),
+  );
+  return partVerdicts.some((verdict) => verdict === 'lost' || verdict === 'impaired') ? 'at-risk' : 'served';
 }
 
 /** Returns the probes of the users' own path, of `region`, and of every other region that users are routed to. */
@@ -50,7 +52,7 @@ function listEvidence(placement: Placement, app: ApplicationConfig, region: stri
       (entry): Probe => ({ part: 'database', what: `writes in ${entry}`, result: 'failing', detail }),
     ),
     toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users),
-    ...[...new Set([region, ...routedTo])].flatMap((entry) => listProbes(placement, app, entry)),
+    ...[...new Set([region, ...routedTo])].flatMap((entry) => listRegionProbes(placement, app, entry)),
   ].filter(({ result }) => result !== 'untold');
 }
 
@@ -64,15 +66,17 @@ export function debounceAvailability(reported: Availability, samples: readonly A
   const [first] = samples;
   if (first === undefined) return 'again';
   const isWorse = getSeverity(first) > getSeverity(reported);
-  const maxDissenting = isWorse ? WATCH_SAMPLES - MIN_AGREEING_SAMPLES : 0;
-  const agreeing = samples.filter((sample) =>
+  const maxDissenting = isWorse ? MAX_WATCH_SAMPLES - MIN_AGREEING_SAMPLES : 0;
+  const agreeingSamples = samples.filter((sample) =>
     isWorse ? getSeverity(sample) > getSeverity(reported) : getSeverity(sample) < getSeverity(reported),
   );
-  if (samples.length - agreeing.length > maxDissenting) return reported;
-  if (samples.length < WATCH_SAMPLES) return 'again';
+  if (samples.length - agreeingSamples.length > maxDissenting) return reported;
+  if (samples.length < MAX_WATCH_SAMPLES) return 'again';
   const lastSeverity = getSeverity(samples.at(-1) ?? reported);
-  const ranks = agreeing.map(getSeverity).sort((a, b) => a - b);
-  const agreedSeverity = isWorse ? Math.min(ranks.at(-MIN_AGREEING_SAMPLES) ?? 0, lastSeverity) : (ranks.at(-1) ?? 0);
+  const severities = agreeingSamples.map(getSeverity).sort((a, b) => a - b);
+  const agreedSeverity = isWorse
+    ? Math.min(severities.at(-MIN_AGREEING_SAMPLES) ?? 0, lastSeverity)
+    : (severities.at(-1) ?? 0);
   return (isWorse ? agreedSeverity > getSeverity(reported) : agreedSeverity < getSeverity(reported))
     ? (AVAILABILITIES[agreedSeverity] ?? reported)
     : reported;
@@ -96,20 +100,20 @@ export function describeAvailabilityChange(
   const failedCount = samples.filter(({ placement: { users } }) => users.known && users.value.result !== 'ok').length;
   const isPartial =
     users.canWrite === 'some' || (service === 'at-risk' && failedCount > 1 && failedCount < samples.length);
-  const span_s = secondsBetween(first.placement.at, samples.at(-1)?.placement.at ?? first.placement.at);
+  const span_s = getElapsed_s(first.placement.at, samples.at(-1)?.placement.at ?? first.placement.at);
   return {
     service,
     was,
     since: (service === 'not-served' ? first.outage?.since : undefined) ?? first.placement.at,
     ...(isPartial && { isPartial }),
     users,
-    ...collectEvidence(newest.placement, app, region),
+    ...collectWatchEvidence(newest.placement, app, region),
     looked: `${changedSamples.length} of ${samples.length} checks in ${formatDuration(span_s)}`,
   };
 }
 
 /** Returns the failed and the healthy probes of a placement, in words. */
-export function collectEvidence(
+export function collectWatchEvidence(
   placement: Placement,
   app: ApplicationConfig,
   region: string,

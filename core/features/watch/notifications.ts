@@ -16,7 +16,7 @@ const RETRY_WINDOW_MS = 600_000;
 const ALERT_COOLDOWN_MS = 3_600_000;
 
 /** Users are not served, or not all of them. */
-export const isUrgent = ({ service, isPartial }: AvailabilityChange): boolean =>
+export const isUrgentChange = ({ service, isPartial }: AvailabilityChange): boolean =>
   service === 'not-served' || isPartial === true;
 
 /** Returns the state that people know, from the newest events of watch#. Pure. */
@@ -31,20 +31,24 @@ export function findUnnotifiedEvent(
 ): AvailabilityChange | ReceivedAlert | undefined {
   const last = history.at(-1);
   if (last?.type !== 'service-changed' && last?.type !== 'alert-heard') return undefined;
-  const isOngoingOutage = last.type === 'service-changed' && isUrgent(last.data);
+  const isOngoingOutage = last.type === 'service-changed' && isUrgentChange(last.data);
   return isOngoingOutage || now_ms - Date.parse(last.at) < RETRY_WINDOW_MS ? last.data : undefined;
 }
 
 /**
- * Returns the state to compare `service` with. If the message of a move that ended since the watch's last change says
+ * Returns the state to compare `observedAvailability` with. If the message of a move that ended since the watch's last change says
  * the opposite of what is observed now, people believe that message. Pure.
  */
 export function getBelievedAvailability(
   history: readonly LedgerEvent[],
   move: { readonly isDown: boolean } | undefined,
-  service: Availability | undefined,
+  observedAvailability: Availability | undefined,
 ): Availability {
-  if (move === undefined || service === undefined || move.isDown === (service === 'not-served'))
+  if (
+    move === undefined ||
+    observedAvailability === undefined ||
+    move.isDown === (observedAvailability === 'not-served')
+  )
     return getReportedAvailability(history);
   return move.isDown ? 'not-served' : 'served';
 }
@@ -71,20 +75,23 @@ export function isNewAlert(sentAt: string, history: readonly LedgerEvent[]): boo
  * and a page if users are not served. Every other change redraws that message and adds a line to its thread. So a home
  * that flaps causes two messages at most, however long it does. `before` are the events before the change. Pure.
  */
-export function chooseDestination(
+export function chooseAlertDestination(
   update: AvailabilityChange | ReceivedAlert,
   earlierEvents: readonly LedgerEvent[],
   now_ms: number,
 ): 'channel' | PostedMessage {
   if (!('service' in update) || update.isAfterMove === true) return 'channel';
   const { service } = update;
-  const recent = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
-  const lastMessage = recent.findLast((event) => event.type === 'watch-told');
+  const sameOutageEvents = earlierEvents.filter(({ at }) => now_ms - Date.parse(at) < SAME_OUTAGE_WINDOW_MS);
+  const lastMessage = sameOutageEvents.findLast((event) => event.type === 'watch-told');
   // A move has ended that outage, so this is another one.
-  if (lastMessage?.type !== 'watch-told' || listAvailabilityChanges(recent).at(-1)?.data.movedTo !== undefined)
+  if (
+    lastMessage?.type !== 'watch-told' ||
+    listAvailabilityChanges(sameOutageEvents).at(-1)?.data.movedTo !== undefined
+  )
     return 'channel';
   const worstSeverity = Math.max(
-    ...listAvailabilityChanges(recent).map(({ data }) => AVAILABILITIES.indexOf(data.service)),
+    ...listAvailabilityChanges(sameOutageEvents).map(({ data }) => AVAILABILITIES.indexOf(data.service)),
   );
   return AVAILABILITIES.indexOf(service) > worstSeverity ? 'channel' : lastMessage.data;
 }

@@ -11,7 +11,7 @@ import {
 import type { LaggingReplica } from './replication.ts';
 
 /** A message has room for so many. */
-const MAX_NAMED = 6;
+const MAX_LISTED_REPLICAS = 6;
 
 /** Returns the message about copies in the standby that do not follow, or that they follow again. */
 export function renderReplicationMessage(
@@ -24,17 +24,18 @@ export function renderReplicationMessage(
     ? `*The standby of ${name} follows again.* ${standby} has the data of ${home}.`
     : `*The standby of ${name} does not follow.* If you promote now, ${standby} lacks writes.`;
   const lines = laggingReplicas
-    .slice(0, MAX_NAMED)
+    .slice(0, MAX_LISTED_REPLICAS)
     .map(
       ({ what, says, fix }) => `• *${quoteText(what, 80)}:* ${quoteText(says, 200)}. To fix it: ${quoteText(fix, 300)}`,
     );
-  const overflowLines = laggingReplicas.length > MAX_NAMED ? [`• and ${laggingReplicas.length - MAX_NAMED} more`] : [];
+  const overflowLines =
+    laggingReplicas.length > MAX_LISTED_REPLICAS ? [`• and ${laggingReplicas.length - MAX_LISTED_REPLICAS} more`] : [];
   return {
     text: truncateMrkdwn(headline.replaceAll('*', ''), SLACK_LIMITS.text),
     blocks: [
       section(truncateMrkdwn([headline, ...lines, ...overflowLines].join('\n'), SLACK_LIMITS.section)),
       ...laggingReplicas
-        .slice(0, MAX_NAMED)
+        .slice(0, MAX_LISTED_REPLICAS)
         .flatMap(({ command }) => (command === undefined ? [] : [section(`\`\`\`${escapeEntities(command)}\`\`\``)])),
       context(`Checked from ${standby} every 5 minutes`),
     ],

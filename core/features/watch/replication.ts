@@ -22,17 +22,15 @@ declare module '../../engine/ledger.ts' {
   interface EventData extends ReplicationEvents {}
 }
 
-/** The lags are read in every fifth minute. */
-export const REPLICATION_CHECK_MINUTES = 5;
+export const REPLICATION_CHECK_INTERVAL_MINUTES = 5;
 /** Enough for the newest list and the newest message. */
 export const REPLICATION_HISTORY_LENGTH = 10;
 
 export interface ReplicationUpdate {
-  /** The list differs from the last one. */
-  readonly isChanged: boolean;
+  readonly isLaggingListChanged: boolean;
   /** Post a message, or edit the one that people have. Undefined if people know everything. */
   readonly notification:
-    | { readonly behind: readonly LaggingReplica[]; readonly edits?: ReplicationEvents['copies-told'] }
+    | { readonly behind: readonly LaggingReplica[]; readonly messageToEdit?: ReplicationEvents['copies-told'] }
     | undefined;
 }
 
@@ -46,7 +44,7 @@ export function listReportedReplicas(history: readonly LedgerEvent[]): readonly 
 }
 
 /** An older read says nothing of this fault. The watch may not have run in between. */
-const CONSECUTIVE_WINDOW_MS = 2.5 * REPLICATION_CHECK_MINUTES * 60_000;
+const CONSECUTIVE_WINDOW_MS = 2.5 * REPLICATION_CHECK_INTERVAL_MINUTES * 60_000;
 
 const joinNames = (list: readonly LaggingReplica[]): string => list.map(({ what }) => what).join('\n');
 
@@ -56,19 +54,28 @@ const joinNames = (list: readonly LaggingReplica[]): string => list.map(({ what 
  */
 export function findReplicationUpdate(
   history: readonly LedgerEvent[],
-  behind: readonly LaggingReplica[],
+  laggingReplicas: readonly LaggingReplica[],
   now_ms: number,
 ): ReplicationUpdate {
   const lastRead = history.findLast((event) => event.type === 'copies-read');
   const lastMessage = history.findLast((event) => event.type === 'copies-told');
   const openMessage = lastMessage?.type === 'copies-told' && !lastMessage.data.isOver ? lastMessage.data : undefined;
   const isConsecutive = openMessage !== undefined || now_ms - Date.parse(lastRead?.at ?? '') < CONSECUTIVE_WINDOW_MS;
-  const previouslyBehind = lastRead?.type === 'copies-read' && isConsecutive ? lastRead.data.behind : [];
-  const isChanged = joinNames(previouslyBehind) !== joinNames(behind);
-  const confirmed = behind.filter((replica) => previouslyBehind.some(({ what }) => what === replica.what));
+  const previouslyLagging = lastRead?.type === 'copies-read' && isConsecutive ? lastRead.data.behind : [];
+  const isLaggingListChanged = joinNames(previouslyLagging) !== joinNames(laggingReplicas);
+  const confirmedLagging = laggingReplicas.filter((replica) =>
+    previouslyLagging.some(({ what }) => what === replica.what),
+  );
   if (openMessage !== undefined) {
-    const shouldNotify = behind.length === 0 || (isChanged && confirmed.length === behind.length);
-    return { isChanged, notification: shouldNotify ? { behind, edits: openMessage } : undefined };
+    const shouldNotify =
+      laggingReplicas.length === 0 || (isLaggingListChanged && confirmedLagging.length === laggingReplicas.length);
+    return {
+      isLaggingListChanged,
+      notification: shouldNotify ? { behind: laggingReplicas, messageToEdit: openMessage } : undefined,
+    };
   }
-  return { isChanged, notification: confirmed.length === 0 ? undefined : { behind: confirmed } };
+  return {
+    isLaggingListChanged,
+    notification: confirmedLagging.length === 0 ? undefined : { behind: confirmedLagging },
+  };
 }

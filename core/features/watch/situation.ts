@@ -8,7 +8,7 @@ import { getAwaySince } from '../../steps/report/failback-summary.ts';
 /** What operations add to an observation: where the application should be, and what their messages have told people. */
 export interface WatchContext {
   /** Where the application should run. A fault elsewhere is no risk to its users. */
-  readonly region: string;
+  readonly intendedRegion: string;
   /** People have declared home lost, or have approved an interruption. That operation's message tells about the users. */
   readonly isMoving: boolean;
   /** The newest move, if it has ended. `isDown` is what its message says, and `movedAt` is set if it succeeded. */
@@ -16,13 +16,14 @@ export interface WatchContext {
 }
 
 export function getWatchContext(newestFirst: readonly Operation[], app: ApplicationConfig): WatchContext {
-  const holder = findIntentHolder(newestFirst.filter(({ ended }) => ended !== undefined));
-  const region = holder === undefined ? app.home : getIntent(holder).users;
+  const intentHolder = findIntentHolder(newestFirst.filter(({ ended }) => ended !== undefined));
+  const intendedRegion = intentHolder === undefined ? app.home : getIntent(intentHolder).users;
   const move = newestFirst.find(({ plan }) => isMove(plan));
-  if (move === undefined) return { region, isMoving: false };
+  if (move === undefined) return { intendedRegion, isMoving: false };
   const { ended, plan, steps } = move;
-  if (ended === undefined) return { region, isMoving: plan.forced || steps.get('preflight')?.status === 'done' };
+  if (ended === undefined)
+    return { intendedRegion, isMoving: plan.forced || steps.get('preflight')?.status === 'done' };
   const isDown = (describeUsers(move)?.claims.users?.canWrite ?? 'all') !== 'all';
   const movedField = ended.outcome === 'succeeded' ? { movedAt: getAwaySince(move) } : {};
-  return { region, isMoving: false, lastMove: { endedAt: ended.at, isDown, ...movedField } };
+  return { intendedRegion, isMoving: false, lastMove: { endedAt: ended.at, isDown, ...movedField } };
 }

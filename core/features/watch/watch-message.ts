@@ -16,16 +16,16 @@ import {
   truncateMrkdwn,
 } from '../../engine/format/block-kit.ts';
 import { formatSlackTime, formatUtcTime } from '../../engine/format/text.ts';
-import { mentionOnCall } from '../../slack/messages/state.ts';
+import { formatOnCallMention } from '../../slack/messages/state.ts';
 import { formatMention } from '../reminders/reminder-message.ts';
 import { AVAILABILITIES } from './availability.ts';
-import { type AvailabilityChange, GROUP_PAGE_WINDOW_MS, isUrgent, type ReceivedAlert } from './notifications.ts';
+import { type AvailabilityChange, GROUP_PAGE_WINDOW_MS, isUrgentChange, type ReceivedAlert } from './notifications.ts';
 
 const listApproverMentions = (config: Config): readonly string[] =>
   Object.entries(config.people).flatMap(([id, { approver }]) => (approver ? [formatMention(config, id)] : []));
 
 /**
- * Returns the message when the service for users has changed, with what people can do. It replaces the alert of `worst`,
+ * Returns the message when the service for users has changed, with what people can do. It replaces the alert of `worstChange`,
  * so it keeps when that began and what failed. `armedLine` says what Muster does by itself.
  */
 export function renderWatchMessage(
@@ -33,35 +33,39 @@ export function renderWatchMessage(
   name: string,
   app: ApplicationConfig,
   event: AvailabilityChange | ReceivedAlert,
-  worst?: AvailabilityChange,
+  worstChange?: AvailabilityChange,
   armedLine?: string,
 ): Message {
-  const isChange = 'service' in event;
-  const headline = isChange
+  const isAvailabilityChange = 'service' in event;
+  const headline = isAvailabilityChange
     ? formatHeadline(name, app, event)
     : `*${name}:* ${quoteText(event.by, 100)} reports since ${formatSlackTime(event.sentAt)}: ${quoteText(event.says)}`;
   // The tool that sent an alert pages people by itself.
   const mentions =
-    isChange && isUrgent(event) ? `${mentionOnCall(config)}${listApproverMentions(config).join(' ')} ` : '';
-  const isRecovered = isChange && event.service === 'served';
-  const group = isChange && isUrgent(event) ? findLargestGroup(config, name) : undefined;
+    isAvailabilityChange && isUrgentChange(event)
+      ? `${formatOnCallMention(config)}${listApproverMentions(config).join(' ')} `
+      : '';
+  const isRecovered = isAvailabilityChange && event.service === 'served';
+  const group = isAvailabilityChange && isUrgentChange(event) ? findLargestGroup(config, name) : undefined;
   const nextAction = event.isAway
     ? `\`/dr status ${name}\` shows both regions. \`/dr failback ${name}\` moves it to ${app.home}.`
     : `To move ${name} to ${app.standby}, open the plan. ${formatWhoDecides(app)}`;
-  const isBetter =
-    isChange && worst !== undefined && AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worst.service);
+  const isBetterThanWorst =
+    isAvailabilityChange &&
+    worstChange !== undefined &&
+    AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worstChange.service);
   const lines = [
     `${mentions}${headline}`,
     ...(event.fails.length === 0 ? [] : [`*Failed:* ${formatFailuresByReason(event.fails)}`]),
     ...(event.works.length === 0 ? [] : [`*Works:* ${formatList(event.works.map(formatProbeName), 8)}`]),
-    ...(isBetter ? [formatBefore(name, worst)] : []),
+    ...(isBetterThanWorst ? [formatEarlierOutage(name, worstChange)] : []),
     ...(isRecovered ? [] : [nextAction]),
     ...(armedLine === undefined ? [] : [armedLine]),
   ];
   const blocks: readonly Block[] = [
     withClaims(
       section(truncateMrkdwn(lines.join('\n'), SLACK_LIMITS.section)),
-      isChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
+      isAvailabilityChange && event.users && !event.isPartial ? toUserClaims(event.users) : {},
     ),
     ...(isRecovered || event.isAway ? [] : actions([promoteButton(name), ...(group ? [groupButton(group)] : [])])),
     ...(event.looked === '' ? [] : [context(`${event.looked}, from ${app.standby}`)]),
@@ -85,14 +89,14 @@ const formatProbeName = (description: string): string =>
  */
 function formatFailuresByReason(fails: readonly string[]): string {
   const failuresByReason = groupBy(fails, (failure) => /: (.*)$/s.exec(failure)?.[1] ?? '');
-  const description = [...failuresByReason].map(([reason, failures]) => {
+  const reasonTexts = [...failuresByReason].map(([reason, failures]) => {
     const names = formatList(failures.map(formatProbeName), 6);
     return reason === '' ? names : `${names} (${quoteText(reason, 160)})`;
   });
-  return formatList(description, 5);
+  return formatList(reasonTexts, 5);
 }
 
-const formatBefore = (name: string, { service, since, fails }: AvailabilityChange): string =>
+const formatEarlierOutage = (name: string, { service, since, fails }: AvailabilityChange): string =>
   `*Before:* ${service === 'not-served' ? `${name} was down` : 'a part failed'} from ${formatSlackTime(since)}: ${formatFailuresByReason(fails)}.`;
 
 function formatHeadline(name: string, app: ApplicationConfig, change: AvailabilityChange): string {

@@ -1,9 +1,11 @@
 import { findVetoWindow } from '../../engine/armed.ts';
-import { formatSlackSeconds } from '../../engine/format/text.ts';
+import { formatSlackTimeWithSeconds } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 
 /** Returns when Muster moves by itself, or undefined outside a veto window. */
-export function formatAnnouncement(operation: Operation): string | undefined {
+export function formatArmedMoveAnnouncement(operation: Operation): string | undefined {
   const { endsAt } = findVetoWindow(operation) ?? {};
-  return endsAt && `Muster moves ${operation.application} to ${operation.plan.to} at ${formatSlackSeconds(endsAt)}`;
+  return (
+    endsAt && `Muster moves ${operation.application} to ${operation.plan.to} at ${formatSlackTimeWithSeconds(endsAt)}`
+  );
 }

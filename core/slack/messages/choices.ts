@@ -24,12 +24,13 @@ const SKIP_EFFECTS: Readonly<Partial<Record<StepId, EffectText>>> = {
 
 const RETRY_EFFECTS: Readonly<Partial<Record<StepId, EffectText>>> = {
   'scale-out': () => 'waits for the tasks again.',
-  'switch-traffic': (plan) => ['tries again to move users.', ...(getTrafficMove(plan)?.beforeRetry ?? [])].join(' '),
+  'switch-traffic': (plan) =>
+    ['tries again to move users.', ...(getTrafficMove(plan)?.adviceBeforeRetry ?? [])].join(' '),
   verify: () => 'checks again.',
 };
 
 /** The effect of Confirm on a team's own question. */
-export const CONFIRM_TEXT = 'answers yes, and Muster continues.';
+export const CONFIRM_EFFECT_TEXT = 'answers yes, and Muster continues.';
 
 /** Returns the effect of Retry on a paused step. It follows the word `Retry` in a sentence. */
 export const formatRetryEffect = (step: StepId, plan: Plan): string =>

@@ -4,21 +4,21 @@ import { getRetryLabel, type StepState } from '../../engine/folds/steps.ts';
 import { type Block, context, type ModalView, quoteText, section } from '../../engine/format/block-kit.ts';
 import {
   formatAbortLimit,
-  formatMethod,
+  formatMethodClause,
   formatSlackDateTime,
-  kindTitle,
+  getOperationKindTitle,
   prefixIfDrill,
   quoteStepTitle,
 } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
 import { getRequiredConfirmation } from '../../engine/solo-approval.ts';
-import { needsReason } from '../../plan/approval.ts';
+import { needsApproverReason } from '../../plan/approval.ts';
 import { CONFIRM_MODAL } from '../inbound.ts';
-import { CONFIRM_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
+import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { formatDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { confirmationInput, reasonInput } from './inputs.ts';
-import { formatBullets, formatQuestion } from './modals.ts';
+import { formatBullets, formatPlanQuestion } from './modals.ts';
 import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
 import { modalView } from './view.ts';
@@ -27,39 +27,45 @@ import { modalView } from './view.ts';
  * Returns the question that an approval answers, built from the ledger for the open round. It shows the hash of the
  * plan that the vote is bound to. If the plan gives up data, people type its target.
  */
-export function renderApprovalModal(operation: Operation, config: Config, now: string, isAlone = false): ModalView {
+export function renderApprovalModal(
+  operation: Operation,
+  config: Config,
+  now: string,
+  isApprovingAlone = false,
+): ModalView {
   const pendingOperation = withPendingPlan(operation);
   const { plan } = pendingOperation;
-  const choice = isAlone ? 'approve-alone' : 'approve';
+  const choice = isApprovingAlone ? 'approve-alone' : 'approve';
   const confirmation = getRequiredConfirmation(choice, plan);
   const round = getCurrentRound(operation);
   const ids = { operation: operation.id, kind: choice, round: round?.round ?? 0, nonce: round?.nonce ?? '' };
-  const facts = [...formatDecisionLines(pendingOperation, config), formatAbortLimit(plan)].filter(
+  const decisionLines = [...formatDecisionLines(pendingOperation, config), formatAbortLimit(plan)].filter(
     (line) => line !== undefined,
   );
   const blocks: readonly Block[] = [
     section(
-      [`*${formatQuestion(plan)}*`, isAlone ? SOLO_WARNING : formatQuorumNote(pendingOperation, config, now)].join(
-        '\n',
-      ),
+      [
+        `*${formatPlanQuestion(plan)}*`,
+        isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(pendingOperation, config, now),
+      ].join('\n'),
     ),
-    section(formatBullets(facts)),
+    section(formatBullets(decisionLines)),
     ...(confirmation === undefined ? [] : [confirmationInput(confirmation)]),
-    ...(isAlone || needsReason(plan) ? [reasonInput()] : []),
+    ...(isApprovingAlone || needsApproverReason(plan) ? [reasonInput()] : []),
     context(
       [
         `Requested by ${formatPersonName(config, operation.request.requester)}: ${quoteText(operation.request.reason, 200) || 'no reason given'}.`,
         ...(formatHomeOutage(pendingOperation) === undefined ? [] : [formatHomeOutage(pendingOperation)]),
         'The checks, the steps and their AWS calls are in the thread.',
-        `Your approval counts for this plan only: \`${pendingOperation.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethod(plan, ', ')}.`,
+        `Your approval counts for this plan only: \`${pendingOperation.planHash.slice(0, 12)}\`, round ${ids.round}${formatMethodClause(plan, ', ')}.`,
       ].join(' '),
     ),
   ];
-  const title = isAlone ? 'Approve alone' : 'Approve';
+  const title = isApprovingAlone ? 'Approve alone' : 'Approve';
   return modalView(CONFIRM_MODAL, ids, prefixIfDrill(plan, title), blocks, title);
 }
 
-export const SOLO_WARNING =
+export const APPROVE_ALONE_WARNING =
   ':warning: *YOU DECIDE ALONE, and it starts at once.* No one else has answered, so no one checks your decision. Muster pages all approvers and shows them your reason.';
 
 /**
@@ -79,10 +85,10 @@ export function renderPauseDecisionModal(
   const blocks: readonly Block[] = [
     section(
       [
-        `*${title} "${quoteStepTitle(step, operation)}" of ${application}?* This is a ${kindTitle(plan)}.`,
+        `*${title} "${quoteStepTitle(step, operation)}" of ${application}?* This is a ${getOperationKindTitle(plan)}.`,
         choice === 'retry'
           ? pause?.isQuestion
-            ? `Confirm ${CONFIRM_TEXT} Muster records your name.`
+            ? `Confirm ${CONFIRM_EFFECT_TEXT} Muster records your name.`
             : `Retry ${formatRetryEffect(step, plan)} If that does not help, the step pauses again.`
           : `Skip ${formatSkipEffect({ step, pause }, plan) ?? ''} You are responsible for it.`,
       ].join('\n'),
@@ -100,15 +106,15 @@ export function renderPauseDecisionModal(
 export function formatQuorumNote(operation: Operation, config: Config, now: string): string {
   const round = getCurrentRound(operation);
   if (round === undefined) return '';
-  const state = evaluateQuorum(createBallot(config, operation), round, now);
-  if (state.state !== 'pending') return '';
-  const missingAfterThis = state.missing - 1;
+  const quorum = evaluateQuorum(createBallot(config, operation), round, now);
+  if (quorum.state !== 'pending') return '';
+  const missingAfterThis = quorum.missing - 1;
   if (missingAfterThis > 0)
     return `After yours, ${missingAfterThis} more approval${missingAfterThis === 1 ? ' is' : 's are'} needed.`;
-  const hasBegun = operation.steps.get('preflight')?.status === 'done';
-  const soloWarning = isSingleApproverRule(operation) ? ':warning: *YOU DECIDE ALONE.*' : undefined;
+  const isPreflightDone = operation.steps.get('preflight')?.status === 'done';
+  const singleApproverWarning = isSingleApproverRule(operation) ? ':warning: *YOU DECIDE ALONE.*' : undefined;
   if (getApprovalStage(operation)?.isLast === false)
-    return `${soloWarning ?? 'Yours completes this approval.'} Muster asks again before it moves users.`;
-  const lastApprovalText = soloWarning ?? 'Yours is the last approval.';
-  return `${lastApprovalText} Muster ${hasBegun ? 'continues' : 'starts'} when you press Approve.`;
+    return `${singleApproverWarning ?? 'Yours completes this approval.'} Muster asks again before it moves users.`;
+  const lastApprovalText = singleApproverWarning ?? 'Yours is the last approval.';
+  return `${lastApprovalText} Muster ${isPreflightDone ? 'continues' : 'starts'} when you press Approve.`;
 }

@@ -1,18 +1,18 @@
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
-import { findDeletedName, getDeletion } from '../../data/rebuild.ts';
+import { findDatabaseToDelete, getDeletion } from '../../data/rebuild.ts';
 import { NO_STORE_REASON } from '../../data/stores.ts';
 import { formatSingleApproverWarning, getApprovalRule } from '../../engine/approvals.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatStoreLosses, formatStoreLossesShort, hasCopyFaults } from '../../engine/format/stores.ts';
 import {
   capitalize,
-  firstSentence,
   formatDowntime,
   formatDuration,
   formatSlackTime,
   getHomeRegion,
+  quoteFirstSentence,
   replaceSlackDates,
 } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
@@ -33,20 +33,23 @@ import { formatPersonName } from './state.ts';
  * and each further one a warning.
  */
 export function formatDecisionLines(operation: Operation, config: Config, shortenLevel = 0): readonly string[] {
-  const warnings = formatWarnings(operation, config, shortenLevel);
+  const warnings = formatDecisionWarnings(operation, config, shortenLevel);
   const isolation = formatIsolationPlan(operation.plan, getApprovedApp(operation));
   return [
     ...warnings,
-    ...formatCostLines(operation, warnings.length > 0 || isSingleApproverRule(operation), shortenLevel === 0),
+    ...formatLossAndDowntimeLines(
+      operation,
+      warnings.length > 0 || isSingleApproverRule(operation),
+      shortenLevel === 0,
+    ),
     ...(isolation === undefined ? [] : [`Then ${isolation}.`]),
   ];
 }
 
-/** The characters of a line on a phone. */
-const PHONE_CHARACTERS = 48;
+const PHONE_ROW_CHARACTERS = 48;
 
 export const countPhoneRows = (lines: readonly string[]): number =>
-  lines.reduce((sum, line) => sum + Math.ceil(replaceSlackDates(line).length / PHONE_CHARACTERS), 0);
+  lines.reduce((sum, line) => sum + Math.ceil(replaceSlackDates(line).length / PHONE_ROW_CHARACTERS), 0);
 
 /** Returns the fullest lines that fit into so many rows of a phone. No one approves without the dialog, which has all. */
 export function fitDecisionLines(operation: Operation, config: Config, rows: number): readonly string[] {
@@ -63,30 +66,34 @@ export const isSingleApproverRule = (operation: Operation): boolean =>
   !isSafeUnfence(operation.plan) && formatSingleApproverWarning(getApprovalRule(operation)) !== undefined;
 
 /** Returns everything that changes the decision. A warning is cut to its first sentence. */
-export function formatWarnings(operation: Operation, config: Config, shortenLevel: number): readonly string[] {
+export function formatDecisionWarnings(operation: Operation, config: Config, shortenLevel: number): readonly string[] {
   const { plan, facts } = operation;
-  const { override, lockedSince, readiness } = operation.request;
+  const { override, locksSinceRequest, readiness } = operation.request;
   const sourceDependencies =
     facts.verdict === 'healthy' || getHomeRegion(plan) !== plan.from ? undefined : formatSourceDependencies(plan);
-  const fails = readiness?.fails ?? [];
+  const readinessFailures = readiness?.fails ?? [];
   const warnings = isMove(plan) ? (facts.warnings ?? facts.notices) : [];
-  const hiddenOfPlan = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
+  const hiddenPlanWarningCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
   const hidesDependencies = sourceDependencies !== undefined && shortenLevel > warnings.length + 1;
-  const hiddenCount = hiddenOfPlan + (hidesDependencies ? 1 : 0);
+  const hiddenCount = hiddenPlanWarningCount + (hidesDependencies ? 1 : 0);
   const notReadyDetail =
-    shortenLevel > 0 ? '' : `: ${firstSentence(fails[0] ?? '', 80)}${formatMore(readiness?.counts.fail ?? 1)}`;
+    shortenLevel > 0
+      ? ''
+      : `: ${quoteFirstSentence(readinessFailures[0] ?? '', 80)}${formatAndMoreSuffix(readiness?.counts.fail ?? 1)}`;
   const warningTexts = [
-    ...warnings.slice(0, warnings.length - hiddenOfPlan).map((warning) => `${firstSentence(warning, 110)}.`),
+    ...warnings
+      .slice(0, warnings.length - hiddenPlanWarningCount)
+      .map((warning) => `${quoteFirstSentence(warning, 110)}.`),
     ...(sourceDependencies === undefined || hidesDependencies
       ? []
-      : [`The move needs ${plan.from}: ${firstSentence(sourceDependencies, 60)}.`]),
-    ...(fails.length === 0 ? [] : [`The standby is NOT ready${notReadyDetail}.`]),
+      : [`The move needs ${plan.from}: ${quoteFirstSentence(sourceDependencies, 60)}.`]),
+    ...(readinessFailures.length === 0 ? [] : [`The standby is NOT ready${notReadyDetail}.`]),
     ...(hiddenCount === 0 ? [] : [`Approve shows ${hiddenCount} more warning${hiddenCount === 1 ? '' : 's'}.`]),
   ];
   return [
     ...(hasDrillBecomeReal(operation) ? [':rotating_light: *This is REAL now.* It began as a drill.'] : []),
     ...formatLockWarning(config, override?.locks ?? [], override?.reason),
-    ...formatLockWarning(config, lockedSince),
+    ...formatLockWarning(config, locksSinceRequest),
     ...(facts.stay === undefined ? [] : [':octagonal_sign: *Muster proposes not to move.*']),
     ...(plan.forced && facts.verdict !== 'healthy' && getCurrentHomeVerdict(operation) === 'healthy'
       ? [`:warning: *${plan.from} is healthy again.* Abort if it stays healthy.`]
@@ -96,35 +103,35 @@ export function formatWarnings(operation: Operation, config: Config, shortenLeve
   ];
 }
 
-const formatMore = (count: number): string => (count > 1 ? `, and ${count - 1} more` : '');
+const formatAndMoreSuffix = (count: number): string => (count > 1 ? `, and ${count - 1} more` : '');
 
-/** `reason` is why the requester passed the locks. */
+/** `overrideReason` is why the requester passed the locks. */
 function formatLockWarning(
   config: Config,
   locks: readonly Omit<PersonLock, 'seq'>[],
-  reason?: string,
+  overrideReason?: string,
 ): readonly string[] {
   const [first] = locks;
   if (first === undefined) return [];
-  const overrideNote = reason === undefined ? '' : ` Requested anyway: ${quoteText(reason, 60)}.`;
-  const since = reason === undefined ? ' since the request' : '';
+  const overrideNote = overrideReason === undefined ? '' : ` Requested anyway: ${quoteText(overrideReason, 60)}.`;
+  const sinceText = overrideReason === undefined ? ' since the request' : '';
   return [
-    `:lock: *Locked by ${formatPersonName(config, first.by)}${since}*${formatMore(locks.length)}: ${quoteText(first.reason, 60)}.${overrideNote}`,
+    `:lock: *Locked by ${formatPersonName(config, first.by)}${sinceText}*${formatAndMoreSuffix(locks.length)}: ${quoteText(first.reason, 60)}.${overrideNote}`,
   ];
 }
 
 function formatDeletionWarning(plan: Plan): readonly string[] {
-  const name = findDeletedName(plan);
+  const name = findDatabaseToDelete(plan);
   if (name === undefined) return [];
-  const clients = getDeletion(plan)?.despiteClients === true ? ' *Clients still use it.*' : '';
-  return [`:warning: *This DELETES the database ${name} in ${plan.to}.* A snapshot keeps its data.${clients}`];
+  const clientsWarning = getDeletion(plan)?.despiteClients === true ? ' *Clients still use it.*' : '';
+  return [`:warning: *This DELETES the database ${name} in ${plan.to}.* A snapshot keeps its data.${clientsWarning}`];
 }
 
 /**
  * Returns data loss and downtime, with one figure each. An operation that moves nothing costs neither, and says what it
  * does.
  */
-function formatCostLines(operation: Operation, isShort: boolean, hasReason: boolean): readonly string[] {
+function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, showsReason: boolean): readonly string[] {
   const { plan, facts } = operation;
   if (!isMove(plan)) return [quoteText(facts.why, 240)];
   const downtime = formatDowntime(facts).replace(/(?=minute)/, facts.users?.canWrite === 'none' ? 'more ' : '');
@@ -132,20 +139,20 @@ function formatCostLines(operation: Operation, isShort: boolean, hasReason: bool
   const stage = getApprovalStage(operation);
   const planChange =
     getDeletion(plan) === undefined && stage?.isLast !== true ? describePlanChange(operation) : undefined;
-  const costs = [
+  const costLines = [
     ...(planChange?.isLoss === true
       ? []
       : [
-          `*Data loss:* ${willWaitForStores(operation) ? `none. Muster waits until ${plan.to} has all data, and then asks again.` : formatLossLine(plan, facts, isShort, hasReason)}`,
+          `*Data loss:* ${willWaitForStores(operation) ? `none. Muster waits until ${plan.to} has all data, and then asks again.` : formatLossLine(plan, facts, isShort, showsReason)}`,
         ]),
     `*Downtime${stage?.isLast === false ? ' later' : ''}:* ${downtime}.`,
   ];
   // Beside warnings every line counts. An approval that moves no users costs nothing yet, and the last one has the figures.
-  const laterCostLines = isShort ? [] : [costs.join(' ')];
+  const laterCostLines = isShort ? [] : [costLines.join(' ')];
   return [
-    ...(stage === undefined ? [] : [isShort ? stage.short : stage.line]),
+    ...(stage === undefined ? [] : [isShort ? stage.shortLine : stage.line]),
     ...(planChange === undefined ? [] : [`*What changed:* ${planChange.says}.`]),
-    ...(stage?.isLast === false ? laterCostLines : isShort ? [costs.join(' ')] : costs),
+    ...(stage?.isLast === false ? laterCostLines : isShort ? [costLines.join(' ')] : costLines),
   ];
 }
 
@@ -166,36 +173,48 @@ const hasUnreplicatedDeletions = ({ data = [] }: Operation['facts']): boolean =>
  * of the loss.
  */
 function describePlanChange(operation: Operation): { says: string; isLoss: boolean } | undefined {
-  const [round, previous] = operation.rounds.toReversed();
+  const [round, previousRound] = operation.rounds.toReversed();
   if (round?.why == null) return undefined;
-  const [now, previousLoss] = [round, previous].map((approvalRound) => approvalRound?.facts.expectedLoss_s);
-  const accepted_s = previous?.decision?.outcome === 'approved' ? previous.plan.maxLoss_s : null;
-  const isLoss =
-    now?.known === true &&
+  const [currentLoss, previousLoss] = [round, previousRound].map(
+    (approvalRound) => approvalRound?.facts.expectedLoss_s,
+  );
+  const acceptedLoss_s = previousRound?.decision?.outcome === 'approved' ? previousRound.plan.maxLoss_s : null;
+  const hasLossGrown =
+    currentLoss?.known === true &&
     previousLoss?.known === true &&
-    accepted_s !== null &&
-    now.value > accepted_s &&
-    round.plan.database.method === previous?.plan.database.method;
-  const [maxLossText, approvedLossText] = [now, previousLoss].map((observedLoss) =>
+    acceptedLoss_s !== null &&
+    currentLoss.value > acceptedLoss_s &&
+    round.plan.database.method === previousRound?.plan.database.method;
+  const [maxLossText, approvedLossText] = [currentLoss, previousLoss].map((observedLoss) =>
     observedLoss?.known === true ? formatDuration(Math.ceil(observedLoss.value)) : '',
   );
-  return isLoss
-    ? { says: `more writes may be lost, at most ${maxLossText} now. You approved ${approvedLossText}`, isLoss }
-    : { says: `${firstSentence(round.why, 140)}${formatFallbackChoice(operation, previous?.plan)}`, isLoss };
+  return hasLossGrown
+    ? {
+        says: `more writes may be lost, at most ${maxLossText} now. You approved ${approvedLossText}`,
+        isLoss: hasLossGrown,
+      }
+    : {
+        says: `${quoteFirstSentence(round.why, 140)}${formatFallbackChoice(operation, previousRound?.plan)}`,
+        isLoss: hasLossGrown,
+      };
 }
 
 /** Returns what each answer does if Muster asks about another call in place of one that is stuck. */
-function formatFallbackChoice(operation: Operation, previous: Plan | undefined): string {
+function formatFallbackChoice(operation: Operation, previousPlan: Plan | undefined): string {
   const { method } = operation.plan.database;
-  const calls = { failover: 'forces a failover', detach: 'detaches the standby' } as const;
-  if ((method !== 'failover' && method !== 'detach') || previous === undefined || previous.database.method === method)
+  const effectByMethod = { failover: 'forces a failover', detach: 'detaches the standby' } as const;
+  if (
+    (method !== 'failover' && method !== 'detach') ||
+    previousPlan === undefined ||
+    previousPlan.database.method === method
+  )
     return '';
   const declineNote = getDeclineEffect(operation) === 'waits' ? '. *Decline* keeps waiting' : '';
-  return `. *Approve* ${needsWritesStopped(previous) ? 'promotes the replica by force' : calls[method]} instead${declineNote}`;
+  return `. *Approve* ${needsWritesStopped(previousPlan) ? 'promotes the replica by force' : effectByMethod[method]} instead${declineNote}`;
 }
 
 /** Unknown is never zero. */
-function formatLossLine(plan: Plan, facts: PlanFacts, isShort: boolean, hasReason: boolean): string {
+function formatLossLine(plan: Plan, facts: PlanFacts, isShort: boolean, showsReason: boolean): string {
   if (plan.database.method === 'none') {
     if (facts.data === undefined) return `not measured. ${NO_STORE_REASON}.`;
     const storesText = formatStoreLossesShort(facts.data, isShort ? 1 : 2);
@@ -206,7 +225,7 @@ function formatLossLine(plan: Plan, facts: PlanFacts, isShort: boolean, hasReaso
   }
   // The thread names each store.
   const storesText = formatStoreLossesShort(facts.data, isShort ? 0 : 2);
-  if (!hasReason && !facts.expectedLoss_s.known && plan.database.method !== 'switchover') return '*UNKNOWN.*';
+  if (!showsReason && !facts.expectedLoss_s.known && plan.database.method !== 'switchover') return '*UNKNOWN.*';
   if (storesText === '') return formatDatabaseLossLine(plan, facts, isShort);
   const databaseText = formatDatabaseLossLine(plan, facts, true, isShort ? '' : ' of writes');
   return `${databaseText === 'none.' ? 'none in the database.' : databaseText} ${capitalize(storesText)}.`;
@@ -219,7 +238,7 @@ function formatDatabaseLossLine(
   suffix = ' of writes',
 ): string {
   if (method === 'switchover' || (method === 'adopt' && loss.known && loss.value === 0)) return 'none.';
-  if (!loss.known) return `*UNKNOWN.* Muster could not measure it: ${firstSentence(loss.why, 90)}.`;
+  if (!loss.known) return `*UNKNOWN.* Muster could not measure it: ${quoteFirstSentence(loss.why, 90)}.`;
   const lagNote = lag.known && !isShort ? ` The last measured lag was ${formatDuration(lag.value.lag_ms / 1000)}.` : '';
   return `at most ${formatDuration(Math.ceil(loss.value))}${suffix}.${lagNote}`;
 }
@@ -240,15 +259,15 @@ export function formatHomeOutage(operation: Pick<Operation, 'plan' | 'facts' | '
   const failedParts = (['lost', 'impaired'] as const).flatMap((verdict) =>
     (facts.home?.parts ?? []).filter((part) => part.verdict === verdict),
   );
-  const [worst] = failedParts;
-  if (worst === undefined || (worst.verdict !== 'lost' && worst.verdict !== 'impaired')) return undefined;
+  const [worstPart] = failedParts;
+  if (worstPart === undefined || (worstPart.verdict !== 'lost' && worstPart.verdict !== 'impaired')) return undefined;
   const watchedSince = facts.verdict === 'lost' ? facts.lostSince : facts.outageSince;
   const since = watchedSince ?? failedParts.flatMap((observation) => observation.since ?? []).toSorted()[0];
   if (facts.verdict === 'lost') {
-    const now = getCurrentHomeVerdict(operation);
-    return now === undefined || now === 'lost'
+    const currentVerdict = getCurrentHomeVerdict(operation);
+    return currentVerdict === undefined || currentVerdict === 'lost'
       ? `${region} has not answered${since === undefined ? '' : ` since ${formatSlackTime(since)}`}.`
       : `${region} did not answer${since === undefined ? '' : ` at ${formatSlackTime(since)}`}.`;
   }
-  return `${FAILURE_TEXTS[worst.part][worst.verdict]} in ${region}${since === undefined ? '' : ` (since ${formatSlackTime(since)})`}.`;
+  return `${FAILURE_TEXTS[worstPart.part][worstPart.verdict]} in ${region}${since === undefined ? '' : ` (since ${formatSlackTime(since)})`}.`;
 }

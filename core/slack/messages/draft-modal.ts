@@ -6,7 +6,7 @@ import { targetRegionConfirmation } from '../../plan/approval.ts';
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { confirmationInput, reasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
-import { formatQuestion, renderPlanModal } from './modals.ts';
+import { formatPlanQuestion, renderPlanModal } from './modals.ts';
 import { modalView } from './view.ts';
 
 /**
@@ -18,13 +18,13 @@ export const renderDraftModal: typeof renderPlanModal = (operation, config, now,
   const { id, plan, facts } = operation;
   const { needsApproval, dialogTitle } = KIND_TRAITS[plan.kind];
   const home = getHomeRegion(plan);
-  const state = facts.home?.isUnconfirmed
+  const homeStateText = facts.home?.isUnconfirmed
     ? formatNoAnswerYet(home)
     : `${home}: one check found a fault, checking again`;
   const blocks = [
-    section(`*${formatQuestion(plan)}* Nothing has started.`),
+    section(`*${formatPlanQuestion(plan)}* Nothing has started.`),
     ...renderLockOverride(config, locks),
-    section(`⏳ *${state}.* The plan appears here in a few seconds.`),
+    section(`⏳ *${homeStateText}.* The plan appears here in a few seconds.`),
     ...(needsApproval ? [confirmationInput(targetRegionConfirmation(plan))] : []),
     reasonInput(reason),
     context('You can fill in the fields now. Press Ask after you have read the plan.'),

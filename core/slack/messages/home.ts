@@ -1,5 +1,5 @@
 import { quoteText } from '../../engine/format/block-kit.ts';
-import { formatDuration, formatSlackDateTime, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/format/text.ts';
 import type { HomePart, PartObservation } from '../../plan/home.ts';
 import type { PlanFacts } from '../../plan/plan.ts';
 
@@ -25,20 +25,20 @@ const UNUSED_REGION_FAILURE_TEXTS = {
 
 /**
  * Returns what failed at home, since when, and what still works. It stands before the proposal. `areUsersElsewhere` means that users
- * are elsewhere, and `isChecking` that another check follows before there is a verdict.
+ * are elsewhere, and `isAwaitingRecheck` that another check follows before there is a verdict.
  */
 export function formatHomeLines(
   { home, lag }: Pick<PlanFacts, 'home' | 'lag'>,
   region: string,
   areUsersElsewhere: boolean,
-  isChecking = false,
+  isAwaitingRecheck = false,
 ): readonly string[] {
   if (home === undefined) return [];
   const listPartsWith = (verdict: PartObservation['verdict']): readonly PartObservation[] =>
     home.parts.filter((part) => part.verdict === verdict);
   const failureLines = (['lost', 'impaired'] as const).flatMap((verdict) =>
     listPartsWith(verdict).map(({ part, says, since }) => {
-      if (isChecking) return `• *Not confirmed in ${region}:* ${quoteText(says, 300)}.`;
+      if (isAwaitingRecheck) return `• *Not confirmed in ${region}:* ${quoteText(says, 300)}.`;
       const sinceText = since === null ? '' : `, since ${formatSlackDateTime(since)} at the latest`;
       const failureText = (
         areUsersElsewhere && part === 'frontDoor' ? UNUSED_REGION_FAILURE_TEXTS : FAILURE_TEXTS[part]
@@ -46,13 +46,13 @@ export function formatHomeLines(
       return `• *Failed in ${region}:* ${failureText}${sinceText}. ${quoteText(says, 300)}.`;
     }),
   );
-  const workingParts = listPartsWith('healthy').map(
+  const workingPartTexts = listPartsWith('healthy').map(
     ({ part, says }) =>
       `${areUsersElsewhere && part === 'frontDoor' ? 'application' : PART_LABELS[part]} (${quoteText(says, 120)})`,
   );
-  const fencedParts = home.parts.filter(({ isFenced }) => isFenced).map(({ says }) => quoteText(says, 200));
+  const fencedPartTexts = home.parts.filter(({ isFenced }) => isFenced).map(({ says }) => quoteText(says, 200));
   // Leave out a part that the application does not have. Show a part that Muster could not check.
-  const unknownParts = listPartsWith('unknown').flatMap(({ part, says, isFenced }) => {
+  const unknownPartTexts = listPartsWith('unknown').flatMap(({ part, says, isFenced }) => {
     if (says === '' || isFenced) return [];
     const lagNote =
       part === 'database' && lag.known ? `; newest replication data point: ${formatDuration(lag.value.age_s)} old` : '';
@@ -60,9 +60,9 @@ export function formatHomeLines(
   });
   return [
     ...failureLines,
-    `• *${failureLines.length === 0 ? 'Works' : 'Still works'} in ${region}:* ${workingParts.join('; ') || 'nothing that Muster checked'}.`,
-    ...(fencedParts.length === 0 ? [] : [`• *Stopped on purpose in ${region}:* ${fencedParts.join('; ')}.`]),
-    ...(unknownParts.length === 0 ? [] : [`• *Unknown in ${region}:* ${unknownParts.join('; ')}.`]),
+    `• *${failureLines.length === 0 ? 'Works' : 'Still works'} in ${region}:* ${workingPartTexts.join('; ') || 'nothing that Muster checked'}.`,
+    ...(fencedPartTexts.length === 0 ? [] : [`• *Stopped on purpose in ${region}:* ${fencedPartTexts.join('; ')}.`]),
+    ...(unknownPartTexts.length === 0 ? [] : [`• *Unknown in ${region}:* ${unknownPartTexts.join('; ')}.`]),
     `• *Checked ${formatCheckTimes(home.lookedAt)}.*`,
   ];
 }
@@ -70,10 +70,10 @@ export function formatHomeLines(
 function formatCheckTimes(lookedAt: readonly string[]): string {
   const [first, last] = [lookedAt[0] ?? '', lookedAt.at(-1) ?? ''];
   if (lookedAt.length < 2) return `once, ${formatSlackDateTime(first)}`;
-  const times = lookedAt.length === 2 ? 'twice' : `${lookedAt.length} times`;
-  return `${times}, first ${formatSlackDateTime(first)}, over ${formatDuration(secondsBetween(first, last))}`;
+  const countText = lookedAt.length === 2 ? 'twice' : `${lookedAt.length} times`;
+  return `${countText}, first ${formatSlackDateTime(first)}, over ${formatDuration(getElapsed_s(first, last))}`;
 }
 
 /** That Muster would not move, whatever people chose. */
-export const formatStayAdvice = (stay: string | null | undefined): readonly string[] =>
-  stay == null ? [] : [`• :octagonal_sign: *Muster proposes not to move.* ${quoteText(stay)}.`];
+export const formatStayAdvice = (reasonToStay: string | null | undefined): readonly string[] =>
+  reasonToStay == null ? [] : [`• :octagonal_sign: *Muster proposes not to move.* ${quoteText(reasonToStay)}.`];

@@ -14,15 +14,15 @@ const inputBlock = (block_id: string, label: string, element: TextInput): Block 
 export const confirmationInput = ({ field, name }: TypedConfirmation): Block =>
   inputBlock(field, `To confirm, type ${name}`, { type: 'plain_text_input', action_id: 'value', max_length: 80 });
 
-/** An input for words that are recorded. `initial` is what the person has already typed elsewhere. */
-export const multilineInput = (block_id: string, label: string, initial = ''): Block =>
+/** An input for words that are recorded. `initialValue` is what the person has already typed elsewhere. */
+export const multilineInput = (block_id: string, label: string, initialValue = ''): Block =>
   inputBlock(block_id, label, {
     type: 'plain_text_input',
     action_id: 'value',
     multiline: true,
     max_length: MAX_REASON_LENGTH,
-    ...(initial.trim() === '' ? {} : { initial_value: truncateText(initial.trim(), MAX_REASON_LENGTH) }),
+    ...(initialValue.trim() === '' ? {} : { initial_value: truncateText(initialValue.trim(), MAX_REASON_LENGTH) }),
   });
 
-export const reasonInput = (initial?: string): Block =>
-  multilineInput('reason', 'Why? Your reason is recorded.', initial);
+export const reasonInput = (initialValue?: string): Block =>
+  multilineInput('reason', 'Why? Your reason is recorded.', initialValue);

@@ -2,7 +2,7 @@ import { formatAct } from '../../engine/format/acts.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatUtcTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { isWriterBack } from '../../engine/writer-back.ts';
+import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { getEarlyRoutingState } from '../../steps/early-traffic/early.ts';
 
 /*
@@ -14,7 +14,7 @@ export function formatWriterLocation(operation: Operation): string {
   const { plan, noReturn } = operation;
   if (plan.database.method === 'none') return 'there is no database';
   const step = operation.steps.get('promote-database');
-  if (step?.status === 'done' && step.outcome !== 'failed' && !isWriterBack(operation)) return plan.to;
+  if (step?.status === 'done' && step.outcome !== 'failed' && !isWriterBackInOldRegion(operation)) return plan.to;
   // A move that AWS gave up, as the reconciler has seen.
   if (operation.home.fenceLifted?.cause === 'home-writes') return plan.from;
   const { database } = operation;

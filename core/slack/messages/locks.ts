@@ -1,5 +1,5 @@
 import type { Config } from '../../base/config/schema.ts';
-import { type Block, quoteText, sections } from '../../engine/format/block-kit.ts';
+import { type Block, packSections, quoteText } from '../../engine/format/block-kit.ts';
 import { formatSlackDateTime } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -22,11 +22,11 @@ export function renderLockOverride(config: Config, locks: readonly PersonLock[])
   const newestSeq = Math.max(0, ...locks.map(({ seq }) => seq));
   if (newestSeq === 0) return [];
   const label = 'Why move it although it is locked? Approvers read your answer.';
-  return [...sections('', formatLockLines(config, locks), 1), multilineInput(`override-${newestSeq}`, label)];
+  return [...packSections('', formatLockLines(config, locks), 1), multilineInput(`override-${newestSeq}`, label)];
 }
 
 /** Returns the reason for passing the locks, with its input. Undefined if the dialog showed no locks. */
-export function readOverride(values: Readonly<Record<string, string>>) {
+export function readLockOverride(values: Readonly<Record<string, string>>) {
   const [block, input = ''] = Object.entries(values).find(([id]) => OVERRIDE_BLOCK_PATTERN.test(id)) ?? [];
   return block === undefined
     ? undefined
@@ -34,15 +34,15 @@ export function readOverride(values: Readonly<Record<string, string>>) {
 }
 
 /** Returns the locks that an operation passed, and those that came later, for its approvers. */
-export function formatOverrideLines(
-  { request: { override, lockedSince } }: Operation,
+export function formatLockOverrideLines(
+  { request: { override, locksSinceRequest } }: Operation,
   config: Config,
 ): readonly string[] {
   const overrideLines =
     override === undefined
       ? []
       : [...formatLockLines(config, override.locks), `• *Requested anyway:* ${quoteText(override.reason)}`];
-  const laterLockLines = lockedSince.map(
+  const laterLockLines = locksSinceRequest.map(
     (lock) => `• :lock: *Locked after the request* by ${formatLock(config, lock)}. This operation continues`,
   );
   return [...overrideLines, ...laterLockLines];

@@ -1,9 +1,9 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
-import { capitalize, formatDuration, formatUtc, secondsBetween } from '../../engine/format/text.ts';
+import { capitalize, formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { totalOutage_s } from '../../steps/report/outage.ts';
+import { getTotalOutage_s } from '../../steps/report/outage.ts';
 
 /**
  * Returns what an operation cost, in the same words for the channel, notifications, the report and the terminal. The
@@ -16,7 +16,7 @@ export const formatMeasuredSummary = (operation: Operation): string =>
 export function formatMeasuredDowntime({ ended }: Pick<Operation, 'ended'>): string {
   const { outage } = ended?.report ?? {};
   if (outage == null) return 'not measured, because Muster did not see when users could write again';
-  const total_s = totalOutage_s(outage);
+  const total_s = getTotalOutage_s(outage);
   switch (outage.bound) {
     case 'seen':
       // The outage began up to a minute or two before the watch saw it.
@@ -75,16 +75,16 @@ export function formatOutageSentence({ ended }: Pick<Operation, 'ended'>): strin
     return 'How long users could not write was not measured: Muster did not see when they could again';
   }
   const { noticing_s, deciding_s, approval_s, muster_s, aws_s, bound, since } = outage;
-  const totalText = formatDuration(totalOutage_s(outage));
+  const totalText = formatDuration(getTotalOutage_s(outage));
   const sinceText = `since ${formatClockTime(since)}`;
   const noticingPart = noticing_s === undefined ? '' : `noticing ${formatMinutesSeconds(noticing_s)}, `;
   const awsPart = aws_s === undefined ? '' : `AWS ${formatMinutesSeconds(aws_s)}, `;
-  const parts = `${noticingPart}deciding ${formatMinutesSeconds(deciding_s)}, approval ${formatMinutesSeconds(approval_s)}, ${awsPart}Muster ${formatMinutesSeconds(muster_s - (aws_s ?? 0))}`;
+  const breakdownText = `${noticingPart}deciding ${formatMinutesSeconds(deciding_s)}, approval ${formatMinutesSeconds(approval_s)}, ${awsPart}Muster ${formatMinutesSeconds(muster_s - (aws_s ?? 0))}`;
   switch (bound) {
     case 'seen':
-      return `Users could not write for ${totalText} (${sinceText}): ${parts}`;
+      return `Users could not write for ${totalText} (${sinceText}): ${breakdownText}`;
     case 'at-least':
-      return `Users could not write for at least ${totalText} (${sinceText}, the first look): noticing not measured, ${parts}`;
+      return `Users could not write for at least ${totalText} (${sinceText}, the first look): noticing not measured, ${breakdownText}`;
     case 'at-most':
       return `Users could not write for at most ${totalText} (${sinceText})`;
   }
@@ -121,5 +121,5 @@ export function getMoveDuration_s({ rounds, steps }: Pick<Operation, 'rounds' | 
   const approvedAt = rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.at;
   const verify = steps.get('verify');
   if (approvedAt === undefined || verify?.outcome !== 'done' || verify.endedAt === undefined) return null;
-  return secondsBetween(approvedAt, verify.endedAt);
+  return getElapsed_s(approvedAt, verify.endedAt);
 }

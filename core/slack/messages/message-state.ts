@@ -22,10 +22,10 @@ export function getStepIndicator(operation: Operation, id: StepId): StepIndicato
   if (state === undefined) return 'waiting';
   if (state.status !== 'done') return state.status;
   // A check that ran and found a fault has failed.
-  const isFault =
+  const hasFailedDrillCheck =
     KIND_TRAITS[operation.plan.kind].hasVerdict &&
     listDrillChecks(operation).some(({ step, result }) => step === id && result === 'fail');
-  if (isFault) return 'failed';
+  if (hasFailedDrillCheck) return 'failed';
   return state.outcome === undefined || state.outcome === 'adopted' ? 'done' : state.outcome;
 }
 
@@ -37,7 +37,7 @@ export function getStepIndicator(operation: Operation, id: StepId): StepIndicato
 export function encodeMessageState(operation: Operation, phase: Phase, now: string): string {
   const { id, plan, rounds, ended } = operation;
   const applicableSteps = listApplicableSteps(operation);
-  const steps = listSteps(plan.kind).map((step) =>
+  const stepLetters = listSteps(plan.kind).map((step) =>
     applicableSteps.includes(step.id) ? getStepIndicator(operation, step.id)[0] : '-',
   );
   const what = phase.phase === 'decided' ? phase.outcome : ended?.outcome;
@@ -48,6 +48,6 @@ export function encodeMessageState(operation: Operation, phase: Phase, now: stri
     round: rounds.length,
     missing: findOpenApproval(phase)?.missing,
     at_s: Math.floor(Date.parse(ended?.at ?? now) / 1000),
-    steps: phase.phase === 'running' ? steps.join('') : undefined,
+    steps: phase.phase === 'running' ? stepLetters.join('') : undefined,
   });
 }

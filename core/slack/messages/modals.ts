@@ -19,7 +19,7 @@ import {
   formatDowntime,
   formatMethodTitle,
   formatSlackDateTime,
-  kindTitle,
+  getOperationKindTitle,
   prefixIfDrill,
 } from '../../engine/format/text.ts';
 import type { PersonLock, PlanChoice } from '../../engine/ledger.ts';
@@ -52,7 +52,7 @@ export function renderPlanModal(
   const { plan } = operation;
   const { needsApproval, dialogTitle } = KIND_TRAITS[plan.kind];
   const topLines = [
-    `*${formatQuestion(plan)}* Nothing has started.`,
+    `*${formatPlanQuestion(plan)}* Nothing has started.`,
     ...(isSingleApproverRule(operation) ? [':warning: *ONE PERSON DECIDES ALONE.*'] : []),
     ...formatPlanChangedWarning(operation),
   ];
@@ -80,10 +80,10 @@ export function renderPlanModal(
 export const formatBullets = (lines: readonly string[]): string => lines.map((line) => `• ${line}`).join('\n');
 
 /** Returns the question of a dialog: `Move shop from us-east-1 to us-west-2? This is a REAL promote.` */
-export function formatQuestion(plan: Plan): string {
+export function formatPlanQuestion(plan: Plan): string {
   const { application, from, to } = plan;
-  const own = KIND_TRAITS[plan.kind].formatQuestion?.(application, to);
-  return own ?? `Move ${application} from ${from} to ${to}? This is a ${kindTitle(plan)}.`;
+  const kindQuestion = KIND_TRAITS[plan.kind].formatQuestion?.(application, to);
+  return kindQuestion ?? `Move ${application} from ${from} to ${to}? This is a ${getOperationKindTitle(plan)}.`;
 }
 
 const NO_APPROVAL_NOTE =
@@ -91,11 +91,11 @@ const NO_APPROVAL_NOTE =
 
 export function formatApprovalNote(operation: Operation, config: Config): string {
   const { people, requesterCounts, expires_minutes } = getApprovalRule(operation);
-  const own = requesterCounts
+  const requesterNote = requesterCounts
     ? 'Your request counts as one if you are an approver.'
     : 'Your request does not count as one.';
   const quorumText = `${people} approval${people === 1 ? ' is' : 's are'} needed within ${formatCount(expires_minutes, 'minute')}.`;
-  return `${quorumText} ${people === 1 && requesterCounts ? '' : `${own} `}${formatMeanwhileNote(operation, config)}The steps and their AWS calls are below.`;
+  return `${quorumText} ${people === 1 && requesterCounts ? '' : `${requesterNote} `}${formatMeanwhileNote(operation, config)}The steps and their AWS calls are below.`;
 }
 
 /** Returns what happens before the approvals are complete. */
@@ -139,16 +139,16 @@ function formatChoiceCost({ plan, facts }: PlanChoice): string {
  * Returns the id of the method's input. A replaced dialog has a new id, because the earlier choice does not apply to
  * the new plan.
  */
-export const methodBlockId = (replaced: number): string => (replaced === 0 ? 'method' : `method-${replaced}`);
+export const getMethodBlockId = (revision: number): string => (revision === 0 ? 'method' : `method-${revision}`);
 
 function renderMethodInput({ request: { choices, revision }, facts, plan: { from } }: Operation): readonly Block[] {
   const moveOptions = choices.slice(0, 5).map(
-    ({ choice, plan, facts: own }, index): Option => ({
+    ({ choice, plan, facts: choiceFacts }, index): Option => ({
       text: plainText(
         `${formatMethodTitle(plan)}${index === 0 && facts.stay === undefined ? ' (proposed)' : ''}`,
         SLACK_LIMITS.option,
       ),
-      description: plainText(formatLossShort(plan, own), SLACK_LIMITS.option),
+      description: plainText(formatLossShort(plan, choiceFacts), SLACK_LIMITS.option),
       value: choice,
     }),
   );
@@ -163,18 +163,18 @@ function renderMethodInput({ request: { choices, revision }, facts, plan: { from
   return [
     {
       type: 'input',
-      block_id: methodBlockId(revision),
+      block_id: getMethodBlockId(revision),
       label: plainText('Method', SLACK_LIMITS.label),
       element: { type: 'radio_buttons', action_id: 'value', options, initial_option: first },
     },
   ];
 }
 
-export type ReasonKind = 'decline' | 'abort';
-export const isReasonKind = (kind: string): kind is ReasonKind => Object.hasOwn(REASON_MODAL_TITLES, kind);
+export type ReasonModalKind = 'decline' | 'abort';
+export const isReasonModalKind = (kind: string): kind is ReasonModalKind => Object.hasOwn(REASON_MODAL_TITLES, kind);
 
 /** Asks for the reason of a decision that stops an operation, and says what it stops. */
-export function renderReasonModal(kind: ReasonKind, operation: Operation, round: number): ModalView {
+export function renderReasonModal(kind: ReasonModalKind, operation: Operation, round: number): ModalView {
   const ids = { operation: operation.id, kind, round };
   const title = REASON_MODAL_TITLES[kind];
   const effectText = kind === 'decline' ? formatDeclineEffect(operation) : formatAbortEffect(operation);
@@ -187,7 +187,7 @@ export function renderReasonModal(kind: ReasonKind, operation: Operation, round:
   );
 }
 
-const REASON_MODAL_TITLES = { decline: 'Decline', abort: 'Abort' } as const satisfies Record<ReasonKind, string>;
+const REASON_MODAL_TITLES = { decline: 'Decline', abort: 'Abort' } as const satisfies Record<ReasonModalKind, string>;
 
 /** Returns the effect of a decline on the open round. In the middle of an operation, it ends nothing. */
 function formatDeclineEffect(operation: Operation): string {
@@ -211,6 +211,8 @@ const formatAbortEffect = (operation: Operation): string =>
   `*Abort ends \`${operation.id}\`* before the point of no return${formatRollbackNote(operation)}. Other finished steps stay as they are.`;
 
 function formatRollbackNote({ steps }: Operation): string {
-  const hasChanged = [...steps.values()].some(({ step, acts }) => getStepRules(step).isRolledBack && acts.length > 0);
-  return hasChanged ? ', and Muster restores the capacity that it changed' : '';
+  const hasChangesToRollBack = [...steps.values()].some(
+    ({ step, acts }) => getStepRules(step).isRolledBack && acts.length > 0,
+  );
+  return hasChangesToRollBack ? ', and Muster restores the capacity that it changed' : '';
 }

@@ -14,7 +14,7 @@ export interface ChannelNotice {
 }
 
 /** Returns the notices for the events after `afterSeq`: an intent that only people can reach, and a home that is back. */
-export function listNotices(
+export function listChannelNotices(
   operation: Operation,
   events: readonly LedgerEvent[],
   afterSeq: number,
@@ -24,7 +24,7 @@ export function listNotices(
   const mentions =
     ended === undefined ? '' : formatMentionPrefix(listPeopleToNotify(operation, config, { phase: 'ended', ended }));
   const blockedEvent = events.findLast((event) => event.type === 'intent-blocked');
-  const homeBackEvent = findHomeBack(operation, events);
+  const homeBackEvent = findHomeBackEvent(operation, events);
   const notices = [
     blockedEvent && {
       seq: blockedEvent.seq,
@@ -39,20 +39,25 @@ export function listNotices(
 }
 
 /** A database is back when it follows again. A detached one never will, so there it is enough that home answers. */
-export function findHomeBack({ ended, plan }: Operation, events: readonly LedgerEvent[]): LedgerEvent | undefined {
+export function findHomeBackEvent({ ended, plan }: Operation, events: readonly LedgerEvent[]): LedgerEvent | undefined {
   if (ended?.outcome !== 'succeeded' || !plan.forced) return undefined;
   const rejoinedEvent = events.find((event) => event.type === 'fence-lifted' && event.data.cause === 'rejoined');
-  if (getMoveRules(plan).oldSide === 'follows') return rejoinedEvent;
-  const fences = events.flatMap((event) => (event.type === 'fence-observed' ? [event] : []));
-  const silentAt = fences.find(({ data }) => data.fence === 'unreachable')?.at;
-  const isBack = ({ at, data }: (typeof fences)[number]): boolean => at > ended.at && isFenceConfirmed(data.fence);
-  return silentAt === undefined ? undefined : fences.find((fence) => fence.at > silentAt && isBack(fence));
+  if (getMoveRules(plan).oldDatabaseAfterMove === 'follows') return rejoinedEvent;
+  const fenceEvents = events.flatMap((event) => (event.type === 'fence-observed' ? [event] : []));
+  const silentAt = fenceEvents.find(({ data }) => data.fence === 'unreachable')?.at;
+  const showsHomeIsBack = ({ at, data }: (typeof fenceEvents)[number]): boolean =>
+    at > ended.at && isFenceConfirmed(data.fence);
+  return silentAt === undefined
+    ? undefined
+    : fenceEvents.find((fence) => fence.at > silentAt && showsHomeIsBack(fence));
 }
 
 function renderHomeBack({ application, plan }: Operation, { type }: LedgerEvent, mentions: string): Message {
   const state = type === 'fence-lifted' ? 'is back and in sync' : 'answers again';
   const rebuildNote =
-    getMoveRules(plan).oldSide === 'stale' ? ' Its database is stale, so the failback creates it again.' : '';
+    getMoveRules(plan).oldDatabaseAfterMove === 'stale'
+      ? ' Its database is stale, so the failback creates it again.'
+      : '';
   const text = `${mentions}*${plan.from} ${state}.* ${application} stays in ${plan.to} until you move it home: \`/dr failback ${application}\`.${rebuildNote}`;
   const button = {
     type: 'button',

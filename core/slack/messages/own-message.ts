@@ -11,7 +11,7 @@ export function needsOwnMessage(operation: Operation): boolean {
   const isPaused = listPausedSteps(operation).some(({ pause }) => pause?.isOfWave !== true);
   return (
     (ended === undefined ? isAsking || isPaused : ended.outcome === 'failed' && steps.has('promote-database')) ||
-    home.blocked !== undefined ||
+    home.intentBlocked !== undefined ||
     MANUAL_RESCUE_STATES.includes(home.rescue?.state ?? '') ||
     notes.some(({ note }) => note.kind === 'scaling-bounds-refused')
   );

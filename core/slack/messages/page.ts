@@ -4,7 +4,7 @@ import type { Vote } from '../../engine/folds/rounds.ts';
 import { formatUtcTime, prefixIfDrill, replaceSlackDates } from '../../engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
-import { formatAnnouncement } from './armed.ts';
+import { formatArmedMoveAnnouncement } from './armed.ts';
 import { formatPlainSummary } from './root.ts';
 import { formatSoloOption, listPendingApprovers } from './state.ts';
 
@@ -22,24 +22,24 @@ export function formatApprovalPage(
   why: string,
 ): { readonly subject: string; readonly text: string } {
   const round = getCurrentRound(operation);
-  const pendingApprovers =
+  const pendingApproverNames =
     round === undefined ? [] : listPendingApprovers(operation, config, round).map((person) => person.name);
-  const channel = formatChannelUrl(config);
-  const announcement = formatAnnouncement(operation);
+  const channelUrl = formatChannelUrl(config);
+  const announcement = formatArmedMoveAnnouncement(operation);
   if (announcement !== undefined) {
-    const stop = `To prevent it, press Decline in Slack: ${channel}\nWithout Slack, in a terminal: npx muster abort ${operation.id}`;
+    const howToPreventText = `To prevent it, press Decline in Slack: ${channelUrl}\nWithout Slack, in a terminal: npx muster abort ${operation.id}`;
     return {
       subject: replaceSlackDates(announcement),
-      text: `${summary}\n${stop}\nWithout an answer, Muster moves it.`,
+      text: `${summary}\n${howToPreventText}\nWithout an answer, Muster moves it.`,
     };
   }
   return {
     subject: `${prefixIfDrill(withPendingPlan(operation).plan, 'Muster')}: ${operation.application} needs your approval by ${formatUtcTime(round?.deadline ?? operation.request.draftedAt)}`,
     text: [
       summary,
-      `To answer in Slack: ${channel}`,
+      `To answer in Slack: ${channelUrl}`,
       `Without Slack, in a terminal: npx muster approve ${operation.id} (docs/operate.md, section "Slack is down")`,
-      `You are paged because ${why}. Can approve: ${pendingApprovers.join(', ') || 'no one else is configured'}.`,
+      `You are paged because ${why}. Can approve: ${pendingApproverNames.join(', ') || 'no one else is configured'}.`,
       ...(round === undefined ? [] : formatSoloOption(operation, round).map((line) => line.replaceAll('`', ''))),
       'Without an answer, nothing moves.',
     ].join('\n'),
@@ -67,7 +67,7 @@ function formatSoloApprovalPage(
 function formatResolvedPage(operation: Operation, config: Config): { readonly subject: string; readonly text: string } {
   const { id, application, abort, ended } = operation;
   const { outcome, by = [] } = getCurrentRound(operation)?.decision ?? {};
-  const names = by.length === 0 ? '' : ` by ${formatNamesById(config, by)}`;
+  const decidedByText = by.length === 0 ? '' : ` by ${formatNamesById(config, by)}`;
   const resolution =
     abort !== undefined
       ? `was aborted by ${formatNamesById(config, [abort.identity])}`
@@ -75,7 +75,7 @@ function formatResolvedPage(operation: Operation, config: Config): { readonly su
         ? 'was not answered in time. Nothing was moved'
         : outcome === undefined || outcome === 'not-needed'
           ? `is over: ${ended?.outcome ?? 'no approval is needed'}`
-          : `was ${outcome}${names}`;
+          : `was ${outcome}${decidedByText}`;
   return {
     subject: `${prefixIfDrill(withPendingPlan(operation).plan, 'Muster')}: ${application} no longer needs your approval`,
     text: `${id} ${resolution}. To follow it: npx muster watch ${id}`,

@@ -1,12 +1,12 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { shorten } from '../../base/shorten.ts';
-import { type Block, escapeProse, quoteText, sections } from '../../engine/format/block-kit.ts';
+import { type Block, escapeProse, packSections, quoteText } from '../../engine/format/block-kit.ts';
 import { formatLoss } from '../../engine/format/loss.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
 import {
   formatDowntime,
   formatDuration,
-  formatMethod,
+  formatMethodClause,
   formatPointOfNoReturn,
   formatSlackDateTime,
   getHomeRegion,
@@ -15,7 +15,7 @@ import type { Operation } from '../../engine/operation.ts';
 import type { ReadinessNotice } from '../../engine/readiness.ts';
 import type { StepDefinition } from '../../engine/step-definition.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { describeSteps, listFacts } from '../../operations/describe.ts';
+import { describeSteps, listPlanFacts } from '../../operations/describe.ts';
 import { formatSourceDependencies, isMove, isRoute53InSourceRegion, type PlanFacts } from '../../plan/plan.ts';
 import { willWaitForStores } from './decision.ts';
 import { formatHomeLines, formatStayAdvice } from './home.ts';
@@ -23,8 +23,8 @@ import { getPlannedAt } from './state.ts';
 
 /** The full plan for a dialog and for `/dr plan`. */
 export const renderPlanSections = (operation: Operation): readonly Block[] => [
-  ...sections('', formatFactLines(operation), 2),
-  ...sections('', formatStepLines(operation), 3),
+  ...packSections('', formatFactLines(operation), 2),
+  ...packSections('', formatStepLines(operation), 3),
 ];
 
 /** Returns the full plan: what was checked, what it costs, and each step with its AWS calls. */
@@ -50,7 +50,7 @@ function formatFactLines(operation: Operation): readonly string[] {
   return [
     ...formatHomeLines(facts, getHomeRegion(plan), getHomeRegion(plan) !== plan.from),
     ...formatStayAdvice(facts.stay),
-    `• *Database:* ${formatMethod(plan, '', '. ')}${quoteText(facts.why)}`,
+    `• *Database:* ${formatMethodClause(plan, '', '. ')}${quoteText(facts.why)}`,
     willWaitForStores(operation)
       ? `• *Data loss:* none. Muster waits until ${plan.to} has all data. Behind now: ${formatStoreLosses(facts.data, true)}.`
       : `• *Data loss:* ${formatLoss(plan, facts, getPlannedAt(operation), true)}.${lossLimitNote}`,
@@ -75,10 +75,10 @@ function formatTableLags({ facts, request: { readiness } }: Operation): readonly
   const recordedLags = (readiness?.tables ?? []).filter(({ table }) =>
     unmeasuredTables.some(({ name }) => name === table),
   );
-  const lags = recordedLags.map(
+  const lagTexts = recordedLags.map(
     ({ table, lag_ms, at }) => `${table} ${formatDuration(lag_ms / 1000)} (${formatSlackDateTime(at)})`,
   );
-  return lags.length === 0 ? [] : [`• *Last measured lag of tables:* ${lags.slice(0, 5).join(', ')}.`];
+  return lagTexts.length === 0 ? [] : [`• *Last measured lag of tables:* ${lagTexts.slice(0, 5).join(', ')}.`];
 }
 
 /** Returns how ready the standby was at the last check. */
@@ -107,23 +107,23 @@ function formatReadinessNotice(notice: ReadinessNotice | undefined, application:
 function formatStepLines(operation: Operation): readonly string[] {
   const { plan } = operation;
   const app = getApprovedApp(operation);
-  const steps = app === undefined ? [] : describeSteps(plan, app, listFacts(operation));
+  const steps = app === undefined ? [] : describeSteps(plan, app, listPlanFacts(operation));
   const lines = steps
     .flatMap(({ step, description }) => (description.applies ? [{ step, does: description }] : []))
     .map(({ step, does }, index) => {
       const calls = does.calls.map((call) => `\`${call}\``).join(', ') || 'no change in AWS';
       const noReturnNote = does.irreversible ? ' *Point of no return.*' : '';
       const note = does.note === '' ? '' : ` (${step.point === undefined ? does.note : quoteText(does.note, 500)})`;
-      const beside = does.calls.length === 0 ? '' : formatNeighbours(step, does.region, operation);
-      return `${index + 1}. *${quoteText(step.title)}*, ${does.region}: ${calls}${note}${noReturnNote}${beside}`;
+      const sharedWithNote = does.calls.length === 0 ? '' : formatNeighbours(step, does.region, operation);
+      return `${index + 1}. *${quoteText(step.title)}*, ${does.region}: ${calls}${note}${noReturnNote}${sharedWithNote}`;
     });
-  const inapplicableSteps = steps.flatMap(({ step, description }) =>
+  const inapplicableStepTexts = steps.flatMap(({ step, description }) =>
     description.applies ? [] : [`${step.title} (${description.why})`],
   );
   const inapplicableLines =
-    KIND_TRAITS[plan.kind].needsApproval || inapplicableSteps.length === 0
+    KIND_TRAITS[plan.kind].needsApproval || inapplicableStepTexts.length === 0
       ? []
-      : [`*Not part of it:* ${inapplicableSteps.join('; ')}`];
+      : [`*Not part of it:* ${inapplicableStepTexts.join('; ')}`];
   return ['*Steps and their AWS calls*', ...lines, ...inapplicableLines];
 }
 
@@ -134,9 +134,9 @@ function formatNeighbours(
   { request: { terms } }: Operation,
 ): string {
   if (sharedResources === undefined) return '';
-  const beside = (terms.neighbours ?? []).filter(
+  const affectedNeighbours = (terms.neighbours ?? []).filter(
     (neighbour) => sharedResources.kinds.includes(neighbour.kind) && (neighbour.region ?? region) === region,
   );
-  const names = [...new Set(beside.map(({ application }) => application))];
+  const names = [...new Set(affectedNeighbours.map(({ application }) => application))];
   return names.map((name) => ` *Shared with ${name}:* ${sharedResources.effect}.`).join('');
 }

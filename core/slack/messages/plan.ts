@@ -1,11 +1,11 @@
 import { formatRefusal, type Refusal } from '../../base/refusals.ts';
 import { createStreamNames } from '../../base/streams.ts';
 import { type Block, escapeProse } from '../../engine/format/block-kit.ts';
-import { planTitle } from '../../engine/format/text.ts';
+import { formatPlanTitle } from '../../engine/format/text.ts';
 import { createNextEvent, type PlanChoice } from '../../engine/ledger.ts';
 import { foldOperation, type Operation } from '../../engine/operation.ts';
 import type { Terms } from '../../engine/terms.ts';
-import { formatCommand } from '../../plan/requests.ts';
+import { formatRequestCommand } from '../../plan/requests.ts';
 import { renderAlternatives } from './modals.ts';
 import { renderPlanSections } from './plan-lines.ts';
 
@@ -14,9 +14,9 @@ export function formatPlan(choices: readonly [PlanChoice, ...PlanChoice[]], at: 
   const draft = createPreviewDraft(choices, at, terms);
   const { application, plan, planHash } = draft;
   return [
-    `*${planTitle(plan)}, if you requested it now.* Nothing has started, and no one was asked.`,
+    `*${formatPlanTitle(plan)}, if you requested it now.* Nothing has started, and no one was asked.`,
     ...[...renderPlanSections(draft), ...renderAlternatives(draft, '*Other methods*')].flatMap(getBlockText),
-    `Plan \`${planHash.slice(0, 12)}\`. To ask for approval: \`${formatCommand(plan.kind, application)}\`.`,
+    `Plan \`${planHash.slice(0, 12)}\`. To ask for approval: \`${formatRequestCommand(plan.kind, application)}\`.`,
   ].join('\n');
 }
 

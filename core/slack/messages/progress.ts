@@ -1,16 +1,16 @@
 import type { StepState } from '../../engine/folds/steps.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
 import {
-  firstSentences,
   formatDurationRange,
   formatSlackTime,
   quoteStepTitle,
+  shortenToSentences,
   withFullStop,
 } from '../../engine/format/text.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
-import { describeSteps, listFacts } from '../../operations/describe.ts';
+import { describeSteps, listPlanFacts } from '../../operations/describe.ts';
 import { getStepDefinition } from '../../operations/registry.ts';
 import type { HomeVerdict } from '../../plan/home.ts';
 
@@ -18,7 +18,7 @@ import type { HomeVerdict } from '../../plan/home.ts';
 export function listApplicableSteps(operation: Operation): readonly StepId[] {
   const app = getApprovedApp(operation);
   if (app === undefined) return [...operation.steps.keys()];
-  return describeSteps(operation.plan, app, listFacts(operation)).flatMap(({ step, description }) =>
+  return describeSteps(operation.plan, app, listPlanFacts(operation)).flatMap(({ step, description }) =>
     description.applies ? [step.id] : [],
   );
 }
@@ -30,17 +30,17 @@ export function formatProgressLines(operation: Operation, steps: readonly StepSt
   const shownSteps = applicableSteps.flatMap((id) => steps.filter(({ step }) => step === id));
   if (shownSteps.length > 0) {
     return shownSteps.map(({ step, startedAt, progress }) => {
-      const lastProgress =
+      const lastProgressText =
         progress === undefined
           ? ''
-          : ` At ${formatSlackTime(progress.at)}: ${withFullStop(quoteText(firstSentences(progress.says, 100)))}`;
-      return `*${formatPosition(step)}: ${quoteStepTitle(step, operation)}*${formatTypicalDuration(operation, step)}, since ${formatSlackTime(startedAt)}.${lastProgress}`;
+          : ` At ${formatSlackTime(progress.at)}: ${withFullStop(quoteText(shortenToSentences(progress.says, 100)))}`;
+      return `*${formatPosition(step)}: ${quoteStepTitle(step, operation)}*${formatTypicalDuration(operation, step)}, since ${formatSlackTime(startedAt)}.${lastProgressText}`;
     });
   }
-  const next = findNextStep(operation, applicableSteps);
-  return next === undefined
+  const nextStep = findNextStep(operation, applicableSteps);
+  return nextStep === undefined
     ? ['Muster is writing the report.']
-    : [`*${formatPosition(next)}: ${quoteStepTitle(next, operation)}* begins.`];
+    : [`*${formatPosition(nextStep)}: ${quoteStepTitle(nextStep, operation)}* begins.`];
 }
 
 const findNextStep = ({ steps }: Operation, applicableSteps: readonly StepId[]): StepId | undefined =>
@@ -55,6 +55,6 @@ function formatTypicalDuration(operation: Operation, id: StepId): string {
 /** Returns how home is now, if the reconciler has checked it since the plan. */
 export const getCurrentHomeVerdict = ({
   facts,
-  home: { observed },
+  home: { lastObservation },
 }: Pick<Operation, 'facts' | 'home'>): HomeVerdict | undefined =>
-  observed !== undefined && observed.at > facts.observedAt ? observed.verdict : undefined;
+  lastObservation !== undefined && lastObservation.at > facts.observedAt ? lastObservation.verdict : undefined;

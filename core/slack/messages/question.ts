@@ -21,9 +21,10 @@ export function renderApprovalRequest(
   const decision = round?.decision ?? (phase.phase === 'decided' ? phase : undefined);
   const headline =
     decision === undefined || decision.outcome === 'not-needed' ? 'NO LONGER NEEDED' : decision.outcome.toUpperCase();
-  const by = decision === undefined || decision.by.length === 0 ? '' : ` by ${formatPersonNames(config, decision.by)}`;
+  const decidedByText =
+    decision === undefined || decision.by.length === 0 ? '' : ` by ${formatPersonNames(config, decision.by)}`;
   const title = `${headline} · ${formatShortTitle(round?.plan ?? operation.plan)}`;
-  const text = `The request of ${formatSlackTime(round?.askedAt ?? now)} ${by === '' ? 'is closed' : `was ${decision?.outcome}${by}`}. No action is needed here.`;
+  const text = `The request of ${formatSlackTime(round?.askedAt ?? now)} ${decidedByText === '' ? 'is closed' : `was ${decision?.outcome}${decidedByText}`}. No action is needed here.`;
   const message = { text: replaceSlackDates(`${title}. ${text}`), blocks: [section(`*${title}*\n${text}`)] };
   // An extension can open a round again whose expiry is not recorded yet.
   return { message, isOpen: round?.decision === undefined && operation.ended === undefined };

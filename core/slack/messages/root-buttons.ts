@@ -73,9 +73,9 @@ export const renderPauseButtons = (operation: Operation, phase: Phase): readonly
 /** Returns the line that names the paused steps whose buttons come after the present decision. */
 export function formatNextDecisions(operation: Operation, phase: Phase): readonly string[] {
   if (phase.phase !== 'paused' && phase.phase !== 'asking') return [];
-  const waiting = listPausedSteps(operation).slice(phase.phase === 'paused' ? 1 : 0);
-  const titles = waiting.map(({ step }) => `"${quoteStepTitle(step, operation)}"`).join(', ');
-  return waiting.length === 0 ? [] : [`Next to decide: ${titles}.`];
+  const laterPausedSteps = listPausedSteps(operation).slice(phase.phase === 'paused' ? 1 : 0);
+  const titles = laterPausedSteps.map(({ step }) => `"${quoteStepTitle(step, operation)}"`).join(', ');
+  return laterPausedSteps.length === 0 ? [] : [`Next to decide: ${titles}.`];
 }
 
 function renderPauseRow(operation: Operation, { step, pause }: StepState): readonly Block[] {

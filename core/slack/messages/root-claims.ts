@@ -1,12 +1,12 @@
 import type { MessageClaims } from '../../engine/claims.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { isMove } from '../../plan/plan.ts';
-import { totalOutage_s } from '../../steps/report/outage.ts';
+import { getTotalOutage_s } from '../../steps/report/outage.ts';
 import { findOpenApproval, type Phase } from './state.ts';
 import { describeRemainingOutage, describeUsers } from './users.ts';
 
 /** Returns what the top lines of an operation's message say about users, loss and downtime (root-top.ts). */
-export function getClaims(operation: Operation, phase: Phase): MessageClaims {
+export function getRootMessageClaims(operation: Operation, phase: Phase): MessageClaims {
   const { ended, facts, plan } = operation;
   if (!isMove(plan) || phase.phase === 'starting' || phase.phase === 'aborting') return {};
   if (ended !== undefined) {
@@ -15,7 +15,7 @@ export function getClaims(operation: Operation, phase: Phase): MessageClaims {
     return {
       ...users?.claims,
       ...(rpo_s === undefined ? {} : { loss_s: rpo_s === null ? null : Math.ceil(rpo_s) }),
-      ...(outage == null ? {} : { downtime: { bound: outage.bound, seconds: totalOutage_s(outage) } }),
+      ...(outage == null ? {} : { downtime: { bound: outage.bound, seconds: getTotalOutage_s(outage) } }),
     };
   }
   const users = describeUsers(operation)?.claims;

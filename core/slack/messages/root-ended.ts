@@ -9,14 +9,14 @@ import { formatFailedAdjustment } from '../../engine/format/resources.ts';
 import { formatStoreLosses, hasCopyFaults } from '../../engine/format/stores.ts';
 import {
   capitalize,
-  firstSentence,
-  firstSentences,
   formatSlackDateTime,
+  quoteFirstSentence,
+  shortenToSentences,
   withFullStop,
 } from '../../engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
-import { isWriterBack } from '../../engine/writer-back.ts';
+import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { listDrillChecks, listDrillLeftovers } from '../../operations/drill-checks.ts';
 import { listFollowUps } from '../../operations/follow-ups.ts';
 import { getRunMode } from '../../plan/live-drill.ts';
@@ -24,50 +24,54 @@ import { isMove } from '../../plan/plan.ts';
 import { formatRepeatCommand, formatReverseCommand } from '../../plan/requests.ts';
 import { getEarlyRoutingState } from '../../steps/early-traffic/early.ts';
 import { isRefusedByGuard } from '../../steps/guard.ts';
-import { findIsolation } from '../../steps/isolate/result.ts';
+import { findIsolationResult } from '../../steps/isolate/result.ts';
 import { formatFollowUp } from './follow-ups.ts';
 import { formatMeasuredDowntime, formatMeasuredLoss } from './measured.ts';
 import { formatLocations } from './state.ts';
 import { describeRemainingOutage, describeUsers } from './users.ts';
 
-type Ended = NonNullable<Operation['ended']>;
+type OperationEnd = NonNullable<Operation['ended']>;
 
 /**
  * Returns the result for users first, then its figures, then what is left to do.
  * core/features/report has the full measurements.
  */
-export function formatEndedLines(operation: Operation, ended: Ended, config: Config): readonly string[] {
+export function formatEndedLines(operation: Operation, ended: OperationEnd, config: Config): readonly string[] {
   const { application, plan } = operation;
   if (KIND_TRAITS[plan.kind].hasVerdict && ended.outcome !== 'aborted') return formatDrillLines(operation);
-  const isDone = ended.outcome === 'succeeded' && isMove(plan);
-  const why = quoteText(firstSentences(ended.why, 200));
-  const isMoved = isMove(plan) && mayHaveMovedApplication(operation);
+  const isSuccessfulMove = ended.outcome === 'succeeded' && isMove(plan);
+  const why = quoteText(shortenToSentences(ended.why, 200));
+  const mayHaveMoved = isMove(plan) && mayHaveMovedApplication(operation);
   return [
-    isDone ? `*${application} runs in ${plan.to}${formatServed(operation)}*` : `*${withFullStop(capitalize(why))}*`,
-    ...(isDone || !isMove(plan) ? [] : [formatPlacement(operation)]),
-    ...(isMoved
+    isSuccessfulMove
+      ? `*${application} runs in ${plan.to}${formatUsersServedSuffix(operation)}*`
+      : `*${withFullStop(capitalize(why))}*`,
+    ...(isSuccessfulMove || !isMove(plan) ? [] : [formatPlacement(operation)]),
+    ...(mayHaveMoved
       ? [
           `*Downtime:* ${formatMeasuredDowntime(operation)}.`,
           `*Writes lost:* ${formatMeasuredLoss(operation)}.${formatLateStoresNote(operation)}`,
         ]
       : []),
-    ...(isMoved ? formatIsolationLines(operation) : []),
+    ...(mayHaveMoved ? formatIsolationLines(operation) : []),
     ...formatToDoList(listToDos(operation, ended, config)),
   ];
 }
 
 function formatIsolationLines(operation: Operation): readonly string[] {
-  const { result, detail = '' } = findIsolation(operation) ?? {};
+  const { result, detail = '' } = findIsolationResult(operation) ?? {};
   if (result === undefined) return [];
-  const verdict = {
+  const textByResult = {
     passed: 'passed',
     stopped: '*STOPPED*, so this drill has not passed',
     'not-measured': 'not measured',
   };
-  return [`*Without home:* ${verdict[result]}. ${withFullStop(quoteText(capitalize(firstSentences(detail, 160))))}`];
+  return [
+    `*Without home:* ${textByResult[result]}. ${withFullStop(quoteText(capitalize(shortenToSentences(detail, 160))))}`,
+  ];
 }
 
-function formatServed(operation: Operation): string {
+function formatUsersServedSuffix(operation: Operation): string {
   const users = describeUsers(operation);
   return users?.claims.users?.canWrite === 'all' ? ' and serves users.' : `. ${users?.sentence ?? ''}`.trimEnd();
 }
@@ -76,7 +80,7 @@ function formatServed(operation: Operation): string {
 function formatPlacement(operation: Operation): string {
   const { database, plan } = operation;
   const { method } = plan.database;
-  const isUnchanged =
+  const isNothingMoved =
     !mayHaveMovedApplication(operation) &&
     getEarlyRoutingState(operation) === undefined &&
     method !== 'adopt' &&
@@ -85,7 +89,7 @@ function formatPlacement(operation: Operation): string {
   const outage = describeRemainingOutage(operation)?.sentence;
   const outageNote = outage === undefined ? '' : `*${outage}* `;
   const movesWriter = getMoveRules(plan).decidingStep === 'promote-database';
-  if (isUnchanged)
+  if (isNothingMoved)
     return `${outageNote}Muster moved ${movesWriter ? 'neither the database nor users' : 'no users'}.${restartNote}`;
   const { writer, traffic } = formatLocations(operation);
   return `${outageNote}${movesWriter ? `*Database writer:* ${writer}. ` : ''}*Users:* ${traffic}.${restartNote}`;
@@ -93,9 +97,9 @@ function formatPlacement(operation: Operation): string {
 
 /** Returns that users wait for tasks that Muster had stopped, or nothing if it had stopped none. */
 function formatRestartNote({ home, plan, undone }: Operation): string {
-  const restored = [...(undone?.done ?? []), ...(home.restored?.done ?? [])];
-  const isRestarted = restored.some(({ region, value }) => region === plan.from && isCapacity(value));
-  return isRestarted ? ` Muster had stopped tasks in ${plan.from}. They are starting again.` : '';
+  const restoredSettings = [...(undone?.done ?? []), ...(home.restored?.done ?? [])];
+  const areTasksRestarted = restoredSettings.some(({ region, value }) => region === plan.from && isCapacity(value));
+  return areTasksRestarted ? ` Muster had stopped tasks in ${plan.from}. They are starting again.` : '';
 }
 
 const isCapacity = (value: unknown): boolean => typeof value === 'object' && value !== null && 'desired' in value;
@@ -115,14 +119,14 @@ const formatToDoList = (items: readonly string[]): readonly string[] =>
     : [TO_DO_HEADING, ...items.map((item, index) => `${index + 1}. ${item}`)];
 
 /** Returns what Muster could not do or does not do, most dangerous first. */
-function listToDos(operation: Operation, { at, report }: Ended, { deployment }: Config): readonly string[] {
+function listToDos(operation: Operation, { at, report }: OperationEnd, { deployment }: Config): readonly string[] {
   const { plan, undone } = operation;
   // What the guard holds back is not for people to do. Muster calls them if it lasts.
   const failedRollbacks = undone?.left.filter((adjustment) => !isRefusedByGuard(adjustment)) ?? [];
   const { fence, fenceLifted } = operation.home;
   const notes = report?.toDo ?? [];
   const followUps = listFollowUps([operation]);
-  const format = (...kinds: readonly string[]): readonly string[] =>
+  const formatFollowUpsOfKind = (...kinds: readonly string[]): readonly string[] =>
     followUps
       .filter(({ kind }) => kinds.includes(kind))
       .map((followUp) => formatFollowUp(followUp, deployment.runbookUrl));
@@ -134,7 +138,7 @@ function listToDos(operation: Operation, { at, report }: Ended, { deployment }: 
     fence !== undefined &&
     isFenceConfirmed(fence.fence);
   const toDos = [
-    ...format('fence'),
+    ...formatFollowUpsOfKind('fence'),
     ...(isStillFenced
       ? [`*${plan.from} is still fenced* and serves no users. To end that: \`/dr unfence ${operation.application}\`.`]
       : []),
@@ -144,55 +148,58 @@ function listToDos(operation: Operation, { at, report }: Ended, { deployment }: 
     ...(failedRollbacks.length > 2
       ? [`Restore ${failedRollbacks.length - 2} more resources. The thread names them.`]
       : []),
-    ...notes.slice(0, 2).map((note) => withFullStop(capitalize(firstSentence(note, 200)))),
+    ...notes.slice(0, 2).map((note) => withFullStop(capitalize(quoteFirstSentence(note, 200)))),
     // Only the event of the end has them. The report's document does not.
     ...(notes.length > 2
       ? [
           `Read ${notes.length - 2} more under \`toDo\` in the output of \`npx muster ledger export --since ${at.slice(0, 10)}\`.`,
         ]
       : []),
-    ...format('code', 'snapshot', 'pin'),
+    ...formatFollowUpsOfKind('code', 'snapshot', 'pin'),
   ];
-  const [noStandby] = format('standby');
-  if (noStandby !== undefined)
-    return [...toDos, needsNoFollowUp(operation) ? noStandby : `${noStandby} ${formatNextCommand(operation)}`];
-  return toDos.length > 0 && needsNoFollowUp(operation) ? toDos : [...toDos, formatNextCommand(operation)];
+  const [noStandbyText] = formatFollowUpsOfKind('standby');
+  if (noStandbyText !== undefined)
+    return [
+      ...toDos,
+      needsNoNextCommand(operation) ? noStandbyText : `${noStandbyText} ${formatNextCommand(operation)}`,
+    ];
+  return toDos.length > 0 && needsNoNextCommand(operation) ? toDos : [...toDos, formatNextCommand(operation)];
 }
 
 /** Returns whether no command has to follow the operation: it moved nothing, or the application is home. */
-const needsNoFollowUp = ({ ended, plan }: Operation): boolean =>
+const needsNoNextCommand = ({ ended, plan }: Operation): boolean =>
   ended?.outcome === 'succeeded' && (!isMove(plan) || KIND_TRAITS[plan.kind].moves.to === 'home');
 
 /** A failed check comes first, with a cross. */
 function formatDrillLines(operation: Operation): readonly string[] {
   const checks = listDrillChecks(operation);
   const listChecksWith = (result: StepCheckResult) => checks.filter((check) => check.result === result);
-  const [failed, missing, warned, passed] = [
+  const [failedChecks, unmeasuredChecks, warnedChecks, passedChecks] = [
     listChecksWith('fail'),
     listChecksWith('not-measured'),
     listChecksWith('warn'),
     listChecksWith('pass'),
   ];
   const createLineFormatter = (sign: string) => (entry: { readonly name: string; readonly says: string }) =>
-    `${sign} *${quoteText(entry.name)}:* ${quoteText(firstSentences(entry.says, 400), 400)}`;
-  const problems = [
-    ...failed.map(createLineFormatter('✗')),
-    ...missing.map(createLineFormatter('? Not checked:')),
-    ...warned.map(createLineFormatter('⚠')),
+    `${sign} *${quoteText(entry.name)}:* ${quoteText(shortenToSentences(entry.says, 400), 400)}`;
+  const problemLines = [
+    ...failedChecks.map(createLineFormatter('✗')),
+    ...unmeasuredChecks.map(createLineFormatter('? Not checked:')),
+    ...warnedChecks.map(createLineFormatter('⚠')),
   ];
   return [
     ...listDrillLeftovers(operation).map(
       (entry) => `:warning: *LEFT BEHIND:* ${quoteText(entry)}. Muster tries again every minute.`,
     ),
-    `*${formatDrillResult(failed.length, missing.length, checks.length)}* ${formatDrillMeaning(operation, failed.length, missing.length)}`,
-    ...problems.slice(0, 4),
-    ...(problems.length > 4 ? [`... and ${problems.length - 4} more in the thread`] : []),
+    `*${formatDrillResult(failedChecks.length, unmeasuredChecks.length, checks.length)}* ${formatDrillMeaning(operation, failedChecks.length, unmeasuredChecks.length)}`,
+    ...problemLines.slice(0, 4),
+    ...(problemLines.length > 4 ? [`... and ${problemLines.length - 4} more in the thread`] : []),
     // That all passed is said above.
-    ...(passed.length === 0 || problems.length === 0
+    ...(passedChecks.length === 0 || problemLines.length === 0
       ? []
       : [
           `✓ ${formatList(
-            passed.map(({ name }) => quoteText(name)),
+            passedChecks.map(({ name }) => quoteText(name)),
             5,
           )}`,
         ]),
@@ -200,23 +207,23 @@ function formatDrillLines(operation: Operation): readonly string[] {
   ];
 }
 
-const formatDrillResult = (failed: number, missing: number, total: number): string =>
-  failed > 0
-    ? `${failed} of ${total} checks failed.`
-    : missing > 0
-      ? `${missing} of ${total} checks did not run.`
+const formatDrillResult = (failedCount: number, unmeasuredCount: number, total: number): string =>
+  failedCount > 0
+    ? `${failedCount} of ${total} checks failed.`
+    : unmeasuredCount > 0
+      ? `${unmeasuredCount} of ${total} checks did not run.`
       : total === 1
         ? 'The check passed.'
         : `All ${total} checks passed.`;
 
-const formatDrillMeaning = ({ application, plan }: Operation, failed: number, missing: number): string =>
-  failed > 0
+const formatDrillMeaning = ({ application, plan }: Operation, failedCount: number, unmeasuredCount: number): string =>
+  failedCount > 0
     ? `Users would meet this if ${application} moved to ${plan.to} now.`
-    : missing > 0
+    : unmeasuredCount > 0
       ? `Muster cannot say whether ${application} could move to ${plan.to}.`
       : `${application} could move to ${plan.to} now.`;
 
-export function formatFenceVerdict(operation: Operation, ended: Ended): string {
+export function formatFenceVerdict(operation: Operation, ended: OperationEnd): string {
   const { fence, fenceLifted } = operation.home;
   if (fenceLifted !== undefined)
     return `*no longer*, since ${formatSlackDateTime(fenceLifted.at)}: ${quoteForReport(fenceLifted.why)}`;
@@ -231,7 +238,7 @@ export function formatFenceVerdict(operation: Operation, ended: Ended): string {
   return step?.outcome === undefined ? 'not known' : `${step.outcome}: ${quoteForReport(step.detail) || 'no detail'}`;
 }
 
-export function formatStandbyState(ended: Ended): string {
+export function formatStandbyState(ended: OperationEnd): string {
   if (ended.report === undefined) return 'not measured';
   const since = ended.report.noStandbySince;
   const { standby } = ended.report;
@@ -244,15 +251,15 @@ export function formatStandbyState(ended: Ended): string {
 function formatNextCommand(operation: Operation): string {
   const { application, ended, noReturn, plan } = operation;
   const repeatCommand = `\`${formatRepeatCommand(plan)}\``;
-  const status = `\`/dr status ${application}\``;
-  if (ended === undefined) return status;
-  if (ended.replacedBy !== undefined) return `Decide on the newer request. ${status} shows it.`;
-  if (isWriterBack(operation) && ended.outcome !== 'succeeded') {
+  const statusCommand = `\`/dr status ${application}\``;
+  if (ended === undefined) return statusCommand;
+  if (ended.replacedBy !== undefined) return `Decide on the newer request. ${statusCommand} shows it.`;
+  if (isWriterBackInOldRegion(operation) && ended.outcome !== 'succeeded') {
     return `Writer and users are in different regions. Run \`${formatReverseCommand(plan)}\` to send users to ${plan.from}, or ${repeatCommand} to move the writer to ${plan.to}.`;
   }
   switch (ended.outcome) {
     case 'succeeded':
-      if (!isMove(plan)) return `nothing. ${status} shows what runs in ${plan.to}.`;
+      if (!isMove(plan)) return `nothing. ${statusCommand} shows what runs in ${plan.to}.`;
       if (KIND_TRAITS[plan.kind].moves.to === 'home') return `nothing. ${application} is home.`;
       return getRunMode(plan) === 'live drill'
         ? `Run ${repeatCommand} to move ${application} home, as the second half of the drill.`
@@ -264,7 +271,7 @@ function formatNextCommand(operation: Operation): string {
       return `Run ${repeatCommand} to ask again, if it is still needed.`;
     case 'failed':
       if (KIND_TRAITS[plan.kind].hasVerdict) return `Make all checks run and pass, then run ${repeatCommand} again.`;
-      return `Run ${status}, then ${repeatCommand}. ${noReturn === undefined ? 'It starts from the beginning.' : 'It continues with the steps that are not done.'}`;
+      return `Run ${statusCommand}, then ${repeatCommand}. ${noReturn === undefined ? 'It starts from the beginning.' : 'It continues with the steps that are not done.'}`;
     default:
       return assertNever(ended.outcome);
   }

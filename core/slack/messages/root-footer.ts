@@ -1,6 +1,6 @@
 import type { Config } from '../../base/config/schema.ts';
 import { context, type Message, quoteText, SLACK_LIMITS } from '../../engine/format/block-kit.ts';
-import { formatMethod, formatSlackTime } from '../../engine/format/text.ts';
+import { formatMethodClause, formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage } from './decision.ts';
 import { findOpenApproval, formatPersonName, formatPersonNames, formatSoloOption, type Phase } from './state.ts';
@@ -20,33 +20,36 @@ export function formatFooter(
 ): string {
   const { id, ended, planHash, rounds } = operation;
   const openApproval = findOpenApproval(phase);
-  const people =
+  const participantSentences =
     openApproval === undefined || isShort
       ? []
       : [...formatParticipants(operation, config, phase), ...formatSoloOption(operation, openApproval.round)];
-  const round = rounds.length > 1 ? `, round ${rounds.length}` : '';
+  const roundText = rounds.length > 1 ? `, round ${rounds.length}` : '';
   const timeText = ended === undefined ? `updated ${formatSlackTime(now)}` : `ended ${formatSlackTime(ended.at)}`;
-  const identifiers = `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${round} · ${timeText}`;
-  if (people.length === 0) return `${identifiers} · details in the thread`;
+  const identifiers = `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${roundText} · ${timeText}`;
+  if (participantSentences.length === 0) return `${identifiers} · details in the thread`;
   // When people are asked again, the last line is the longest anyway, and each line above it counts.
   return rounds.length > 1
-    ? `${people.join(' ')}\n${identifiers} · details in the thread`
-    : `${people.join(' ')} ${DETAILS_HINT}\n${identifiers}`;
+    ? `${participantSentences.join(' ')}\n${identifiers} · details in the thread`
+    : `${participantSentences.join(' ')} ${DETAILS_HINT}\n${identifiers}`;
 }
 
 /** A foot up to the end of the plan's hash and round. */
-const FOOTER_START = /^[\s\S]* · plan `\w+`(?:, round \d+)?/;
+const FOOTER_START_PATTERN = /^[\s\S]* · plan `\w+`(?:, round \d+)?/;
 
 /**
  * Returns the message with a note at its end. A request for a decision has no row to spare, so there the note takes the
  * place of the foot's time and hint, and of an earlier note.
  */
 export function withFootnote({ text, blocks }: Message, note: string): Message {
-  const isDecision = blocks.some(
+  const asksForDecision = blocks.some(
     (block) => block.type === 'actions' && block.elements.some(({ style }) => style === 'primary'),
   );
-  const last = blocks.at(-1);
-  const footer = isDecision && last?.type === 'context' ? last.elements[0]?.text.match(FOOTER_START)?.[0] : undefined;
+  const lastBlock = blocks.at(-1);
+  const footer =
+    asksForDecision && lastBlock?.type === 'context'
+      ? lastBlock.elements[0]?.text.match(FOOTER_START_PATTERN)?.[0]
+      : undefined;
   if (footer === undefined)
     return { text, blocks: [...blocks.slice(0, SLACK_LIMITS.messageBlocks - 1), context(note)] };
   const shortFooter = footer.replace(` ${DETAILS_HINT}`, '').replace('\n', ' ');
@@ -56,7 +59,7 @@ export function withFootnote({ text, blocks }: Message, note: string): Message {
 /** Returns the parts of it that a decision needs, for a notification. */
 export function formatRequestSummary(operation: Operation, config: Config, phase: Phase): readonly string[] {
   if (findOpenApproval(phase) === undefined) return [];
-  const methodText = formatMethod(operation.plan, ': ');
+  const methodText = formatMethodClause(operation.plan, ': ');
   return [...formatParticipants(operation, config, phase), `Plan ${operation.planHash.slice(0, 12)}${methodText}.`];
 }
 
@@ -64,14 +67,14 @@ function formatParticipants(operation: Operation, config: Config, phase: Phase):
   const { rounds } = operation;
   const { requester, reason, notCounted } = operation.request;
   const openApproval = findOpenApproval(phase);
-  const approvals =
+  const approverIds =
     openApproval?.votes ?? rounds.findLast(({ decision }) => decision?.outcome === 'approved')?.decision?.by ?? [];
-  const otherApprovers = approvals.filter((id) => id !== requester);
-  const hasRequesterApproved = approvals.includes(requester);
+  const otherApprovers = approverIds.filter((id) => id !== requester);
+  const hasRequesterApproved = approverIds.includes(requester);
   // Said above the buttons, where nothing else says why.
-  const isReasonShown =
+  const isReasonShownAbove =
     openApproval !== undefined && openApproval.round.why === null && formatHomeOutage(operation) === undefined;
-  const why = isReasonShown ? '' : `: ${quoteText(reason, 120) || 'no reason given'}`;
+  const why = isReasonShownAbove ? '' : `: ${quoteText(reason, 120) || 'no reason given'}`;
   return [
     `Requested${hasRequesterApproved ? ' and approved' : ''} by ${formatPersonName(config, requester)}${why}.`,
     ...(otherApprovers.length === 0

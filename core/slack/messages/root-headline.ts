@@ -1,7 +1,7 @@
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { assertNever } from '../../base/refusals.ts';
 import { findVetoWindow } from '../../engine/armed.ts';
-import { kindTitle } from '../../engine/format/text.ts';
+import { getOperationKindTitle } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { evaluateDrill, listDrillChecks } from '../../operations/drill-checks.ts';
 import { isMove, type Plan } from '../../plan/plan.ts';
@@ -12,7 +12,7 @@ export function formatShortTitle(plan: Plan, isEnded = false): string {
   const { application, kind, to } = plan;
   const { hasVerdict, dialogTitle } = KIND_TRAITS[kind];
   if (hasVerdict) return `${dialogTitle} of ${application} in ${to} (no users ${isEnded ? 'were' : 'are'} moved)`;
-  return `${kindTitle(plan)} of ${application} ${isMove(plan) ? 'to' : 'in'} ${to}`;
+  return `${getOperationKindTitle(plan)} of ${application} ${isMove(plan) ? 'to' : 'in'} ${to}`;
 }
 
 /** The first words of everything: the answer. */

@@ -1,16 +1,16 @@
 import type { Config } from '../../base/config/schema.ts';
 import { assertNever } from '../../base/refusals.ts';
-import { formatHold, isApprovedByMuster } from '../../engine/armed.ts';
+import { formatArmedHold, isApprovedByMuster } from '../../engine/armed.ts';
 import type { StepState } from '../../engine/folds/steps.ts';
 import { quoteText } from '../../engine/format/block-kit.ts';
-import { firstSentences, formatSlackTime, quoteStepTitle, withFullStop } from '../../engine/format/text.ts';
+import { formatSlackTime, quoteStepTitle, shortenToSentences, withFullStop } from '../../engine/format/text.ts';
 import { getPauseDeadline } from '../../engine/gate.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { findSoloVote } from '../../engine/solo-approval.ts';
 import { getStepRules } from '../../engine/steps.ts';
 import { isMove } from '../../plan/plan.ts';
-import { formatAnnouncement } from './armed.ts';
-import { CONFIRM_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
+import { formatArmedMoveAnnouncement } from './armed.ts';
+import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { countPhoneRows, fitDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
@@ -21,8 +21,8 @@ type ApprovalPhase = NonNullable<ReturnType<typeof findOpenApproval>>;
 
 /** Returns everything above the buttons: what happened, what it means for users, and what the reader must decide. */
 export function formatTopLines(operation: Operation, config: Config, phase: Phase): readonly string[] {
-  const users = describeUsers(operation)?.sentence;
-  const userLines = [...(users === undefined ? [] : [users]), ...formatSoloWarning(operation, config)];
+  const usersSentence = describeUsers(operation)?.sentence;
+  const userLines = [...(usersSentence === undefined ? [] : [usersSentence]), ...formatSoloWarning(operation, config)];
   switch (phase.phase) {
     case 'starting':
       return ['Muster is starting. No action is needed yet.'];
@@ -37,7 +37,7 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
       ];
     case 'paused':
       return [
-        ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, users)),
+        ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, usersSentence)),
         ...formatSoloWarning(operation, config),
       ];
     case 'running': {
@@ -52,7 +52,7 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
 }
 
 /** A phone shows twelve rows above the buttons. The title and the first line take two each. */
-const PHONE_ROWS = 8;
+const PHONE_DECISION_ROWS = 8;
 
 function formatApprovalLines(
   operation: Operation,
@@ -60,18 +60,23 @@ function formatApprovalLines(
   { missing, round }: ApprovalPhase,
 ): readonly string[] {
   const deadlineText = formatSlackTime(round.deadline);
-  const approvalCount = missing === 1 ? 'One approval is' : `${missing} approvals are`;
+  const missingApprovalsText = missing === 1 ? 'One approval is' : `${missing} approvals are`;
   const forceNote = operation.plan.forced ? ' *By force.*' : '';
-  const why = round.hold ? [`${formatHold(quoteText(round.hold.says, 80))}.`] : formatWhy(operation, round.why);
-  const announcement = formatAnnouncement(operation);
+  const whyLines = round.hold
+    ? [`${formatArmedHold(quoteText(round.hold.says, 80))}.`]
+    : formatWhyLines(operation, round.why);
+  const announcement = formatArmedMoveAnnouncement(operation);
   if (announcement !== undefined) {
-    const lines = [...why, ...fitDecisionLines(operation, config, PHONE_ROWS - 1 - countPhoneRows(why))];
+    const lines = [
+      ...whyLines,
+      ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - 1 - countPhoneRows(whyLines)),
+    ];
     return [`*${announcement}. Press Decline to prevent it.*`, ...lines];
   }
   return [
-    `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${approvalCount} needed by ${deadlineText}.`}${forceNote}`,
-    ...why,
-    ...fitDecisionLines(operation, config, PHONE_ROWS - countPhoneRows(why)),
+    `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${missingApprovalsText} needed by ${deadlineText}.`}${forceNote}`,
+    ...whyLines,
+    ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - countPhoneRows(whyLines)),
   ];
 }
 
@@ -79,9 +84,9 @@ function formatApprovalLines(
  * Returns the reason for the operation: the outage, or else the requester's text. If people are asked again, the change
  * is the reason (decision.ts).
  */
-function formatWhy(operation: Operation, repeatReason: string | null): readonly string[] {
-  if (repeatReason !== null || !isMove(operation.plan))
-    return repeatReason === null ? [`*Why:* ${formatRequestReason(operation)}.`] : [];
+function formatWhyLines(operation: Operation, askAgainReason: string | null): readonly string[] {
+  if (askAgainReason !== null || !isMove(operation.plan))
+    return askAgainReason === null ? [`*Why:* ${formatRequestReason(operation)}.`] : [];
   return [
     `*Why:* ${[formatHomeOutage(operation) ?? `${formatRequestReason(operation)}.`, describeUsers(operation)?.sentence ?? ''].join(' ').trim()}`,
   ];
@@ -124,18 +129,22 @@ function formatPauseDeadline(operation: Operation, state: StepState): string {
 }
 
 /** Users first, then the cause, then the choice. */
-function formatPausedLines(operation: Operation, state: StepState, users: string | undefined): readonly string[] {
+function formatPausedLines(
+  operation: Operation,
+  state: StepState,
+  usersSentence: string | undefined,
+): readonly string[] {
   const { plan } = operation;
   const { step, region, pause } = state;
-  const outage = users === undefined ? '' : `*${users}* `;
+  const usersPrefix = usersSentence === undefined ? '' : `*${usersSentence}* `;
   // The sentence of AWS says more than its code.
   const fullReason = (pause?.why ?? 'it waits').replace(/\b\w+(?:Exception|Fault): /g, '').replace(/\.(\)?)\.?$/, '$1');
-  const shortReason = firstSentences(fullReason, 110);
+  const shortReason = shortenToSentences(fullReason, 110);
   const skipEffect = formatSkipEffect(state, plan);
   if (pause?.isQuestion) {
     return [
-      `${outage}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why)}*${formatPauseDeadline(operation, state)}`,
-      `• *Confirm* ${CONFIRM_TEXT}`,
+      `${usersPrefix}"${quoteStepTitle(step, operation)}" asks: *${quoteText(pause.why)}*${formatPauseDeadline(operation, state)}`,
+      `• *Confirm* ${CONFIRM_EFFECT_TEXT}`,
       `• *Skip* ${skipEffect}`,
     ];
   }
@@ -147,7 +156,7 @@ function formatPausedLines(operation: Operation, state: StepState, users: string
         ? ''
         : ' Read the thread first.';
   return [
-    `${outage}"${quoteStepTitle(step, operation)}" in ${region} is paused: ${withFullStop(quoteText(shortReason))}${formatPauseDeadline(operation, state)}`,
+    `${usersPrefix}"${quoteStepTitle(step, operation)}" in ${region} is paused: ${withFullStop(quoteText(shortReason))}${formatPauseDeadline(operation, state)}`,
     `• *Retry* ${formatRetryEffect(step, plan)}${threadHint}`,
     ...(skipEffect === undefined ? [] : [`• *Skip* ${skipEffect}`]),
   ];

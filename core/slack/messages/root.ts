@@ -14,7 +14,7 @@ import { quoteStepTitle, replaceSlackDates } from '../../engine/format/text.ts';
 import { hasReport } from '../../engine/has-report.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
-import { getModeRules } from '../../plan/live-drill.ts';
+import { getRunModeRules } from '../../plan/live-drill.ts';
 import { leavesHome } from '../../plan/plan.ts';
 import { encodeMessageState, getStepIndicator, type StepIndicator } from './message-state.ts';
 import { listApplicableSteps } from './progress.ts';
@@ -24,7 +24,7 @@ import {
   renderMoveBackButton,
   renderPauseButtons,
 } from './root-buttons.ts';
-import { getClaims } from './root-claims.ts';
+import { getRootMessageClaims } from './root-claims.ts';
 import { TO_DO_HEADING } from './root-ended.ts';
 import { formatFooter, formatRequestSummary } from './root-footer.ts';
 import { formatHeadline, formatShortTitle } from './root-headline.ts';
@@ -32,9 +32,9 @@ import { formatTopLines } from './root-top.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
+  formatOnCallMention,
   getPhase,
   listPeopleToNotify,
-  mentionOnCall,
   type Phase,
 } from './state.ts';
 
@@ -48,16 +48,24 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
   const mentions = formatMentions(operation, config, phase);
   const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
   const topLines = prependMentions(mentions, formatTopLines(operation, config, phase));
-  const next = formatNextDecisions(operation, phase);
+  const nextDecisionLines = formatNextDecisions(operation, phase);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
-    withClaims(section(topLines.join('\n')), getClaims(operation, phase)),
+    withClaims(section(topLines.join('\n')), getRootMessageClaims(operation, phase)),
     ...renderPauseButtons(operation, phase),
     ...renderDecisionButtons(operation, phase),
-    ...next.map((line) => context(line)),
+    ...nextDecisionLines.map((line) => context(line)),
     ...(phase.phase === 'ended' ? renderMoveBackButton(operation, now) : []),
     ...renderStepStrip(operation, phase),
-    context(formatFooter(operation, config, phase, now, countRows([...topLines, ...next]) > MAX_ROWS)),
+    context(
+      formatFooter(
+        operation,
+        config,
+        phase,
+        now,
+        countDesktopRows([...topLines, ...nextDecisionLines]) > MAX_ROWS_WITH_FULL_FOOTER,
+      ),
+    ),
   ];
   return {
     text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),
@@ -68,16 +76,16 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
 /** Returns the mentions of those who must act. Only a real move away from home is worth waking the on-call for. */
 function formatMentions(operation: Operation, config: Config, phase: Phase): string {
   const { plan } = operation;
-  const isUrgent = findOpenApproval(phase) !== undefined && leavesHome(plan) && !getModeRules(plan).isPractice;
-  return `${isUrgent ? mentionOnCall(config) : ''}${formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8)}`;
+  const isUrgent = findOpenApproval(phase) !== undefined && leavesHome(plan) && !getRunModeRules(plan).isPractice;
+  return `${isUrgent ? formatOnCallMention(config) : ''}${formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8)}`;
 }
 
 /** The characters of a line that Slack's desktop client shows at its usual width. */
-const CHARACTERS_PER_ROW = 80;
+const DESKTOP_ROW_CHARACTERS = 80;
 /** So many rows leave room for the title, the buttons and the whole foot within twelve lines. */
-const MAX_ROWS = 7;
-const countRows = (lines: readonly string[]): number =>
-  lines.reduce((sum, line) => sum + Math.ceil(line.length / CHARACTERS_PER_ROW), 0);
+const MAX_ROWS_WITH_FULL_FOOTER = 7;
+const countDesktopRows = (lines: readonly string[]): number =>
+  lines.reduce((sum, line) => sum + Math.ceil(line.length / DESKTOP_ROW_CHARACTERS), 0);
 
 /** People are named in the first line, before what they are asked. */
 const prependMentions = (mentions: string, [first = '', ...rest]: readonly string[]): readonly string[] => [
@@ -115,7 +123,7 @@ export function renderNotificationReply(
   return {
     text,
     blocks: [
-      withClaims(section([title, ...lines].join('\n')), getClaims(operation, phase)),
+      withClaims(section([title, ...lines].join('\n')), getRootMessageClaims(operation, phase)),
       ...(hasReport(operation) ? renderEndBlocks(operation) : []),
     ],
   };
@@ -172,10 +180,10 @@ function formatNotificationText(
  */
 function renderStepStrip(operation: Operation, phase: Phase): readonly Block[] {
   if (phase.phase !== 'running') return [];
-  const steps = listApplicableSteps(operation).map(
+  const stepLabels = listApplicableSteps(operation).map(
     (id) => `${STEP_ICONS[getStepIndicator(operation, id)]} ${quoteStepTitle(id, operation)}`,
   );
-  return [context(`*Steps:* ${steps.join(' · ')}`)];
+  return [context(`*Steps:* ${stepLabels.join(' · ')}`)];
 }
 
 const STEP_ICONS = {

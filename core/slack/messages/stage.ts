@@ -7,7 +7,7 @@ export interface ApprovalStage {
   /** `Approval 1 of 2: prepares us-east-1.`, and what users notice. */
   readonly line: string;
   /** The same in one line of a phone. */
-  readonly short: string;
+  readonly shortLine: string;
   /** Users are moved after this one. */
   readonly isLast: boolean;
 }
@@ -17,19 +17,19 @@ export function getApprovalStage({ plan, rounds, steps, request }: Operation): A
   if (!KIND_TRAITS[plan.kind].needsSecondApproval) return undefined;
   // The deletion of a stale database has an approval of its own, between the other two.
   const plans = [plan, request.choices[0]?.plan ?? plan, ...rounds.map((round) => round.plan)];
-  const total = plans.some((candidate) => getRebuild(candidate)?.stale != null) ? 3 : 2;
-  const readyAt = steps.get('preflight')?.startedAt;
-  if (readyAt === undefined) {
-    const shortLine = `*Approval ${getDeletion(plan) === undefined ? 1 : 2} of ${total}.* Users notice nothing yet.`;
+  const approvalCount = plans.some((candidate) => getRebuild(candidate)?.stale != null) ? 3 : 2;
+  const preflightStartedAt = steps.get('preflight')?.startedAt;
+  if (preflightStartedAt === undefined) {
+    const shortLine = `*Approval ${getDeletion(plan) === undefined ? 1 : 2} of ${approvalCount}.* Users notice nothing yet.`;
     const line =
       getDeletion(plan) === undefined
-        ? `*Approval 1 of ${total}: prepares ${plan.to}.* Users notice nothing.`
+        ? `*Approval 1 of ${approvalCount}: prepares ${plan.to}.* Users notice nothing.`
         : shortLine;
-    return { line, short: shortLine, isLast: false };
+    return { line, shortLine, isLast: false };
   }
   // A question that is repeated with another plan says what has changed instead.
-  const [first, ...laterRounds] = rounds.filter(({ askedAt }) => askedAt >= readyAt);
+  const [first, ...laterRounds] = rounds.filter(({ askedAt }) => askedAt >= preflightStartedAt);
   if (first === undefined || laterRounds.length > 0) return undefined;
-  const shortLine = `*Approval ${total} of ${total}: moves users.*`;
-  return { line: `${shortLine} ${plan.to} is ready.`, short: shortLine, isLast: true };
+  const shortLine = `*Approval ${approvalCount} of ${approvalCount}: moves users.*`;
+  return { line: `${shortLine} ${plan.to} is ready.`, shortLine, isLast: true };
 }

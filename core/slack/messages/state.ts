@@ -18,7 +18,7 @@ import { getCurrentRound, type Operation } from '../../engine/operation.ts';
 import { getDeclineEffect } from '../../engine/rounds.ts';
 import { getSoloApprovalTime } from '../../engine/solo-approval.ts';
 import { getStepRules } from '../../engine/steps.ts';
-import { getCurrentUsers } from '../../engine/users.ts';
+import { getCurrentUsersObserved } from '../../engine/users.ts';
 import { formatTrafficLocation, formatWriterLocation } from './locations-by-steps.ts';
 
 interface ApprovalPhase {
@@ -50,7 +50,7 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
     return { phase: 'aborting', by: operation.abort.identity, reason: operation.abort.reason ?? '' };
   }
   const steps = [...operation.steps.values()];
-  const paused = listPausedSteps(operation);
+  const pausedSteps = listPausedSteps(operation);
   const round = getCurrentRound(operation);
   const decision = round?.decision;
   const quorumPhase =
@@ -61,22 +61,23 @@ export function getPhase(operation: Operation, config: Config, now: string): Pha
   if (quorumPhase?.phase === 'asking') return quorumPhase;
   const answer = decision ?? (quorumPhase?.phase === 'decided' ? quorumPhase : undefined);
   const isEndingByDecline = answer?.outcome === 'declined' && getDeclineEffect(operation) === 'ends';
-  if (paused.length > 0 && !isEndingByDecline) return { phase: 'paused', steps: paused };
+  if (pausedSteps.length > 0 && !isEndingByDecline) return { phase: 'paused', steps: pausedSteps };
   if (round === undefined && steps.length > 0 && !KIND_TRAITS[operation.plan.kind].needsApproval) {
     return { phase: 'running', steps: steps.filter(({ status }) => status === 'running') };
   }
   if (decision === undefined) return quorumPhase ?? { phase: 'starting' };
   // The work that people approved first has begun. If they are asked again in the middle, it goes on, unless a decline
   // ends it.
-  const hasBegun = !isEndingByDecline && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
-  if (decision.outcome === 'approved' || decision.outcome === 'not-needed' || hasBegun) {
-    const running = steps.filter((step) => step.status === 'running' && step.step !== 'request-approval');
+  const hasApprovedWorkBegun = !isEndingByDecline && steps.some(({ step }) => !getStepRules(step).runsWithoutApproval);
+  if (decision.outcome === 'approved' || decision.outcome === 'not-needed' || hasApprovedWorkBegun) {
+    const runningSteps = steps.filter((step) => step.status === 'running' && step.step !== 'request-approval');
     // Preflight continues in the next round, so its end counts as well as a beginning.
     const hasProgressed =
-      hasBegun || steps.some(({ startedAt, endedAt = '' }) => startedAt > decision.at || endedAt > decision.at);
-    return decision.outcome === 'approved' && running.length === 0 && !hasProgressed
+      hasApprovedWorkBegun ||
+      steps.some(({ startedAt, endedAt = '' }) => startedAt > decision.at || endedAt > decision.at);
+    return decision.outcome === 'approved' && runningSteps.length === 0 && !hasProgressed
       ? { phase: 'decided', outcome: 'approved', by: decision.by, at: decision.at }
-      : { phase: 'running', steps: running };
+      : { phase: 'running', steps: runningSteps };
   }
   return { phase: 'decided', outcome: decision.outcome, by: decision.by, at: decision.at };
 }
@@ -102,24 +103,24 @@ function quorumToPhase(state: QuorumState, round: ApprovalRound): Phase {
 export const listPendingApprovers = (operation: Operation, config: Config, round: ApprovalRound): readonly Identity[] =>
   listRemainingApprovers(createBallot(config, operation), round);
 
-type Mentionable = readonly { readonly slack: readonly string[]; readonly name: string }[];
+type MentionablePeople = readonly { readonly slack: readonly string[]; readonly name: string }[];
 
 /** Returns mentions, so that Slack notifies the people. A person without a Slack account appears by name. */
-export const formatMentions = (people: Mentionable, max = 20): string =>
+export const formatMentions = (people: MentionablePeople, max = 20): string =>
   people
     .slice(0, max)
     .map(({ slack: [account], name }) => (account === undefined ? quoteText(name, 80) : `<@${account}>`))
     .join(' ');
 
 /** Returns how a text for these people begins: with their mentions or names, or with nothing if there are none. */
-export function formatMentionPrefix(people: Mentionable, max?: number): string {
+export function formatMentionPrefix(people: MentionablePeople, max?: number): string {
   const mentions = formatMentions(people, max);
   if (mentions === '') return '';
   return mentions.endsWith('>') ? `${mentions} ` : `${mentions}: `;
 }
 
 /** Returns how a text for the on-call group begins, or nothing if there is none. Slack resolves the group itself. */
-export const mentionOnCall = ({ slack: { onCallGroup } }: Config): string =>
+export const formatOnCallMention = ({ slack: { onCallGroup } }: Config): string =>
   onCallGroup === undefined ? '' : `<!subteam^${onCallGroup}> `;
 
 /** Returns the people who must act now. At the end, returns those who asked and approved. */
@@ -160,14 +161,17 @@ export const getPlannedAt = ({ facts, request: { draftedAt } }: Operation): stri
 /** Returns where the writer and the users were last observed: by the reconciler, or by a step since then. */
 export function formatLocations(operation: Operation): { readonly writer: string; readonly traffic: string } {
   const { database, steps } = operation;
-  const { at = '', writer = null, routedTo = [] } = getCurrentUsers(operation) ?? {};
+  const { at = '', writer = null, routedTo = [] } = getCurrentUsersObserved(operation) ?? {};
   const isObservedAfterSteps = (stepAt = ''): boolean => at > stepAt && (steps.get('verify')?.endedAt ?? '') < at;
-  const format = (place: string): string => `${place}, as observed at ${formatUtcTime(at)}`;
+  const formatObservedPlace = (place: string): string => `${place}, as observed at ${formatUtcTime(at)}`;
   return {
-    writer: writer !== null && isObservedAfterSteps(database?.at) ? format(writer) : formatWriterLocation(operation),
+    writer:
+      writer !== null && isObservedAfterSteps(database?.at)
+        ? formatObservedPlace(writer)
+        : formatWriterLocation(operation),
     traffic:
       routedTo.length > 0 && isObservedAfterSteps(steps.get('switch-traffic')?.endedAt)
-        ? format(routedTo.join(' and '))
+        ? formatObservedPlace(routedTo.join(' and '))
         : formatTrafficLocation(operation),
   };
 }

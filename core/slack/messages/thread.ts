@@ -1,9 +1,9 @@
 import type { Adjustments } from '../../aws/changes.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
-import { isSameData } from '../../base/same.ts';
+import { isSameIgnoringSays } from '../../base/same.ts';
 import { listEligibleApprovers } from '../../engine/approvals.ts';
-import { formatHold } from '../../engine/armed.ts';
+import { formatArmedHold } from '../../engine/armed.ts';
 import { EXTENSION_MINUTES } from '../../engine/extension.ts';
 import type { FenceState } from '../../engine/fence/observation.ts';
 import { isVoteTooLate } from '../../engine/folds/rounds.ts';
@@ -22,7 +22,7 @@ import type { OperationHistory } from '../../engine/stored.ts';
 import { getStepDefinition } from '../../operations/registry.ts';
 import { isRefusedByGuard } from '../../steps/guard.ts';
 import { isOwnQuestion } from '../../steps/own/progress.ts';
-import { formatOverrideLines } from './locks.ts';
+import { formatLockOverrideLines } from './locks.ts';
 import { formatPlanLines } from './plan-lines.ts';
 import { listApplicableSteps } from './progress.ts';
 import {
@@ -99,13 +99,13 @@ export function buildThreadUpdate(
  */
 function findPauseShownSeq({ events }: OperationHistory): number | undefined {
   const steps = new Map<StepId, StepState>();
-  let shown: { readonly pause: StepState['pause']; readonly seq: number } | undefined;
+  let shownPause: { readonly pause: StepState['pause']; readonly seq: number } | undefined;
   for (const event of events) {
     foldStep(event, steps, '');
     const pause = listPausedSteps({ steps })[0]?.pause;
-    if (pause !== shown?.pause) shown = { pause, seq: event.seq };
+    if (pause !== shownPause?.pause) shownPause = { pause, seq: event.seq };
   }
-  return shown?.seq;
+  return shownPause?.seq;
 }
 
 /** Returns whether an approval or the end calls for people now. It does not if it was decided or aborted since. */
@@ -141,7 +141,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'operation-requested':
       return [
         `${formatPersonName(config, operation.request.requester)} requested it: ${quoteText(event.data.reason, 400) || 'no reason given'}`,
-        ...formatOverrideLines({ ...operation, request: { ...operation.request, lockedSince: [] } }, config),
+        ...formatLockOverrideLines({ ...operation, request: { ...operation.request, locksSinceRequest: [] } }, config),
         ...(KIND_TRAITS[operation.plan.kind].needsApproval ? [] : formatPlanLines(operation)),
       ].join('\n');
     case 'application-locked':
@@ -172,17 +172,20 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'step-noted':
       return isRepeatedNote(event, operation)
         ? undefined
-        : `${NOTES_FOR_PEOPLE.includes(event.data.note.kind) ? formatEndMentions(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
+        : `${NOTE_KINDS_NEEDING_ACTION.includes(event.data.note.kind) ? formatEndMentions(operation, config) : ''}${prefixWithStep(event.data.step, quoteText(formatNote(event.data.note), 500), operation)}${'commands' in event.data.note ? formatCodeBlock(event.data.note.commands) : ''}`;
     case 'step-done':
       if (event.data.outcome === 'not-needed' && !listApplicableSteps(operation).includes(event.data.step))
         return undefined;
       return `*${quoteStepTitle(event.data.step, operation)}, ${humanizeCode(event.data.outcome)}:* ${quoteText(event.data.detail, 2_000)}${formatApprovalClosedNote(event, operation)}`;
     case 'step-paused': {
-      const until = getPauseDeadline(operation, { step: event.data.step, pause: { ...event.data, at: event.at } });
-      const by = until === undefined ? '' : ` by ${formatSlackDateTime(until)}`;
+      const pauseDeadline = getPauseDeadline(operation, {
+        step: event.data.step,
+        pause: { ...event.data, at: event.at },
+      });
+      const deadlineText = pauseDeadline === undefined ? '' : ` by ${formatSlackDateTime(pauseDeadline)}`;
       if (event.data.isQuestion)
-        return `*${quoteStepTitle(event.data.step, operation)} needs a confirmation*${by}: ${quoteText(event.data.why, 500)}`;
-      return `*${quoteStepTitle(event.data.step, operation)} is paused and needs a decision*${by}: ${quoteText(event.data.why, 500)}.${formatCodeBlock(event.data.commands)}`;
+        return `*${quoteStepTitle(event.data.step, operation)} needs a confirmation*${deadlineText}: ${quoteText(event.data.why, 500)}`;
+      return `*${quoteStepTitle(event.data.step, operation)} is paused and needs a decision*${deadlineText}: ${quoteText(event.data.why, 500)}.${formatCodeBlock(event.data.commands)}`;
     }
     case 'step-resumed':
       return `*${quoteStepTitle(event.data.step, operation)}:* ${event.data.choice} by ${formatPersonName(config, event.data.by)}`;
@@ -237,8 +240,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
 const prefixWithStep = (step: StepId, says: string, operation: Operation): string =>
   getStepDefinition(step).isShown ? `${quoteStepTitle(step, operation)}: ${says}` : capitalize(says);
 
-/** Notes after which people have something to do. */
-const NOTES_FOR_PEOPLE: readonly string[] = [
+const NOTE_KINDS_NEEDING_ACTION: readonly string[] = [
   'scaling-bounds-refused',
   'instance-refused',
   'instance-lost',
@@ -275,15 +277,15 @@ const formatFenceState = (fence: FenceState): string => FENCE_TEXTS[fence];
  * Returns whether the thread already has the note. The ledger has it for each refused call, but people need it once.
  */
 const isRepeatedNote = ({ at, data }: Extract<LedgerEvent, { type: 'step-noted' }>, { notes }: Operation): boolean =>
-  notes.some((note) => note.at < at && note.step === data.step && isSameData(note.note, data.note));
+  notes.some((note) => note.at < at && note.step === data.step && isSameIgnoringSays(note.note, data.note));
 
 /** Converts the ledger's words for people: `not-needed`, `already-decided`. */
 const humanizeCode = (code: string): string => quoteText(code.replaceAll('-', ' '), 200);
 
 function formatApprovalRequested({ why, deadline, round, planHash }: EventData['approval-asked']): string {
-  const what = why === null ? 'Approval is needed' : '*Approval is needed again*';
+  const headline = why === null ? 'Approval is needed' : '*Approval is needed again*';
   const reasonText = why === null ? '' : ` Why: ${quoteText(why, 500).replace(/\.$/, '')}.`;
-  return `${what} until ${formatSlackDateTime(deadline)} (round ${round}, plan \`${planHash.slice(0, 12)}\`).${reasonText}`;
+  return `${headline} until ${formatSlackDateTime(deadline)} (round ${round}, plan \`${planHash.slice(0, 12)}\`).${reasonText}`;
 }
 
 /** Returns the full plan of the first round. For a later one, returns the differences from the round before. */
@@ -301,7 +303,7 @@ function formatPlanDiff(operation: Operation, number: number): readonly string[]
 }
 
 function formatRollback({ done, left }: Adjustments): string {
-  const restored = done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
+  const restoredText = done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
   const formatAdjustments = (adjustments: typeof left): string =>
     adjustments.map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300)).join('; ');
   const [failedText, heldBackText] = [
@@ -309,13 +311,13 @@ function formatRollback({ done, left }: Adjustments): string {
     formatAdjustments(left.filter(isRefusedByGuard)),
   ];
   const waitingNote = heldBackText === '' ? '' : ` *Not safe yet*, so Muster waits: ${heldBackText}.`;
-  return `${restored === '' ? 'Nothing was rolled back' : `Rolled back: ${restored}`}.${failedText === '' ? '' : ` *NOT rolled back, check this yourself:* ${failedText}.`}${waitingNote}`;
+  return `${restoredText === '' ? 'Nothing was rolled back' : `Rolled back: ${restoredText}`}.${failedText === '' ? '' : ` *NOT rolled back, check this yourself:* ${failedText}.`}${waitingNote}`;
 }
 
 function describeVote(data: EventData['vote'], operation: Operation, config: Config) {
   const voter = data.identity === null ? `<@${data.slackUser}>` : formatPersonName(config, data.identity);
-  const isConfirmed = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
-  const what = `${isConfirmed ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
+  const confirmsOwnQuestion = data.choice === 'retry' && data.step !== undefined && isOwnQuestion(operation, data.step);
+  const what = `${confirmsOwnQuestion ? 'confirm' : data.choice}${data.step === undefined ? '' : ` "${quoteStepTitle(data.step, operation)}"`}`;
   const why = data.reason === undefined || data.reason === '' ? '' : `: ${quoteText(data.reason, 400)}`;
   return { voter, what, why, round: operation.rounds.find((r) => r.round === data.round) };
 }
@@ -338,7 +340,7 @@ export function formatUncountedVote(
 function formatVote(data: EventData['vote'], operation: Operation, config: Config): string {
   const { voter, what, why, round } = describeVote(data, operation, config);
   if (data.choice === 'armed') {
-    const heldBackText = `*${formatHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
+    const heldBackText = `*${formatArmedHold(quoteText(data.reason ?? '', 200))}.* The request now needs approvals`;
     return `${formatMentions(listEligibleApprovers(config, operation))} ${data.accepted ? '*Muster approved it by itself*, because no one declined' : heldBackText}`;
   }
   if (data.choice === 'extend') {
@@ -351,24 +353,25 @@ function formatVote(data: EventData['vote'], operation: Operation, config: Confi
 }
 
 /** Returns whether Muster itself had stopped home by then. Its own fence is no news of a failure. */
-const hasMusterStoppedHome = ({ home, plan, steps }: Operation, by: string): boolean =>
+const hasMusterStoppedHome = ({ home, plan, steps }: Operation, byTime: string): boolean =>
   [...home.fenceActs, ...[...steps.values()].flatMap(({ acts }) => acts)].some(
-    ({ act, at }) => at <= by && act.kind === 'set-capacity' && act.region === plan.from && act.capacity.desired === 0,
+    ({ act, at }) =>
+      at <= byTime && act.kind === 'set-capacity' && act.region === plan.from && act.capacity.desired === 0,
   );
 
 /** Returns what changed at home while people wait, and what that means for them. */
 function formatHomeChange({ verdict, says }: EventData['home-observed'], at: string, operation: Operation): string {
   const { facts, home, plan, noReturn } = operation;
   const wasHealthy = (home.states.findLast((state) => state.at < at)?.state ?? facts.verdict) === 'healthy';
-  const part = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
+  const partialChangeText = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
   const detail = capitalize(quoteText(says, 400).replace(/\.$/, ''));
   switch (verdict) {
     case 'lost':
       return `*${plan.from} does not answer any more.* ${detail}. No action is needed. The move does not need it`;
     case 'impaired':
       return noReturn === undefined
-        ? `*${part}.* ${detail}. Abort is still possible`
-        : `*${part}.* ${detail}. It stays fenced while the database moves`;
+        ? `*${partialChangeText}.* ${detail}. Abort is still possible`
+        : `*${partialChangeText}.* ${detail}. It stays fenced while the database moves`;
     case 'healthy':
       return noReturn === undefined
         ? `*${plan.from} is healthy again.* ${detail}. Abort if it stays healthy. This forced move may lose the writes that it takes now`

@@ -11,17 +11,17 @@ import {
 /** Dialogs contain only ids. A submission is judged against the ledger. */
 export const modalView = (
   callback_id: string,
-  ids: object,
+  privateMetadata: object,
   title: string,
   blocks: readonly Block[],
-  submit?: string,
+  submitLabel?: string,
 ): ModalView => ({
   type: 'modal',
   callback_id,
-  private_metadata: JSON.stringify(ids),
+  private_metadata: JSON.stringify(privateMetadata),
   title: plainText(title, SLACK_LIMITS.modalTitle),
-  ...(submit === undefined ? {} : { submit: plainText(submit, SLACK_LIMITS.modalTitle) }),
-  close: plainText(submit === undefined ? 'Close' : 'Cancel', SLACK_LIMITS.modalTitle),
+  ...(submitLabel === undefined ? {} : { submit: plainText(submitLabel, SLACK_LIMITS.modalTitle) }),
+  close: plainText(submitLabel === undefined ? 'Close' : 'Cancel', SLACK_LIMITS.modalTitle),
   blocks: blocks.slice(0, SLACK_LIMITS.modalBlocks),
 });
 

@@ -1,17 +1,17 @@
 import type { BucketObserved, CopyJob } from '../../aws/stores.ts';
 import type { Observed } from '../../base/observed.ts';
-import { formatJobCommand, formatRuleCommand } from '../../data/s3-bucket/commands.ts';
+import { formatBatchJobCommand, formatReplicationRuleCommand } from '../../data/s3-bucket/commands.ts';
 import { formatObjectCount, lacksObjects, listCopyFaults } from '../../data/s3-bucket/coverage.ts';
-import { formatFaults } from '../../data/store.ts';
+import { formatCopyFaults } from '../../data/store.ts';
 
 /** What shows whether the objects that users wrote away from home are copied, beside the metrics of new ones. */
-export interface OlderObjects {
+export interface BackfillEvidence {
   /** S3 measured every rule that decides before users left home. When a rule was created cannot be read. */
-  readonly rulesAreOlder: Observed<boolean>;
+  readonly rulesPredateMove: Observed<boolean>;
   /** The newest job for this bucket and operation. Undefined if there is none. */
   readonly job: Observed<CopyJob | undefined>;
   /** The ARN of the KMS key that copies get at home. Left out if it was not read. */
-  readonly replicaKey?: string | undefined;
+  readonly replicaKeyArn?: string | undefined;
 }
 
 interface CopyContext {
@@ -19,7 +19,7 @@ interface CopyContext {
   readonly from: string;
   readonly to: string;
   /** Since when users may have written there, UTC, ISO 8601. Undefined if that is not known. */
-  readonly since: string | undefined;
+  readonly writesSince: string | undefined;
   readonly operation: string;
   readonly account: string;
 }
@@ -36,40 +36,51 @@ interface CopyGap {
  */
 export function findCopyGap(
   bucket: BucketObserved,
-  olderObjects: OlderObjects | undefined,
+  backfillEvidence: BackfillEvidence | undefined,
   context: CopyContext,
 ): CopyGap | undefined {
   const { source, destination, rules } = bucket;
   if (!rules.known) return { why: rules.why };
-  const { from, to, account, operation, since } = context;
-  const createCommand = formatJobCommand(source, { region: from, account, owner: operation, since });
-  const gaps = listCopyFaults(bucket).filter((fault) => lacksObjects(fault) && fault.kind !== 'failed');
-  if (gaps.length > 0) {
-    const restoreHint = gaps.some(({ kind }) => kind === 'archive')
+  const { from, to, account, operation, writesSince } = context;
+  const createJobCommand = formatBatchJobCommand(source, {
+    region: from,
+    account,
+    owner: operation,
+    since: writesSince,
+  });
+  const missingObjectFaults = listCopyFaults(bucket).filter((fault) => lacksObjects(fault) && fault.kind !== 'failed');
+  if (missingObjectFaults.length > 0) {
+    const restoreHint = missingObjectFaults.some(({ kind }) => kind === 'archive')
       ? ' No job replaces archived copies: restore them.'
       : '';
     return {
-      why: `${formatFaults(gaps)}, so ${to} lacks new objects.${restoreHint} Run the first command in the thread: it adds a rule, whose role must be allowed to use the KMS keys of both buckets. Wait 5 minutes until S3 applies it, run the second command, then press Retry`,
-      commands: [formatRuleCommand(bucket, from, olderObjects?.replicaKey ?? 'REPLICA_KEY_ARN'), createCommand],
+      why: `${formatCopyFaults(missingObjectFaults)}, so ${to} lacks new objects.${restoreHint} Run the first command in the thread: it adds a rule, whose role must be allowed to use the KMS keys of both buckets. Wait 5 minutes until S3 applies it, run the second command, then press Retry`,
+      commands: [
+        formatReplicationRuleCommand(bucket, from, backfillEvidence?.replicaKeyArn ?? 'REPLICA_KEY_ARN'),
+        createJobCommand,
+      ],
     };
   }
-  if (olderObjects === undefined) return { why: `Muster does not know whether ${source} was copied before` };
-  const { rulesAreOlder, job } = olderObjects;
-  const failed = bucket.failedCopies.known ? bucket.failedCopies.value.count : 0;
+  if (backfillEvidence === undefined) return { why: `Muster does not know whether ${source} was copied before` };
+  const { rulesPredateMove, job } = backfillEvidence;
+  const failedCopyCount = bucket.failedCopies.known ? bucket.failedCopies.value.count : 0;
   const failedCopiesGap = {
-    why: `S3 could not copy ${formatObjectCount(failed)} from ${source} to ${destination}. Remove the cause, run the command in the thread, then press Retry`,
-    commands: [createCommand],
+    why: `S3 could not copy ${formatObjectCount(failedCopyCount)} from ${source} to ${destination}. Remove the cause, run the command in the thread, then press Retry`,
+    commands: [createJobCommand],
   };
   if (job.known && job.value !== undefined) {
-    return findJobProblem(job.value, bucket, context, createCommand) ?? (failed > 0 ? failedCopiesGap : undefined);
+    return (
+      findJobProblem(job.value, bucket, context, createJobCommand) ??
+      (failedCopyCount > 0 ? failedCopiesGap : undefined)
+    );
   }
-  if (!rulesAreOlder.known) return { why: rulesAreOlder.why };
-  if (rulesAreOlder.value && failed === 0) return undefined;
+  if (!rulesPredateMove.known) return { why: rulesPredateMove.why };
+  if (rulesPredateMove.value && failedCopyCount === 0) return undefined;
   if (!job.known) return { why: `Muster does not know the jobs that copy ${source} (${job.why})` };
-  if (failed > 0) return failedCopiesGap;
+  if (failedCopyCount > 0) return failedCopiesGap;
   return {
     why: `S3 has no measurement of the rule from ${source} to ${destination} from before users left ${to}. A newer rule does not copy older objects, and no job has copied them. When the rule is 5 minutes old, run the command in the thread, then press Retry`,
-    commands: [createCommand],
+    commands: [createJobCommand],
   };
 }
 
@@ -79,21 +90,21 @@ function findJobProblem(
   { id, status, attemptedCount, failedCount }: CopyJob,
   { source }: BucketObserved,
   { from, account }: CopyContext,
-  createCommand: string,
+  createJobCommand: string,
 ): CopyGap | undefined {
   const describeCommand = `aws s3control describe-job --region ${from} --account-id ${account} --job-id ${id} --query 'Job.[Status,ProgressSummary,FailureReasons]'`;
-  const job = `the job ${id}, which copies ${source},`;
+  const jobPhrase = `the job ${id}, which copies ${source},`;
   if (status === 'Complete' && failedCount === 0 && attemptedCount > 0) return undefined;
   if (status === 'Complete' && failedCount > 0) {
     return {
-      why: `${job} is complete, but could not copy ${failedCount} of ${attemptedCount} objects. Remove the cause, run the command in the thread, then press Retry`,
-      commands: [createCommand],
+      why: `${jobPhrase} is complete, but could not copy ${failedCount} of ${attemptedCount} objects. Remove the cause, run the command in the thread, then press Retry`,
+      commands: [createJobCommand],
     };
   }
   if (UNSUCCESSFUL_JOB_STATUSES.includes(status) || status === 'Complete') {
     return {
-      why: `${job} is ${status} with ${formatObjectCount(attemptedCount - failedCount)} copied. The first command in the thread shows why. A job that found no object proves nothing: it takes only what a rule selects, and a new rule needs some minutes. Remove the cause, run the second command, then press Retry. Skip only after you have compared both buckets`,
-      commands: [describeCommand, createCommand],
+      why: `${jobPhrase} is ${status} with ${formatObjectCount(attemptedCount - failedCount)} copied. The first command in the thread shows why. A job that found no object proves nothing: it takes only what a rule selects, and a new rule needs some minutes. Remove the cause, run the second command, then press Retry. Skip only after you have compared both buckets`,
+      commands: [describeCommand, createJobCommand],
     };
   }
   return {

@@ -1,6 +1,11 @@
 import { getDatabaseRules } from '../../data/kinds.ts';
 import { listStores } from '../../data/stores.ts';
-import { notApplicable, readOnly, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReadOnlyStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const awaitSync: StepDefinition<'await-sync'> = {
@@ -15,12 +20,13 @@ export const awaitSync: StepDefinition<'await-sync'> = {
   describe: ({ to, database }, app) => {
     const stores = listStores(app);
     const storesNote = stores.length === 0 ? '' : `until ${to} has everything of ${stores.length} stores`;
-    const work = database.method === 'adopt' ? 'the writer is there already' : getDatabaseRules(app).describe('sync');
-    if (typeof work === 'string')
-      return storesNote === '' ? notApplicable(work) : readOnly(to, `only looks, ${storesNote}`);
-    return readOnly(
+    const databaseTask =
+      database.method === 'adopt' ? 'the writer is there already' : getDatabaseRules(app).describeTask('sync');
+    if (typeof databaseTask === 'string')
+      return storesNote === '' ? notApplicable(databaseTask) : describeReadOnlyStep(to, `only looks, ${storesNote}`);
+    return describeReadOnlyStep(
       to,
-      `only looks, for hours if need be: ${work.note}${storesNote === '' ? '' : `, and ${storesNote}`}`,
+      `only looks, for hours if need be: ${databaseTask.note}${storesNote === '' ? '' : `, and ${storesNote}`}`,
     );
   },
 };

@@ -1,10 +1,15 @@
 import type { StepCheckData } from '../../base/check-results.ts';
 import { listStoresOfKind } from '../../data/stores.ts';
-import { DRILL_CHECK_STEP, notApplicable, readOnly, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  DRILL_CHECK_DEFAULTS,
+  describeReadOnlyStep,
+  notApplicable,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const checkBuckets: StepDefinition<'check-buckets', StepCheckData> = {
-  ...DRILL_CHECK_STEP,
+  ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['check-buckets'],
   id: 'check-buckets',
   comment: 'Looks whether each bucket is copied to the standby, and how far the copy is behind.',
@@ -13,6 +18,6 @@ export const checkBuckets: StepDefinition<'check-buckets', StepCheckData> = {
     const pairs = listStoresOfKind(app, 's3-bucket').map(({ home, standby }) => `${home} to ${standby}`);
     return pairs.length === 0
       ? notApplicable('no replicated bucket is named in muster.yaml')
-      : readOnly(plan.to, pairs.join(', '));
+      : describeReadOnlyStep(plan.to, pairs.join(', '));
   },
 };

@@ -1,10 +1,15 @@
 import type { StepCheckData } from '../../base/check-results.ts';
 import { listStoresOfKind } from '../../data/stores.ts';
-import { DRILL_CHECK_STEP, notApplicable, readOnly, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  DRILL_CHECK_DEFAULTS,
+  describeReadOnlyStep,
+  notApplicable,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const checkTables: StepDefinition<'check-tables', StepCheckData> = {
-  ...DRILL_CHECK_STEP,
+  ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['check-tables'],
   id: 'check-tables',
   comment: 'Looks whether each global table has an active replica in the standby, and how far it is behind.',
@@ -13,6 +18,6 @@ export const checkTables: StepDefinition<'check-tables', StepCheckData> = {
     const tables = listStoresOfKind(app, 'dynamodb-table').map(({ name }) => name);
     return tables.length === 0
       ? notApplicable('no global table is named in muster.yaml')
-      : readOnly(plan.to, tables.join(', '));
+      : describeReadOnlyStep(plan.to, tables.join(', '));
   },
 };

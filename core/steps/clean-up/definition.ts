@@ -1,9 +1,9 @@
-import { INTERNAL_STEP, type StepDefinition } from '../../engine/step-definition.ts';
+import { INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 /** The last step of every rehearsal, whatever its result. */
 export const cleanUp: StepDefinition<'clean-up'> = {
-  ...INTERNAL_STEP,
+  ...INTERNAL_STEP_DEFAULTS,
   ...STEP_RULES['clean-up'],
   id: 'clean-up',
   comment: 'Takes away what the rehearsal made, looks whether it is gone, and ends it.',

@@ -1,8 +1,8 @@
-import { INTERNAL_STEP, type StepDefinition } from '../../engine/step-definition.ts';
+import { INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const close: StepDefinition<'close'> = {
-  ...INTERNAL_STEP,
+  ...INTERNAL_STEP_DEFAULTS,
   ...STEP_RULES.close,
   id: 'close',
   comment: 'Ends the operation that stopped early and undoes what was pre-warmed.',

@@ -1,8 +1,8 @@
-import { INTERNAL_STEP, type StepDefinition } from '../../engine/step-definition.ts';
+import { INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const confirm: StepDefinition<'confirm'> = {
-  ...INTERNAL_STEP,
+  ...INTERNAL_STEP_DEFAULTS,
   ...STEP_RULES.confirm,
   id: 'confirm',
   comment: 'Waits until people can see it in Slack, and ends it.',

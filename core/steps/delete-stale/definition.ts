@@ -1,5 +1,5 @@
 import { getRebuild } from '../../data/rebuild.ts';
-import { describeTask, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import { describeDatabaseTask, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const deleteStale: StepDefinition<'delete-stale'> = {
@@ -10,7 +10,11 @@ export const deleteStale: StepDefinition<'delete-stale'> = {
   side: 'to',
   permissions: ['read-database:to', 'read-database:from', 'read-home-snapshot', 'delete-home', 'verify-votes'],
   describe: (plan, app) => {
-    const stale = getRebuild(plan)?.stale;
-    return describeTask(stale === undefined ? 'keep' : stale === null ? 'clean-up' : 'delete', plan, app);
+    const staleDatabase = getRebuild(plan)?.stale;
+    return describeDatabaseTask(
+      staleDatabase === undefined ? 'keep' : staleDatabase === null ? 'clean-up' : 'delete',
+      plan,
+      app,
+    );
   },
 };

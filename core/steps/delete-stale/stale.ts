@@ -8,10 +8,9 @@ import type { ConnectionSamples } from '../../data/shape.ts';
 import { formatDuration } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { Plan } from '../../plan/plan.ts';
-import type { SnapshotData } from '../snapshot-stale/definition.ts';
+import type { StaleSnapshotData } from '../snapshot-stale/definition.ts';
 
-/** Minutes without a connection before Muster deletes the cluster. */
-export const IDLE_MINUTES = 15;
+export const IDLE_BEFORE_DELETE_MINUTES = 15;
 /** Minutes to wait until clients disconnect. After that, people are asked about them. */
 export const DISCONNECT_TIMEOUT_MINUTES = 45;
 /** CloudWatch is a minute or two late, and may lack a data point. */
@@ -21,16 +20,18 @@ const METRIC_DELAY_MINUTES = 2;
  * Returns who may still use the cluster, in words. Undefined if no client has been connected for a while. A missing
  * data point does not count as zero. Pure.
  */
-export function describeRecentClients(clients: ConnectionSamples): string | undefined {
-  const recent = clients.filter(({ age_s }) => age_s <= (IDLE_MINUTES + METRIC_DELAY_MINUTES) * 60);
-  const peak = Math.max(0, ...recent.map(({ count }) => count));
-  const lastConnected = recent.find(({ count }) => count > 0);
+export function describeRecentClients(connectionSamples: ConnectionSamples): string | undefined {
+  const recentSamples = connectionSamples.filter(
+    ({ age_s }) => age_s <= (IDLE_BEFORE_DELETE_MINUTES + METRIC_DELAY_MINUTES) * 60,
+  );
+  const peak = Math.max(0, ...recentSamples.map(({ count }) => count));
+  const lastConnected = recentSamples.find(({ count }) => count > 0);
   if (lastConnected !== undefined) {
-    return `up to ${peak} client${peak === 1 ? ' was' : 's were'} connected in the last ${IDLE_MINUTES} minutes, the last ${formatDuration(Math.max(60, Math.round(lastConnected.age_s / 60) * 60))} ago`;
+    return `up to ${peak} client${peak === 1 ? ' was' : 's were'} connected in the last ${IDLE_BEFORE_DELETE_MINUTES} minutes, the last ${formatDuration(Math.max(60, Math.round(lastConnected.age_s / 60) * 60))} ago`;
   }
-  return recent.length >= IDLE_MINUTES - METRIC_DELAY_MINUTES
+  return recentSamples.length >= IDLE_BEFORE_DELETE_MINUTES - METRIC_DELAY_MINUTES
     ? undefined
-    : `CloudWatch has ${recent.length} of the last ${IDLE_MINUTES} minutes of its connections, and what is missing is not zero`;
+    : `CloudWatch has ${recentSamples.length} of the last ${IDLE_BEFORE_DELETE_MINUTES} minutes of its connections, and what is missing is not zero`;
 }
 
 /** Returns the plan with the deletion that people are asked about. */
@@ -45,7 +46,7 @@ export function withDeletion(plan: Plan, deletion: Deletion): Plan {
  * one. Pure.
  */
 export function formatSnapshotNotes(
-  snapshotData: SnapshotData | undefined,
+  snapshotData: StaleSnapshotData | undefined,
   plan: Pick<Plan, 'to' | 'database'>,
 ): readonly string[] {
   const { to } = plan;
@@ -61,7 +62,7 @@ export function formatSnapshotNotes(
 export interface DeletionObservation {
   readonly home: { readonly arn: string; readonly id: string; readonly encrypted: boolean };
   /** The database as the writer's region sees it, so `standbyCluster` is the writer's. */
-  readonly active: Observed<DatabaseObserved>;
+  readonly activeDatabase: Observed<DatabaseObserved>;
   readonly snapshot: SnapshotObserved | undefined;
   /** The state of the snapshot's key. Undefined if the snapshot is not encrypted. */
   readonly keyState: string | undefined;
@@ -72,24 +73,27 @@ export interface DeletionObservation {
  * have approved it. Pure.
  */
 export function findDeletionBlocker(observation: DeletionObservation, operation: Operation): string | undefined {
-  const stale = getRebuild(operation.plan)?.stale;
+  const staleDatabase = getRebuild(operation.plan)?.stale;
   const { home } = observation;
-  if (stale == null || home.id === '' || home.id !== stale.id || home.arn !== stale.arn) {
+  if (staleDatabase == null || home.id === '' || home.id !== staleDatabase.id || home.arn !== staleDatabase.arn) {
     return `${home.arn} is not the database of the plan: it was created again meanwhile`;
   }
   return findActiveClusterProblem(observation, operation) ?? findSnapshotBlocker(observation, operation);
 }
 
 /** The cluster that serves users must be a different one and healthy, because it is the only other copy. */
-function findActiveClusterProblem({ home, active }: DeletionObservation, { plan }: Operation): string | undefined {
+function findActiveClusterProblem(
+  { home, activeDatabase }: DeletionObservation,
+  { plan }: Operation,
+): string | undefined {
   const writerArn = plan.database.writerArn ?? null;
   if (home.arn === writerArn) return `${home.arn} is the active database`;
-  if (!active.known) return `the active database cannot be seen: ${active.why}`;
-  const { standbyCluster: cluster } = active.value;
+  if (!activeDatabase.known) return `the active database cannot be seen: ${activeDatabase.why}`;
+  const { standbyCluster: cluster } = activeDatabase.value;
   if (!cluster.known) return `the active database cannot be seen: ${cluster.why}`;
   const { arn, status } = cluster.value;
   if (arn !== writerArn) return `the active database was ${writerArn ?? 'unknown'} and is now ${arn}`;
-  if (getWriterKind(active.value, arn) === undefined) return `${arn} is not the writer`;
+  if (getWriterKind(activeDatabase.value, arn) === undefined) return `${arn} is not the writer`;
   if (isUnpromotable(status) || isHeadless(cluster.value))
     return `the active database ${parseClusterName(arn)} is not well`;
   return undefined;

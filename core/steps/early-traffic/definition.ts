@@ -2,7 +2,12 @@ import * as v from 'valibot';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { SERVED_ANYWHERE_REASON } from '../../data/database-state.ts';
 import { getDatabaseRules, getMoveRules } from '../../data/kinds.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 import { formatTrafficNames, type Plan, type PlanFacts } from '../../plan/plan.ts';
@@ -24,8 +29,8 @@ export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
   comment: 'Leads users to the standby while Aurora works, and back if Aurora gives the move up.',
   side: 'to',
   permissions: ['read-global-cluster', 'read-lag', 'route-away', 'read-listener'],
-  data: v.object({ led: v.boolean() }),
-  findObstacle: (plan, app, facts) => findEarlyObstacle(plan, facts, hasMaintenancePage(plan, app)),
+  dataSchema: v.object({ led: v.boolean() }),
+  findObstacle: (plan, app, facts) => findEarlyTrafficFactsObstacle(plan, facts, hasMaintenancePage(plan, app)),
   describe: (plan, app) => {
     const move = getTrafficMove(plan);
     const why = findConfigObstacle(plan, app);
@@ -33,7 +38,7 @@ export const earlyTraffic: StepDefinition<'early-traffic', EarlyTrafficData> = {
     if (why !== undefined) return notApplicable(why);
     const { service } = getMoveRules(plan);
     const condition = `once ${service} is seen ${plan.forced ? 'failing over and home was silent in two looks' : 'switching over: home takes no writes then'}`;
-    return mutating(
+    return describeReversibleStep(
       move.region,
       move.calls,
       `${formatTrafficNames(plan.traffic)}, ${hasMaintenancePage(plan, app) ? `at once if home was silent in two looks: ${plan.to} shows a page until the application is ready` : condition}; undone if ${service} gives up`,
@@ -59,20 +64,20 @@ function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefi
   const movesWriter = forced ? method === 'failover' || method === 'detach' : method === 'switchover';
   if (!movesWriter) return 'users are served at home until the writer moves';
   if (hasMaintenancePage({ forced }, app)) return undefined;
-  const obstacle = getDatabaseRules(app).findEarlyObstacle(forced);
+  const obstacle = getDatabaseRules(app).findEarlyTrafficObstacle(forced);
   if (obstacle !== undefined) return obstacle;
   if (app.listener !== undefined) return 'the standby’s listener shows them another page until it is switched';
-  return findOwnReadyBlocker(plan, app);
+  return findOwnReadyStepBlocker(plan, app);
 }
 
 /** Before the team's step `ready`, users may see a page and nothing else. */
-export function findOwnReadyBlocker(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
+export function findOwnReadyStepBlocker(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
   const step = findOwnStep('ready', app, plan);
   return step && `users come after "${step.title}"`;
 }
 
 /** Returns why the facts of a plan rule out that users move before the writer. Undefined if they do not. */
-export function findEarlyObstacle(
+export function findEarlyTrafficFactsObstacle(
   plan: Plan,
   { verdict, writesAcross }: PlanFacts,
   showsPage: boolean,

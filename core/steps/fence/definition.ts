@@ -3,7 +3,7 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { type FenceState, FenceStateSchema } from '../../engine/fence/observation.ts';
 import {
-  mutating,
+  describeReversibleStep,
   notApplicable,
   type Permission,
   STEP_DEFAULTS,
@@ -33,7 +33,7 @@ export const fence: StepDefinition<'fence', FenceData> = {
   comment: 'Keeps the region being left from writing, as far as it answers within its bound.',
   side: 'from',
   permissions: [...FENCE_PERMISSIONS, 'stop-writers:from'],
-  data: v.object({ fence: FenceStateSchema }),
+  dataSchema: v.object({ fence: FenceStateSchema }),
   sharedResources: { kinds: ['listener', 'load balancer', 'target group'], effect: 'its users are not turned away' },
   describe: (plan, app) => {
     const services = listServicesToFence(plan, app);
@@ -46,7 +46,7 @@ export const fence: StepDefinition<'fence', FenceData> = {
       ? `${listenerNote}sets ${plan.from} to 0, best effort: what does not answer is not fenced; it is tried again every minute until ${until}`
       : planned;
     const closeCalls = listeners.length === 0 ? [] : ['elasticloadbalancing:CreateRule'];
-    return mutating(plan.from, [...closeCalls, ...listFenceCalls(services)], note);
+    return describeReversibleStep(plan.from, [...closeCalls, ...listFenceCalls(services)], note);
   },
 };
 

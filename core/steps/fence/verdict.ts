@@ -37,9 +37,9 @@ export function getLatestFenceVerdict(operation: Operation): FenceVerdict | unde
     };
   }
   // Workers that were stopped after the tasks may have written until then.
-  const workersAt = workersStep?.outcome === 'not-needed' ? undefined : workersStep?.endedAt;
-  return stepVerdict !== undefined && workersAt !== undefined && workersAt > stepVerdict.at
-    ? { ...stepVerdict, at: workersAt }
+  const workersStoppedAt = workersStep?.outcome === 'not-needed' ? undefined : workersStep?.endedAt;
+  return stepVerdict !== undefined && workersStoppedAt !== undefined && workersStoppedAt > stepVerdict.at
+    ? { ...stepVerdict, at: workersStoppedAt }
     : stepVerdict;
 }
 
@@ -47,8 +47,8 @@ export function getLatestFenceVerdict(operation: Operation): FenceVerdict | unde
 function mayWorkersRunAtHome(operation: Operation): boolean {
   const step = operation.steps.get('switch-workers');
   if (step?.endedAt === undefined || step.outcome !== 'unconfirmed') return false;
-  const recorded = getStepData(operation, switchWorkers);
-  return recorded === undefined || recorded.stranded.length > 0;
+  const switchWorkersData = getStepData(operation, switchWorkers);
+  return switchWorkersData === undefined || switchWorkersData.stranded.length > 0;
 }
 
 function getFenceStepVerdict(operation: Operation): FenceVerdict | undefined {
@@ -84,7 +84,7 @@ export function findFenceGap({ home: { openedAt: homeOpenedAt }, plan, rounds, s
 }
 
 /** Returns whether home must be fenced, but the newest check does not confirm it. */
-export function isUnfenced(operation: Operation): boolean {
+export function lacksConfirmedFence(operation: Operation): boolean {
   if (!isFencing(operation)) return false;
   const verdict = getLatestFenceVerdict(operation);
   return verdict === undefined || !isFenceConfirmed(verdict.fence);

@@ -1,13 +1,13 @@
 import type { StepCheckData } from '../../base/check-results.ts';
-import { DRILL_CHECK_STEP, readOnly, type StepDefinition } from '../../engine/step-definition.ts';
+import { DRILL_CHECK_DEFAULTS, describeReadOnlyStep, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const healthChecks: StepDefinition<'health-checks', StepCheckData> = {
-  ...DRILL_CHECK_STEP,
+  ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['health-checks'],
   id: 'health-checks',
   comment: 'Asks the application’s health address at the standby’s load balancer, ten times in a row.',
   permissions: [],
   describe: (plan, { verify }) =>
-    readOnly(plan.to, `ten requests to ${verify.healthUrl}, sent to the standby’s load balancer`),
+    describeReadOnlyStep(plan.to, `ten requests to ${verify.healthUrl}, sent to the standby’s load balancer`),
 };

@@ -1,7 +1,12 @@
 import * as v from 'valibot';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { formatCount } from '../../base/units.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { getRunMode } from '../../plan/live-drill.ts';
 import { leavesHome, type Plan } from '../../plan/plan.ts';
@@ -24,13 +29,17 @@ export const isolate: StepDefinition<'isolate', IsolateData> = {
   comment: 'In a live drill, checks that the standby serves users while it cannot reach home.',
   side: 'to',
   permissions: ['run-experiment'],
-  data: IsolateData,
+  dataSchema: IsolateData,
   describe: (plan, app) => {
     const effect = formatIsolationPlan(plan, app);
     return effect === undefined
       ? notApplicable(
           app.drill?.isolate ? 'only a live drill cuts the standby off' : 'muster.yaml has no drill.isolate',
         )
-      : mutating(plan.to, ['fis:StartExperiment', 'fis:StopExperiment'], `${effect}, or until users fail`);
+      : describeReversibleStep(
+          plan.to,
+          ['fis:StartExperiment', 'fis:StopExperiment'],
+          `${effect}, or until users fail`,
+        );
   },
 };

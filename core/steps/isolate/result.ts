@@ -12,10 +12,11 @@ export const findIsolationFailure = ({ notes }: Operation): string | undefined =
   notes.flatMap(({ note }) => (note.kind === 'isolation-failed' ? [note.says] : []))[0];
 
 /** Returns whether the standby worked without home, or undefined if the plan cuts nothing off. Pure. */
-export function findIsolation(operation: Operation): (IsolateData & { readonly detail: string }) | undefined {
+export function findIsolationResult(operation: Operation): (IsolateData & { readonly detail: string }) | undefined {
   if (formatIsolationPlan(operation.plan, getApprovedApp(operation)) === undefined) return undefined;
   const result = findIsolationFailure(operation) === undefined ? getStepData(operation, isolate)?.result : 'stopped';
   return { result: result ?? 'not-measured', detail: operation.steps.get('isolate')?.detail || 'it did not run' };
 }
 
-export const wasIsolationStopped = (operation: Operation): boolean => findIsolation(operation)?.result === 'stopped';
+export const wasIsolationStopped = (operation: Operation): boolean =>
+  findIsolationResult(operation)?.result === 'stopped';

@@ -1,5 +1,10 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 /** Muster closes home's listeners only. */
@@ -17,6 +22,10 @@ export const liftFence: StepDefinition<'lift-fence'> = {
     const listeners = listListenersToOpen(to, app);
     return listeners.length === 0
       ? notApplicable('no listener is configured for the fence')
-      : mutating(to, ['elasticloadbalancing:DeleteRule'], 'the 503 rule of an earlier move, where it still stands');
+      : describeReversibleStep(
+          to,
+          ['elasticloadbalancing:DeleteRule'],
+          'the 503 rule of an earlier move, where it still stands',
+        );
   },
 };

@@ -1,9 +1,15 @@
-import type { OwnPoint } from '../../base/config/own-steps.ts';
-import { mutating, notApplicable, readOnly, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import type { OwnStepPoint } from '../../base/config/own-steps.ts';
+import {
+  describeReadOnlyStep,
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { findOwnStep } from '../../plan/own-steps.ts';
 
-export type OwnStepDefinition<Point extends OwnPoint = OwnPoint> = StepDefinition<`own-${Point}`> & {
+export type OwnStepDefinition<Point extends OwnStepPoint = OwnStepPoint> = StepDefinition<`own-${Point}`> & {
   readonly point: Point;
 };
 
@@ -11,10 +17,10 @@ export type OwnStepDefinition<Point extends OwnPoint = OwnPoint> = StepDefinitio
 const USERS_WAIT_NOTE =
   'users come after it, unless homeCheckId or a health check on the records lets Route 53 move them earlier';
 
-const defineOwnStep = <Point extends OwnPoint>(
+const defineOwnStep = <Point extends OwnStepPoint>(
   point: Point,
   comment: string,
-  effect?: string,
+  effectNote?: string,
 ): OwnStepDefinition<Point> => ({
   ...STEP_DEFAULTS,
   ...STEP_RULES[`own-${point}`],
@@ -28,10 +34,10 @@ const defineOwnStep = <Point extends OwnPoint>(
   describe: (plan, app) => {
     const step = findOwnStep(point, app, plan);
     if (step === undefined) return notApplicable(`muster.yaml has no steps.${point} for a ${plan.kind}`);
-    const noteSuffix = `${step.undo ? '; undone if nothing moves' : ''}${effect === undefined ? '' : `; ${effect}`}`;
+    const noteSuffix = `${step.undo ? '; undone if nothing moves' : ''}${effectNote === undefined ? '' : `; ${effectNote}`}`;
     return step.function === undefined
-      ? readOnly(plan.to, `asks people "${step.ask}"${noteSuffix}`)
-      : mutating(
+      ? describeReadOnlyStep(plan.to, `asks people "${step.ask}"${noteSuffix}`)
+      : describeReversibleStep(
           plan.to,
           ['lambda:Invoke'],
           `your function ${step.function}, for up to ${step.within_minutes} min${noteSuffix}`,

@@ -1,5 +1,10 @@
 import * as v from 'valibot';
-import { type Permission, readOnly, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReadOnlyStep,
+  type Permission,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import type { HomeResponse } from '../../plan/loss.ts';
 
@@ -30,6 +35,7 @@ export const preflight: StepDefinition<'preflight', PreflightData> = {
   comment: 'Observes again: is it still what people approved?',
   side: 'to',
   permissions: [...PLAN_PERMISSIONS, 'read-ahead:from', 'read-lock', 'verify-votes'],
-  data: v.object({ home: v.picklist(['silent', 'answered', 'not-asked']), silentSince: v.nullable(v.string()) }),
-  describe: (plan) => readOnly(plan.to, 'only looks; asks again when the writer, the target or the loss bound changed'),
+  dataSchema: v.object({ home: v.picklist(['silent', 'answered', 'not-asked']), silentSince: v.nullable(v.string()) }),
+  describe: (plan) =>
+    describeReadOnlyStep(plan.to, 'only looks; asks again when the writer, the target or the loss bound changed'),
 };

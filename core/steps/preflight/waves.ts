@@ -1,5 +1,5 @@
 import { formatList } from '../../engine/format/block-kit.ts';
-import { hasServed, listAwaitedApplications } from '../../engine/groups.ts';
+import { hasTargetServedUsers, listAwaitedApplications } from '../../engine/groups.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getLastDecisionTime, secondsSince } from '../../engine/waiting.ts';
 
@@ -8,24 +8,32 @@ const MAX_WAIT_MINUTES = 10;
 
 export type WaveDecision = { readonly do: 'release' } | { readonly do: 'wait' | 'pause'; readonly why: string };
 
-/** Decides whether an operation of a later wave may go on. `earlier` has the newest operation of what it waits for. */
-export function decideWave(operation: Operation, earlier: readonly Operation[], now_ms: number): WaveDecision {
-  const served = earlier.filter(hasServed);
-  const missing = listAwaitedApplications(operation).filter(
-    (name) => !served.some(({ application }) => application === name),
+/** Decides whether an operation of a later wave may go on. `earlierWaveOperations` has the newest operation of what it waits for. */
+export function decideWave(
+  operation: Operation,
+  earlierWaveOperations: readonly Operation[],
+  now_ms: number,
+): WaveDecision {
+  const servingOperations = earlierWaveOperations.filter(hasTargetServedUsers);
+  const awaitedApplications = listAwaitedApplications(operation).filter(
+    (name) => !servingOperations.some(({ application }) => application === name),
   );
-  if (missing.length === 0) return { do: 'release' };
+  if (awaitedApplications.length === 0) return { do: 'release' };
   const state = operation.steps.get('preflight');
-  const failed = earlier
-    .filter((other) => !hasServed(other) && hasStopped(other))
+  const stoppedApplications = earlierWaveOperations
+    .filter((other) => !hasTargetServedUsers(other) && hasStopped(other))
     .map(({ application }) => application);
-  const progress = [getLastDecisionTime(operation, state), ...served.map(({ steps }) => steps.get('verify')?.endedAt)];
-  const isOverdue = secondsSince(progress.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAIT_MINUTES;
+  const progressTimes = [
+    getLastDecisionTime(operation, state),
+    ...servingOperations.map(({ steps }) => steps.get('verify')?.endedAt),
+  ];
+  const isOverdue = secondsSince(progressTimes.toSorted().findLast(Boolean), now_ms) >= 60 * MAX_WAIT_MINUTES;
   // Retry means that people expect it to recover.
-  const isFailed = failed.length > 0 && state?.resumedAt === undefined;
+  const shouldPauseForStoppedMove = stoppedApplications.length > 0 && state?.resumedAt === undefined;
   const why = `An earlier wave does not serve users in ${operation.plan.to}`;
-  if (isFailed) return { do: 'pause', why: `${why}: the move of ${formatList(failed, 2)} has stopped` };
-  return { do: isOverdue ? 'pause' : 'wait', why: `${why} yet: ${formatList(missing, 2)}` };
+  if (shouldPauseForStoppedMove)
+    return { do: 'pause', why: `${why}: the move of ${formatList(stoppedApplications, 2)} has stopped` };
+  return { do: isOverdue ? 'pause' : 'wait', why: `${why} yet: ${formatList(awaitedApplications, 2)}` };
 }
 
 /** A pause of `preflight` for a still earlier wave counts too: nothing goes on there without people. */

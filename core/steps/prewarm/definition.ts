@@ -1,7 +1,12 @@
 import { findPlannedInstance } from '../../data/added-instance.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { isWorker, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity-calls.ts';
+import { isWorkerService, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity-calls.ts';
 
 export const prewarm: StepDefinition<'prewarm'> = {
   ...STEP_DEFAULTS,
@@ -15,8 +20,8 @@ export const prewarm: StepDefinition<'prewarm'> = {
     const instanceCalls = findPlannedInstance(plan, 'before-move') === undefined ? [] : ['rds:CreateDBInstance'];
     if (app.services.length + instanceCalls.length === 0) return notApplicable(NO_SERVICES_REASON);
     // A second worker while the other region's still works is not harmless.
-    const calls = [...listCapacityCalls(app.services.filter((service) => !isWorker(service))), ...instanceCalls];
+    const calls = [...listCapacityCalls(app.services.filter((service) => !isWorkerService(service))), ...instanceCalls];
     if (calls.length === 0) return notApplicable('the application has only workers, which run in one region at a time');
-    return mutating(plan.to, calls, 'before approval; undone when the operation ends without one');
+    return describeReversibleStep(plan.to, calls, 'before approval; undone when the operation ends without one');
   },
 };

@@ -1,5 +1,10 @@
 import { getMoveRules } from '../../data/kinds.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 /** Runs after the writer has moved. Until then, the region that is left may need a cache that takes writes. */
@@ -17,7 +22,7 @@ export const promoteCaches: StepDefinition<'promote-caches'> = {
   },
   describe: (plan, { caches = [] }) => {
     if (caches.length === 0) return notApplicable('no cache of a Global Datastore is configured');
-    const description = mutating(
+    const description = describeReversibleStep(
       plan.to,
       ['elasticache:FailoverGlobalReplicationGroup'],
       `the caches in ${plan.to} take writes`,

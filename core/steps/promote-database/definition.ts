@@ -2,7 +2,12 @@ import * as v from 'valibot';
 import { findPlannedInstance } from '../../data/added-instance.ts';
 import { getMoveRules } from '../../data/kinds.ts';
 import { NO_DATABASE_REASON } from '../../data/none/rules.ts';
-import { notApplicable, readOnly, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReadOnlyStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { FENCE_PERMISSIONS } from '../fence/definition.ts';
 import { PLAN_PERMISSIONS } from '../preflight/definition.ts';
@@ -40,7 +45,7 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
     ...FENCE_PERMISSIONS,
   ],
   typicalDuration_s: (plan) => getMoveRules(plan).duration_s,
-  data: v.object({
+  dataSchema: v.object({
     by: v.nullable(v.picklist(['switchover', 'failover', 'detach'])),
     copiedUntil: v.nullable(v.string()),
     why: v.string(),
@@ -51,11 +56,11 @@ export const promoteDatabase: StepDefinition<'promote-database', PromoteDatabase
     const { callRegion: region } = plan.database;
     if (region === undefined) return notApplicable(NO_DATABASE_REASON);
     const { call } = getMoveRules(plan);
-    if (call === null) return readOnly(region, 'no call: waits for the move that has already started');
+    if (call === null) return describeReadOnlyStep(region, 'no call: waits for the move that has already started');
     const instance = findPlannedInstance(plan, 'before-move');
     const calls = [...(instance === undefined ? [] : ['rds:CreateDBInstance']), `rds:${call.action}`];
-    const first =
+    const instanceNote =
       instance === undefined ? '' : `first waits for ${instance.id} in ${plan.to}, and creates it if it is missing; `;
-    return { applies: true, region, calls, note: `${first}${call.note}`, irreversible: true };
+    return { applies: true, region, calls, note: `${instanceNote}${call.note}`, irreversible: true };
   },
 };

@@ -1,9 +1,9 @@
-import { INTERNAL_STEP, type StepDefinition } from '../../engine/step-definition.ts';
+import { INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { PLAN_PERMISSIONS } from '../preflight/definition.ts';
 
 export const readApproval: StepDefinition<'read-approval'> = {
-  ...INTERNAL_STEP,
+  ...INTERNAL_STEP_DEFAULTS,
   ...STEP_RULES['read-approval'],
   id: 'read-approval',
   comment: 'Reads the votes in the ledger; nothing else decides.',

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { getRebuild } from '../../data/rebuild.ts';
-import { describeTask, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import { describeDatabaseTask, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export interface RecreateHomeData {
@@ -15,6 +15,6 @@ export const recreateHome: StepDefinition<'recreate-home', RecreateHomeData> = {
   comment: 'Creates home’s cluster as a follower of the writer, with the name and the shape that it had.',
   side: 'to',
   permissions: ['read-clusters:to', 'read-clusters:from', 'read-global-cluster', 'recreate-home', 'read-shape'],
-  data: v.object({ left: v.array(v.string()) }),
-  describe: (plan, app) => describeTask(getRebuild(plan) === undefined ? 'keep' : 'create', plan, app),
+  dataSchema: v.object({ left: v.array(v.string()) }),
+  describe: (plan, app) => describeDatabaseTask(getRebuild(plan) === undefined ? 'keep' : 'create', plan, app),
 };

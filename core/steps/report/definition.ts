@@ -1,8 +1,8 @@
-import { INTERNAL_STEP, readOnly, type StepDefinition } from '../../engine/step-definition.ts';
+import { describeReadOnlyStep, INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const report: StepDefinition<'report'> = {
-  ...INTERNAL_STEP,
+  ...INTERNAL_STEP_DEFAULTS,
   ...STEP_RULES.report,
   id: 'report',
   comment: 'Writes what was measured and what is unprotected now.',
@@ -25,5 +25,6 @@ export const report: StepDefinition<'report'> = {
     'read-placement',
   ],
   isShown: true,
-  describe: (plan) => readOnly(plan.to, 'looks once more at home and at what was changed; writes to the ledger only'),
+  describe: (plan) =>
+    describeReadOnlyStep(plan.to, 'looks once more at home and at what was changed; writes to the ledger only'),
 };

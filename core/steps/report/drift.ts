@@ -4,7 +4,7 @@ import { getResourceKey, type ResourceKind } from '../../base/resources.ts';
 import type { Report } from '../../engine/report.ts';
 
 /** Resources that no infrastructure code names: replaced tasks, kept snapshots and called functions. */
-const UNMANAGED_KINDS: readonly ResourceKind[] = ['tasks', 'snapshot', 'function'];
+const KINDS_OUTSIDE_IAC: readonly ResourceKind[] = ['tasks', 'snapshot', 'function'];
 
 /** Returns each resource once, from the state before its first change to the state after its last one. Pure. */
 export function mergeChanges(changes: readonly Change[]): readonly Change[] {
@@ -13,7 +13,7 @@ export function mergeChanges(changes: readonly Change[]): readonly Change[] {
     const key = getResourceKey(change);
     byResource.set(key, { ...change, before: byResource.get(key)?.before ?? change.before });
   }
-  return [...byResource.values()].filter(({ resource }) => !UNMANAGED_KINDS.includes(resource.kind));
+  return [...byResource.values()].filter(({ resource }) => !KINDS_OUTSIDE_IAC.includes(resource.kind));
 }
 
 /**
@@ -24,28 +24,32 @@ export function computeDrift(changes: readonly Change[], currentValues: Readonly
   return mergeChanges(changes).map((change) => {
     const resourceKey = getResourceKey(change);
     if (!currentValues.has(resourceKey)) return { ...change, now: 'not-seen' };
-    const current = currentValues.get(resourceKey);
-    return { ...change, after: current, now: isUnchanged(change.before, current) ? 'set-back' : 'differs' };
+    const currentValue = currentValues.get(resourceKey);
+    return {
+      ...change,
+      after: currentValue,
+      now: isSameResourceValue(change.before, currentValue) ? 'set-back' : 'differs',
+    };
   });
 }
 
-export function isUnchanged(before: unknown, now: unknown): boolean {
-  if (isCapacity(before) && isCapacity(now)) return isSameCapacity(before, now);
-  const [writerBefore, writerNow] = [getWriter(before), getWriter(now)];
+export function isSameResourceValue(before: unknown, currentValue: unknown): boolean {
+  if (isCapacity(before) && isCapacity(currentValue)) return isSameCapacity(before, currentValue);
+  const [writerBefore, writerNow] = [getWriter(before), getWriter(currentValue)];
   return writerBefore !== undefined || writerNow !== undefined
     ? writerBefore === writerNow
-    : normalizeState(before) === normalizeState(now);
+    : normalizeState(before) === normalizeState(currentValue);
 }
 
 const isCapacity = (value: unknown): value is Capacity =>
   typeof value === 'object' && value !== null && 'desired' in value;
 
 /** Between its bounds the count is scaling's business, which no infrastructure code knows. */
-function isSameCapacity(before: Capacity, now: Capacity): boolean {
+function isSameCapacity(before: Capacity, after: Capacity): boolean {
   const joinSuspended = (capacity: Capacity): string => (capacity.suspended ?? []).toSorted().join();
-  if (joinSuspended(before) !== joinSuspended(now)) return false;
-  if (before.min === undefined || before.max === undefined) return before.desired === now.desired;
-  return before.min === now.min && before.max === now.max;
+  if (joinSuspended(before) !== joinSuspended(after)) return false;
+  if (before.min === undefined || before.max === undefined) return before.desired === after.desired;
+  return before.min === after.min && before.max === after.max;
 }
 
 const getWriter = (value: unknown): string | undefined =>

@@ -2,7 +2,7 @@ import { getMoveRules } from '../../data/kinds.ts';
 import type { StoreLoss } from '../../data/store.ts';
 import { NO_STORE_REASON } from '../../data/stores.ts';
 import { formatStoreLosses } from '../../engine/format/stores.ts';
-import { formatDuration, formatUtc, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
@@ -16,10 +16,10 @@ import { snapshotStale } from '../snapshot-stale/definition.ts';
 export function listOperationsSinceMove(newestFirst: readonly Operation[], operation: Operation): readonly Operation[] {
   const earlierOperations = newestFirst.slice(newestFirst.findIndex(({ id }) => id === operation.id) + 1);
   const { from, to } = operation.plan;
-  const away = earlierOperations.findIndex(
+  const moveAwayIndex = earlierOperations.findIndex(
     (earlier) => earlier.plan.from === to && earlier.plan.to === from && mayHaveMovedApplication(earlier),
   );
-  return away === -1 ? [] : earlierOperations.slice(0, away + 1).toReversed();
+  return moveAwayIndex === -1 ? [] : earlierOperations.slice(0, moveAwayIndex + 1).toReversed();
 }
 
 /** Returns whether the region that was left does not follow the new writer yet, as far as the ledger tells. */
@@ -39,17 +39,17 @@ export function summarizeFailback(
   operationsSinceMove: readonly Operation[],
   storeLosses: readonly StoreLoss[] | undefined,
 ): readonly string[] {
-  const [away] = operationsSinceMove;
-  const report = away?.ended?.report;
-  if (away === undefined) return [];
-  const from = report?.noStandbySince ?? undefined;
-  const until = findResyncTime(operation, away);
+  const [moveAway] = operationsSinceMove;
+  const report = moveAway?.ended?.report;
+  if (moveAway === undefined) return [];
+  const noStandbySince = report?.noStandbySince ?? undefined;
+  const resyncedAt = findResyncTime(operation, moveAway);
   return [
-    from === undefined || until === undefined
+    noStandbySince === undefined || resyncedAt === undefined
       ? 'No time without a standby is known'
-      : `Without a standby for ${formatDuration(Math.max(0, secondsBetween(from, until)))}: ${formatUtc(from)} until ${formatUtc(until)}`,
-    `Lost on the way home: ${formatFailbackLoss(operation, storeLosses)}. Lost when ${away.plan.from} was left (\`${away.id}\`): ${formatPromoteLoss(away)}`,
-    formatRescue(operation, away),
+      : `Without a standby for ${formatDuration(Math.max(0, getElapsed_s(noStandbySince, resyncedAt)))}: ${formatUtc(noStandbySince)} until ${formatUtc(resyncedAt)}`,
+    `Lost on the way home: ${formatFailbackLoss(operation, storeLosses)}. Lost when ${moveAway.plan.from} was left (\`${moveAway.id}\`): ${formatPromoteLoss(moveAway)}`,
+    formatRescue(operation, moveAway),
   ];
 }
 
@@ -78,15 +78,18 @@ function formatPromoteLoss({ plan, ended }: Operation): string {
   return `at most the last ${formatDuration(report.rpo_s)} of writes`;
 }
 
-function formatRescue(operation: Operation, away: Operation): string {
-  const stale = getMoveRules(away.plan).mayRescueWrites ? undefined : getStepData(operation, snapshotStale)?.snapshot;
-  if (stale != null) return `Kept: the snapshot ${stale} in ${away.plan.from}, with all that the old database had`;
-  if (!away.plan.forced) return 'No snapshot was kept, and none is needed';
+function formatRescue(operation: Operation, moveAway: Operation): string {
+  const staleSnapshot = getMoveRules(moveAway.plan).mayRescueWrites
+    ? undefined
+    : getStepData(operation, snapshotStale)?.snapshot;
+  if (staleSnapshot != null)
+    return `Kept: the snapshot ${staleSnapshot} in ${moveAway.plan.from}, with all that the old database had`;
+  if (!moveAway.plan.forced) return 'No snapshot was kept, and none is needed';
   const keptSnapshot =
     getStepData(operation, rescueSnapshot)?.copy ??
-    (away.home.rescue?.state === 'kept' ? away.home.rescue.snapshot : null);
-  const { from } = away.plan;
+    (moveAway.home.rescue?.state === 'kept' ? moveAway.home.rescue.snapshot : null);
+  const { from } = moveAway.plan;
   return keptSnapshot === null
-    ? `No snapshot of what only the old writer had is kept so far; Muster says in the thread of \`${away.id}\` when one comes`
-    : `Kept: the snapshot ${keptSnapshot} in ${from}, with the writes that were not replicated. Delete it when you no longer need what was written there before ${formatUtc(away.request.draftedAt)}`;
+    ? `No snapshot of what only the old writer had is kept so far; Muster says in the thread of \`${moveAway.id}\` when one comes`
+    : `Kept: the snapshot ${keptSnapshot} in ${from}, with the writes that were not replicated. Delete it when you no longer need what was written there before ${formatUtc(moveAway.request.draftedAt)}`;
 }

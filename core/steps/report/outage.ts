@@ -1,13 +1,13 @@
-import { byTime } from '../../base/order.ts';
+import { compareByTime } from '../../base/order.ts';
 import { needsWritesStopped } from '../../data/kinds.ts';
 import type { Operation } from '../../engine/operation.ts';
 import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Outage } from '../../engine/report.ts';
 import { getStepData } from '../../engine/step-result.ts';
-import { listInterruptions, listUsersObserved } from '../../engine/users.ts';
+import { listUserImpactTimes, listUsersObserved } from '../../engine/users.ts';
 import { isOutage, summarizeUsers, type UsersObserved } from '../../plan/users.ts';
 import { verify } from '../verify/definition.ts';
-import { getAwsShare_s } from './aws-share.ts';
+import { getAwsWait_s } from './aws-share.ts';
 import { listWokenWriterObservations } from './woken-writer.ts';
 
 /** What the watch adds to an operation's own observations. */
@@ -20,7 +20,7 @@ export interface WatchRecords {
 
 type OutageStart = Pick<Outage, 'since' | 'bound'>;
 
-interface Span {
+interface TimeSpan {
   readonly from_ms: number;
   readonly to_ms: number;
 }
@@ -36,90 +36,107 @@ const ROUTING_DETECTION_DELAY_MS = 6_000;
  * Returns null if Muster did not see when users could write again. Pure.
  */
 export function measureOutage(operation: Operation, watchRecords: WatchRecords = { placements: [] }): Outage | null {
-  const until = getStepData(operation, verify)?.writtenAt;
-  const observed = listObservations(operation, watchRecords).filter(({ at }) => until != null && at < until);
-  const observedStart = findOutageStart(operation, observed, watchRecords.placements);
-  if (until == null || observedStart === undefined || until < observedStart.since) return null;
-  const isEndObserved = !wasBlindAtEnd(operation, observed);
+  const verifiedWriteAt = getStepData(operation, verify)?.writtenAt;
+  const userObservations = listObservations(operation, watchRecords).filter(
+    ({ at }) => verifiedWriteAt != null && at < verifiedWriteAt,
+  );
+  const observedStart = findOutageStart(operation, userObservations, watchRecords.placements);
+  if (verifiedWriteAt == null || observedStart === undefined || verifiedWriteAt < observedStart.since) return null;
+  const isEndObserved = !wereUsersUnobservedAtEnd(operation, userObservations);
   const outageStart = isEndObserved ? observedStart : toUpperBound(observedStart);
   const { since, bound } = outageStart;
   const isUpperBound = bound === 'at-most';
-  const duringOutage = observed.filter(({ at }) => at >= since);
-  const end = isUpperBound ? until : getLastKnownDown(operation, duringOutage, outageStart, until, isEndObserved);
+  const duringOutage = userObservations.filter(({ at }) => at >= since);
+  const end = isUpperBound
+    ? verifiedWriteAt
+    : getLastKnownDownTime(operation, duringOutage, outageStart, verifiedWriteAt, isEndObserved);
   const servedSpans = isUpperBound
-    ? listCertainlyServed(operation, duringOutage)
+    ? listCertainlyServedSpans(operation, duringOutage)
     : listServedSpans(operation, duringOutage, outageStart, end);
-  const isNoticed = bound === 'seen' && watchRecords.notifiedAt !== undefined && watchRecords.notifiedAt >= since;
+  const wasNotifiedInOutage =
+    bound === 'seen' && watchRecords.notifiedAt !== undefined && watchRecords.notifiedAt >= since;
   const outage = {
     ...outageStart,
-    until,
+    until: verifiedWriteAt,
     ...splitOutage(
       operation,
       { since, until: end, served: servedSpans },
-      isNoticed ? watchRecords.notifiedAt : undefined,
+      wasNotifiedInOutage ? watchRecords.notifiedAt : undefined,
     ),
   };
-  return { ...outage, aws_s: getAwsShare_s(operation, outage) };
+  return { ...outage, aws_s: getAwsWait_s(operation, outage) };
 }
 
-export const totalOutage_s = ({ noticing_s = 0, deciding_s, approval_s, muster_s }: Outage): number =>
+export const getTotalOutage_s = ({ noticing_s = 0, deciding_s, approval_s, muster_s }: Outage): number =>
   noticing_s + deciding_s + approval_s + muster_s;
 
 function listObservations(operation: Operation, { placements }: WatchRecords): readonly UsersObserved[] {
-  const woken = listWokenWriterObservations(operation, placements);
+  const wokenWriterObservations = listWokenWriterObservations(operation, placements);
   // The reconciler keeps too little of what it observed to tell a woken writer from none.
-  const isReplaced = ({ at, writer }: UsersObserved): boolean =>
-    writer === null && woken.some((observation) => isWithinInterval(observation.at, at));
-  const watched = placements
-    .filter(({ placement }) => !woken.some(({ at }) => at === placement.at))
+  const isSupersededByWokenWriter = ({ at, writer }: UsersObserved): boolean =>
+    writer === null && wokenWriterObservations.some((observation) => isWithinObservationInterval(observation.at, at));
+  const watchObservations = placements
+    .filter(({ placement }) => !wokenWriterObservations.some(({ at }) => at === placement.at))
     .map(({ placement }) => summarizeUsers(placement));
-  return [...watched, ...woken, ...listUsersObserved(operation).filter((observation) => !isReplaced(observation))]
+  return [
+    ...watchObservations,
+    ...wokenWriterObservations,
+    ...listUsersObserved(operation).filter((observation) => !isSupersededByWokenWriter(observation)),
+  ]
     .filter(({ canWrite }) => canWrite !== 'unknown')
-    .toSorted(byTime);
+    .toSorted(compareByTime);
 }
 
-const isWithinInterval = (from: string, at: string): boolean =>
+const isWithinObservationInterval = (from: string, at: string): boolean =>
   at >= from && Date.parse(at) - Date.parse(from) <= OBSERVATION_INTERVAL_MS;
 
 /** Returns when the outage began that this move ends. Undefined if it is not known, or if there is none yet. */
 export function findOutageStart(
   operation: Operation,
-  observed: readonly UsersObserved[] = listObservations(operation, { placements: [] }),
+  userObservations: readonly UsersObserved[] = listObservations(operation, { placements: [] }),
   placements: readonly RecordedPlacement[] = [],
 ): OutageStart | undefined {
   const { plan, request } = operation;
-  const [interruptedAt] = listInterruptions(operation);
-  const findNewest = (at: string | undefined): number =>
-    observed.findLastIndex((observation) => at === undefined || observation.at <= at);
-  const draftIndex = findNewest(request.choices[0]?.facts.observedAt);
+  const [interruptedAt] = listUserImpactTimes(operation);
+  const findNewestIndex = (at: string | undefined): number =>
+    userObservations.findLastIndex((observation) => at === undefined || observation.at <= at);
+  const draftIndex = findNewestIndex(request.choices[0]?.facts.observedAt);
   // Route 53 may have ended the outage before people asked. Muster's own changes interrupt no one then.
-  const isMovedAlready = plan.forced && observed[draftIndex]?.regions.join() === plan.to;
-  const candidates = isMovedAlready
-    ? [observed.findLastIndex((observation, index) => index < draftIndex && observation.regions.join() !== plan.to)]
-    : [draftIndex, findNewest(interruptedAt)];
-  const outageIndex = candidates.find((index) => observed[index] !== undefined && isOutage(observed[index]));
+  const wereUsersMovedAlready = plan.forced && userObservations[draftIndex]?.regions.join() === plan.to;
+  const candidates = wereUsersMovedAlready
+    ? [
+        userObservations.findLastIndex(
+          (observation, index) => index < draftIndex && observation.regions.join() !== plan.to,
+        ),
+      ]
+    : [draftIndex, findNewestIndex(interruptedAt)];
+  const outageIndex = candidates.find(
+    (index) => userObservations[index] !== undefined && isOutage(userObservations[index]),
+  );
   if (outageIndex === undefined) {
-    if (isMovedAlready || interruptedAt === undefined) return undefined;
+    if (wereUsersMovedAlready || interruptedAt === undefined) return undefined;
     // A region that was lost meanwhile may have failed its users before Muster's first change.
-    const isLostMeanwhile = plan.forced && !request.choices.some((choice) => choice.plan.forced);
-    if (isLostMeanwhile) return { since: interruptedAt, bound: 'seen' };
+    const wasRegionLostMeanwhile = plan.forced && !request.choices.some((choice) => choice.plan.forced);
+    if (wasRegionLostMeanwhile) return { since: interruptedAt, bound: 'seen' };
     // An outage between the plan and the first change counts too, from the observation before it.
-    const earlierOutage = observed.find(
+    const earlierOutage = userObservations.find(
       (observation, index) => index > draftIndex && observation.at < interruptedAt && isOutage(observation),
     );
-    const failedAt = earlierOutage?.at ?? findOwnFailure(operation, placements, interruptedAt);
+    const failedAt = earlierOutage?.at ?? findUnprovokedFailureTime(operation, placements, interruptedAt);
     const since = failedAt && getEarliestStart(failedAt);
     return { since: since !== undefined && since < interruptedAt ? since : interruptedAt, bound: 'at-most' };
   }
-  const lastServedIndex = observed.findLastIndex((observation, index) => index < outageIndex && !isOutage(observation));
-  const since = observed[lastServedIndex + 1]?.at ?? '';
+  const lastServedIndex = userObservations.findLastIndex(
+    (observation, index) => index < outageIndex && !isOutage(observation),
+  );
+  const since = userObservations[lastServedIndex + 1]?.at ?? '';
   // A record knows the start of its outage, however long ago that was. The oldest one may be younger than the plan.
-  const covering = placements.find(({ placement: { at } }) =>
+  const coveringOutage = placements.find(({ placement: { at } }) =>
     lastServedIndex < 0 ? at >= since : at === since,
   )?.outage;
-  const recorded = covering !== undefined && covering.since <= since ? covering : undefined;
-  if (recorded !== undefined)
-    return { since: recorded.since, bound: recorded.isUnobservedBefore ? 'at-least' : 'seen' };
+  const recordedOutage = coveringOutage !== undefined && coveringOutage.since <= since ? coveringOutage : undefined;
+  if (recordedOutage !== undefined)
+    return { since: recordedOutage.since, bound: recordedOutage.isUnobservedBefore ? 'at-least' : 'seen' };
   // The plan may have found the outage before a watch that had not run for a while.
   const hadWatchGap = placements.find(({ placement }) => placement.at >= since)?.outage?.isUnobservedBefore === true;
   return { since, bound: lastServedIndex < 0 || hadWatchGap ? 'at-least' : 'seen' };
@@ -129,25 +146,30 @@ export function findOutageStart(
  * Returns when the watch first looked after Muster's first change, if the old region failed then although Muster had not
  * stopped it. That failure may have begun before the change.
  */
-function findOwnFailure(
+function findUnprovokedFailureTime(
   { plan, steps }: Operation,
   placements: readonly RecordedPlacement[],
   interruptedAt: string,
 ): string | undefined {
-  const next = placements.find(({ placement }) => placement.at >= interruptedAt)?.placement;
-  const frontDoor = next?.regions[plan.from]?.frontDoor;
-  if (next === undefined || frontDoor?.known !== true || frontDoor.value.result === 'ok') return undefined;
+  const nextPlacement = placements.find(({ placement }) => placement.at >= interruptedAt)?.placement;
+  const frontDoor = nextPlacement?.regions[plan.from]?.frontDoor;
+  if (nextPlacement === undefined || frontDoor?.known !== true || frontDoor.value.result === 'ok') return undefined;
   const stoppedAt = steps.get(needsWritesStopped(plan) || plan.forced ? 'fence' : 'stop-writes')?.acts[0]?.at;
-  return stoppedAt !== undefined && stoppedAt <= frontDoor.at ? undefined : next.at;
+  return stoppedAt !== undefined && stoppedAt <= frontDoor.at ? undefined : nextPlacement.at;
 }
 
 /** Returns whether Muster could not see the users for a time before they were found in the new region. */
-function wasBlindAtEnd(operation: Operation, observed: readonly UsersObserved[]): boolean {
+function wereUsersUnobservedAtEnd(operation: Operation, userObservations: readonly UsersObserved[]): boolean {
   const routedAt = operation.steps.get('switch-traffic')?.endedAt;
-  const last = observed.findLast(({ at }) => routedAt !== undefined && at < routedAt);
-  if (routedAt === undefined || last === undefined || !isOutage(last)) return false;
-  const blind = listUsersObserved(operation).find(({ at, canWrite }) => at > last.at && canWrite === 'unknown');
-  return blind !== undefined && Date.parse(routedAt) - Date.parse(blind.at) > OBSERVATION_INTERVAL_MS;
+  const lastBeforeRouting = userObservations.findLast(({ at }) => routedAt !== undefined && at < routedAt);
+  if (routedAt === undefined || lastBeforeRouting === undefined || !isOutage(lastBeforeRouting)) return false;
+  const firstUnknownObservation = listUsersObserved(operation).find(
+    ({ at, canWrite }) => at > lastBeforeRouting.at && canWrite === 'unknown',
+  );
+  return (
+    firstUnknownObservation !== undefined &&
+    Date.parse(routedAt) - Date.parse(firstUnknownObservation.at) > OBSERVATION_INTERVAL_MS
+  );
 }
 
 /** The watch's schedule fires at any second of its minute, so the observation before may be two intervals older. */
@@ -159,32 +181,37 @@ const toUpperBound = (start: OutageStart): OutageStart =>
   start.bound === 'seen' ? { since: getEarliestStart(start.since), bound: 'at-most' } : start;
 
 /** Returns the last instant at which users could not write. They write some time before `verify` does. */
-function getLastKnownDown(
+function getLastKnownDownTime(
   { plan, steps }: Operation,
-  observed: readonly UsersObserved[],
+  userObservations: readonly UsersObserved[],
   { since, bound }: OutageStart,
   until: string,
   isEndObserved: boolean,
 ): string {
-  const newest = observed.at(-1);
+  const newest = userObservations.at(-1);
   const traffic = steps.get('switch-traffic');
   // Users who were there before the step looked could write as soon as everything else was ready.
   const isRoutedEarlier = newest?.routedTo.includes(plan.to) === true || traffic?.outcome !== 'done';
-  const ready_ms = Date.parse(traffic?.endedAt ?? until) - ROUTING_DETECTION_DELAY_MS;
-  const writable_ms = Date.parse(steps.get('promote-database')?.endedAt ?? since) - ROUTING_DETECTION_DELAY_MS;
+  const routedAt_ms = Date.parse(traffic?.endedAt ?? until) - ROUTING_DETECTION_DELAY_MS;
+  const writableAt_ms = Date.parse(steps.get('promote-database')?.endedAt ?? since) - ROUTING_DETECTION_DELAY_MS;
   const lowerBounds_ms = [
-    Date.parse(observed.findLast(isOutage)?.at ?? since),
+    Date.parse(userObservations.findLast(isOutage)?.at ?? since),
     // An estimate takes the likely end, and a lower bound the earliest.
-    ...(isEndObserved ? [isRoutedEarlier && bound === 'at-least' ? ready_ms - OBSERVATION_INTERVAL_MS : ready_ms] : []),
-    steps.get('promote-database')?.outcome === 'done' ? writable_ms : 0,
+    ...(isEndObserved
+      ? [isRoutedEarlier && bound === 'at-least' ? routedAt_ms - OBSERVATION_INTERVAL_MS : routedAt_ms]
+      : []),
+    steps.get('promote-database')?.outcome === 'done' ? writableAt_ms : 0,
   ];
   return new Date(Math.min(Math.max(...lowerBounds_ms), Date.parse(until))).toISOString();
 }
 
 /** Returns the time between the end of an earlier outage and Muster's first change, which an upper bound leaves out. */
-function listCertainlyServed(operation: Operation, observed: readonly UsersObserved[]): readonly Span[] {
-  const [interruptedAt = ''] = listInterruptions(operation);
-  const beforeInterruption = observed.filter(({ at }) => at < interruptedAt);
+function listCertainlyServedSpans(
+  operation: Operation,
+  userObservations: readonly UsersObserved[],
+): readonly TimeSpan[] {
+  const [interruptedAt = ''] = listUserImpactTimes(operation);
+  const beforeInterruption = userObservations.filter(({ at }) => at < interruptedAt);
   const recovery = beforeInterruption[beforeInterruption.findLastIndex(isOutage) + 1];
   return recovery === undefined ? [] : [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(interruptedAt) }];
 }
@@ -195,23 +222,24 @@ function listCertainlyServed(operation: Operation, observed: readonly UsersObser
  */
 function listServedSpans(
   operation: Operation,
-  observed: readonly UsersObserved[],
+  userObservations: readonly UsersObserved[],
   { since, bound }: OutageStart,
   until: string,
-): readonly Span[] {
-  const [interruptedAt = until] = listInterruptions(operation);
-  const spans: Span[] = [];
-  let down_ms = Date.parse(since);
-  let from_ms: number | undefined;
-  for (const observation of [...observed, { at: until, canWrite: 'none' } as const]) {
+): readonly TimeSpan[] {
+  const [interruptedAt = until] = listUserImpactTimes(operation);
+  const spans: TimeSpan[] = [];
+  let lastDownAt_ms = Date.parse(since);
+  let servedFrom_ms: number | undefined;
+  for (const observation of [...userObservations, { at: until, canWrite: 'none' } as const]) {
     const at_ms = Date.parse(observation.at);
     if (!isOutage(observation)) {
-      const likely_ms = observation.at < interruptedAt ? (down_ms + at_ms) / 2 : at_ms;
-      from_ms ??= bound === 'at-least' ? Math.max(down_ms, at_ms - OBSERVATION_INTERVAL_MS) : likely_ms;
+      const likelyServedFrom_ms = observation.at < interruptedAt ? (lastDownAt_ms + at_ms) / 2 : at_ms;
+      servedFrom_ms ??=
+        bound === 'at-least' ? Math.max(lastDownAt_ms, at_ms - OBSERVATION_INTERVAL_MS) : likelyServedFrom_ms;
       continue;
     }
-    if (from_ms !== undefined) spans.push({ from_ms, to_ms: at_ms });
-    [from_ms, down_ms] = [undefined, at_ms];
+    if (servedFrom_ms !== undefined) spans.push({ from_ms: servedFrom_ms, to_ms: at_ms });
+    [servedFrom_ms, lastDownAt_ms] = [undefined, at_ms];
   }
   return spans;
 }
@@ -222,20 +250,20 @@ function listServedSpans(
  */
 function splitOutage(
   { request: { requestedAt }, rounds }: Operation,
-  { since, until, served }: { readonly since: string; readonly until: string; readonly served: readonly Span[] },
+  { since, until, served }: { readonly since: string; readonly until: string; readonly served: readonly TimeSpan[] },
   notifiedAt: string | undefined,
 ): Pick<Outage, 'noticing_s' | 'deciding_s' | 'approval_s' | 'muster_s'> {
   const toOffset_s = (at: string): number => {
-    const at_ms = clamp(at, since, until);
+    const at_ms = clampTime_ms(at, since, until);
     const served_ms = served.reduce(
       (sum_ms, span) => sum_ms + Math.max(0, Math.min(at_ms, span.to_ms) - span.from_ms),
       0,
     );
     return Math.round((at_ms - Date.parse(since) - served_ms) / 1000);
   };
-  const requested_s = toOffset_s(requestedAt ?? since);
+  const requestOffset_s = toOffset_s(requestedAt ?? since);
   // A requester who was faster than the watch had noticed the outage already.
-  const noticing_s = notifiedAt === undefined ? 0 : Math.min(toOffset_s(notifiedAt), requested_s);
+  const noticing_s = notifiedAt === undefined ? 0 : Math.min(toOffset_s(notifiedAt), requestOffset_s);
   const approval_s = rounds.reduce((sum_s, { round, askedAt, decision }) => {
     // If an approval of a fallback was not given, the question cost no time, because AWS went on meanwhile.
     if (round > 1 && decision?.outcome !== 'approved') return sum_s;
@@ -244,10 +272,11 @@ function splitOutage(
   }, 0);
   return {
     ...(notifiedAt === undefined ? {} : { noticing_s }),
-    deciding_s: requested_s - noticing_s,
+    deciding_s: requestOffset_s - noticing_s,
     approval_s,
-    muster_s: toOffset_s(until) - requested_s - approval_s,
+    muster_s: toOffset_s(until) - requestOffset_s - approval_s,
   };
 }
 
-const clamp = (at: string, low: string, high: string): number => Date.parse(at < low ? low : at > high ? high : at);
+const clampTime_ms = (at: string, low: string, high: string): number =>
+  Date.parse(at < low ? low : at > high ? high : at);

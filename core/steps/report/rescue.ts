@@ -5,8 +5,8 @@ import type { Rescue } from '../../engine/report.ts';
 import { getStepData } from '../../engine/step-result.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 
-/** Returns the writes that a forced failover left behind. `copy` is one that a failback has made. */
-export function findRescue(operation: Operation, copy: string | null): Rescue | undefined {
+/** Returns the writes that a forced failover left behind. `failbackCopyId` is one that a failback has made. */
+export function findRescueSnapshot(operation: Operation, failbackCopyId: string | null): Rescue | undefined {
   const { id, home, plan, steps } = operation;
   const method = getStepData(operation, promoteDatabase)?.by;
   const outcome = steps.get('promote-database')?.outcome;
@@ -15,7 +15,7 @@ export function findRescue(operation: Operation, copy: string | null): Rescue | 
   const state = home.rescue?.state;
   if (!getMoveRules(plan).mayRescueWrites) return undefined;
   if (!plan.forced || !mayHaveMovedApplication(operation) || !hasFailedOver || state === 'deleted') return undefined;
-  const snapshot = state === 'kept' ? (home.rescue?.snapshot ?? null) : copy;
+  const snapshot = state === 'kept' ? (home.rescue?.snapshot ?? null) : failbackCopyId;
   if (snapshot === null && state === 'never-came') return undefined;
   const isAtRisk = snapshot === null && (state === 'refused' || state === 'failed');
   return { operation: id, region: plan.from, snapshot, ...(isAtRisk && { isAtRisk }) };

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { KIND_TRAITS } from '../../base/kinds.ts';
 import { getDatabaseRules } from '../../data/kinds.ts';
-import { formatDuration, secondsBetween } from '../../engine/format/text.ts';
+import { formatDuration, getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { needsApiIn } from '../../traffic/kinds.ts';
@@ -15,7 +15,7 @@ const MIN_SAVING_S = 20;
  */
 export function findSpeedHint(operation: Operation): string | undefined {
   const app = getApprovedApp(operation);
-  const remedy = app && findRemedy(app);
+  const remedy = app && findEarlyTrafficRemedy(app);
   if (remedy === undefined) return undefined;
   const { facts, plan, steps } = operation;
   if (KIND_TRAITS[plan.kind].hasVerdict)
@@ -23,17 +23,17 @@ export function findSpeedHint(operation: Operation): string | undefined {
   const { method } = plan.database;
   if (facts.verdict !== 'lost' || (method !== 'failover' && method !== 'detach')) return undefined;
   const traffic = steps.get('switch-traffic');
-  const waited_s = traffic?.endedAt === undefined ? 0 : secondsBetween(traffic.startedAt, traffic.endedAt);
+  const waited_s = traffic?.endedAt === undefined ? 0 : getElapsed_s(traffic.startedAt, traffic.endedAt);
   return waited_s < MIN_SAVING_S || traffic?.outcome === 'skipped'
     ? undefined
     : `Moving users took ${formatDuration(waited_s)} after the writer had moved. To save that time, ${remedy}.`;
 }
 
-function findRemedy(app: ApplicationConfig): string | undefined {
+function findEarlyTrafficRemedy(app: ApplicationConfig): string | undefined {
   const { home, listener, traffic } = app;
   // Users cannot move early while the API that moves them is lost with home.
   const canMoveEarly = traffic.early && !needsApiIn(home, traffic);
   if (!canMoveEarly || listener?.page === true) return undefined;
   const pageRemedy = 'let the standby’s listener show a fixed page (listener.page in muster.yaml)';
-  return getDatabaseRules(app).findEarlyRemedy(pageRemedy, listener !== undefined);
+  return getDatabaseRules(app).findEarlyTrafficRemedy(pageRemedy, listener !== undefined);
 }

@@ -1,8 +1,8 @@
-import { INTERNAL_STEP, type StepDefinition } from '../../engine/step-definition.ts';
+import { INTERNAL_STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const requestApproval: StepDefinition<'request-approval'> = {
-  ...INTERNAL_STEP,
+  ...INTERNAL_STEP_DEFAULTS,
   ...STEP_RULES['request-approval'],
   id: 'request-approval',
   comment: 'Puts the request before people and sleeps until they have decided.',

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { describeTask, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import { describeDatabaseTask, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export interface RescueData {
@@ -14,6 +14,6 @@ export const rescueSnapshot: StepDefinition<'rescue-snapshot', RescueData> = {
   comment: 'Copies the snapshot that Aurora took of what the old writer had, before it expires.',
   side: 'to',
   permissions: ['keep-snapshots:to'],
-  data: v.object({ copy: v.nullable(v.string()) }),
-  describe: (plan, app) => describeTask('rescue', plan, app),
+  dataSchema: v.object({ copy: v.nullable(v.string()) }),
+  describe: (plan, app) => describeDatabaseTask('rescue', plan, app),
 };

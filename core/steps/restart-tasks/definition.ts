@@ -1,6 +1,11 @@
 import { getMoveRules } from '../../data/kinds.ts';
 import { NO_DATABASE_REASON } from '../../data/none/rules.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { listComputeCalls } from '../../plan/capacity-calls.ts';
 
@@ -13,9 +18,9 @@ export const restartTasks: StepDefinition<'restart-tasks'> = {
   permissions: ['replace-tasks:to'],
   describe: (plan, app) => {
     if (!app.restartTasks) return notApplicable('switched off in muster.yaml (restartTasks)');
-    if (getMoveRules(plan).oldSide === 'unchanged') return notApplicable(NO_DATABASE_REASON);
+    if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return notApplicable(NO_DATABASE_REASON);
     const calls = listComputeCalls(app.services, 'restart');
     if (calls.length === 0) return notApplicable('the application has no ECS services');
-    return mutating(plan.to, calls, 'only tasks older than the promotion');
+    return describeReversibleStep(plan.to, calls, 'only tasks older than the promotion');
   },
 };

@@ -1,5 +1,11 @@
 import { formatCount } from '../../base/units.ts';
-import { mutating, notApplicable, readOnly, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReadOnlyStep,
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { listCodeVariables } from '../../plan/infrastructure-code.ts';
 
@@ -14,7 +20,7 @@ export const restoreInfrastructureCode: StepDefinition<'restore-infrastructure-c
     const variableCount = listCodeVariables(app, to).length;
     const planCount = app.infrastructureCode?.plans.length ?? 0;
     if (planCount > 0) {
-      return mutating(
+      return describeReversibleStep(
         to,
         ['codebuild:StartBuild'],
         `plans of ${formatCount(planCount, 'stack')}, which change nothing: only "no changes" passes`,
@@ -22,6 +28,6 @@ export const restoreInfrastructureCode: StepDefinition<'restore-infrastructure-c
     }
     return variableCount === 0
       ? notApplicable('no infrastructure code is configured (infrastructureCode)')
-      : readOnly(to, `asks people to set ${variableCount} variables of the infrastructure code`);
+      : describeReadOnlyStep(to, `asks people to set ${variableCount} variables of the infrastructure code`);
   },
 };

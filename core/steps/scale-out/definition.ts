@@ -1,8 +1,13 @@
 import * as v from 'valibot';
 import { MINIMUM_HELD_MINUTES } from '../../aws/capacity.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { getStartingStep, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity-calls.ts';
+import { findServiceStartStep, listCapacityCalls, NO_SERVICES_REASON } from '../../plan/capacity-calls.ts';
 
 export interface ScaleOutData {
   /** Scaling bounds that could not be set or seen, one sentence a service. The reconciler sets them later. */
@@ -17,13 +22,13 @@ export const scaleOut: StepDefinition<'scale-out', ScaleOutData> = {
   side: 'to',
   permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
   typicalDuration_s: () => [20, 300],
-  data: v.object({ bounds: v.array(v.string()) }),
+  dataSchema: v.object({ bounds: v.array(v.string()) }),
   describe: (plan, app) => {
     if (app.services.length === 0) return notApplicable(NO_SERVICES_REASON);
-    const services = app.services.filter((service) => getStartingStep(service, plan) === 'scale-out');
+    const services = app.services.filter((service) => findServiceStartStep(service, plan) === 'scale-out');
     return services.length === 0
       ? notApplicable('the application has only workers, which start after the fence')
-      : mutating(
+      : describeReversibleStep(
           plan.to,
           listCapacityCalls(services),
           `and waits until the approved capacity is healthy; scaling cannot lower it until ${MINIMUM_HELD_MINUTES} minutes after the verification`,

@@ -1,8 +1,13 @@
 import type { StepCheckData } from '../../base/check-results.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { DRILL_CHECK_STEP, mutating, notApplicable, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  DRILL_CHECK_DEFAULTS,
+  describeReversibleStep,
+  notApplicable,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { isWorker, listCapacityCalls } from '../../plan/capacity-calls.ts';
+import { isWorkerService, listCapacityCalls } from '../../plan/capacity-calls.ts';
 
 type Services = Pick<ApplicationConfig, 'services'>;
 
@@ -24,16 +29,16 @@ export const isStandbyEmpty = (app: Services): boolean =>
   listEmptyStandbyServices(app).length === listLoadBalancedServices(app).length;
 
 export const scaleTest: StepDefinition<'scale-test', StepCheckData> = {
-  ...DRILL_CHECK_STEP,
+  ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['scale-test'],
   id: 'scale-test',
   comment: 'Starts a share of the active capacity in the standby, and waits until it is healthy.',
   permissions: ['read-capacity:to', 'set-capacity:to', 'suspend-scaling:to'],
   describe: (plan, { drill, services }) => {
     if (drill?.scaleOut_percent === undefined) return notApplicable('drill.scaleOut_percent is not set in muster.yaml');
-    const calls = listCapacityCalls(services.filter((service) => !isWorker(service)));
+    const calls = listCapacityCalls(services.filter((service) => !isWorkerService(service)));
     return calls.length === 0
       ? notApplicable('the application has no service that may run in both regions')
-      : mutating(plan.to, calls, `${drill.scaleOut_percent} % of the active capacity, and back again`);
+      : describeReversibleStep(plan.to, calls, `${drill.scaleOut_percent} % of the active capacity, and back again`);
   },
 };

@@ -1,15 +1,15 @@
 import type { StepCheckData } from '../../base/check-results.ts';
-import { DRILL_CHECK_STEP, readOnly, type StepDefinition } from '../../engine/step-definition.ts';
+import { DRILL_CHECK_DEFAULTS, describeReadOnlyStep, type StepDefinition } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const smokeTests: StepDefinition<'smoke-tests', StepCheckData> = {
-  ...DRILL_CHECK_STEP,
+  ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['smoke-tests'],
   id: 'smoke-tests',
   comment: 'Runs the configured smoke tests against the standby.',
   permissions: ['run-smoke-tests'],
   describe: (plan, { drill }) =>
-    readOnly(
+    describeReadOnlyStep(
       plan.to,
       (drill?.smokeTests ?? []).map(({ kind, name }) => `${name} (${kind})`).join(', ') ||
         'none is configured: write drill.smokeTests into muster.yaml',

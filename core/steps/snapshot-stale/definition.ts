@@ -1,10 +1,15 @@
 import * as v from 'valibot';
 import { getRebuild } from '../../data/rebuild.ts';
 import type { DatabaseShape } from '../../data/shape.ts';
-import { describeTask, readOnly, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeDatabaseTask,
+  describeReadOnlyStep,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
-export interface SnapshotData {
+export interface StaleSnapshotData {
   /** The snapshot of the old cluster. Null if there is none. */
   readonly snapshot: string | null;
   /** When the snapshot was started, UTC, ISO 8601. It contains the old cluster's data up to then. */
@@ -15,14 +20,14 @@ export interface SnapshotData {
   readonly shape: DatabaseShape | null;
 }
 
-export const snapshotStale: StepDefinition<'snapshot-stale', SnapshotData> = {
+export const snapshotStale: StepDefinition<'snapshot-stale', StaleSnapshotData> = {
   ...STEP_DEFAULTS,
   ...STEP_RULES['snapshot-stale'],
   id: 'snapshot-stale',
   comment: 'Takes a snapshot of what only the stale cluster has.',
   side: 'to',
   permissions: ['read-clusters:to', 'read-clusters:from', 'snapshot-home', 'read-lock'],
-  data: v.object({
+  dataSchema: v.object({
     snapshot: v.nullable(v.string()),
     at: v.nullable(v.string()),
     since: v.nullable(v.string()),
@@ -35,8 +40,8 @@ export const snapshotStale: StepDefinition<'snapshot-stale', SnapshotData> = {
     ),
   }),
   describe: (plan, app) => {
-    const stale = getRebuild(plan)?.stale;
-    if (stale === null) return readOnly(plan.to, 'for the snapshot that an earlier failback kept');
-    return describeTask(stale === undefined ? 'keep' : 'snapshot', plan, app);
+    const staleDatabase = getRebuild(plan)?.stale;
+    if (staleDatabase === null) return describeReadOnlyStep(plan.to, 'for the snapshot that an earlier failback kept');
+    return describeDatabaseTask(staleDatabase === undefined ? 'keep' : 'snapshot', plan, app);
   },
 };

@@ -1,4 +1,9 @@
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { listFenceCalls } from '../../plan/capacity-calls.ts';
 import { PLAN_PERMISSIONS } from '../preflight/definition.ts';
@@ -20,7 +25,7 @@ export const stopWrites: StepDefinition<'stop-writes'> = {
   describe: ({ forced, from, oneRegion }, app) =>
     oneRegion === undefined || forced
       ? notApplicable(oneRegion ? `a forced move does not wait for ${from}` : 'both regions may write to every store')
-      : mutating(
+      : describeReversibleStep(
           from,
           listFenceCalls(app.services),
           `stops all that writes in ${from}, and waits until the last writes to ${oneRegion.join(', ')} are copied: only then may the new region write`,

@@ -1,4 +1,9 @@
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const switchListener: StepDefinition<'switch-listener'> = {
@@ -15,5 +20,5 @@ export const switchListener: StepDefinition<'switch-listener'> = {
   describe: (plan, app) =>
     app.listener === undefined
       ? notApplicable('no listener is configured')
-      : mutating(plan.to, ['elasticloadbalancing:ModifyListener'], 'forwards to the active target group'),
+      : describeReversibleStep(plan.to, ['elasticloadbalancing:ModifyListener'], 'forwards to the active target group'),
 };

@@ -1,6 +1,11 @@
 import * as v from 'valibot';
 import { getMoveRules } from '../../data/kinds.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { getTrafficMove } from '../../traffic/kinds.ts';
 
@@ -20,7 +25,7 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
   side: 'to',
   permissions: ['switch-traffic', 'read-lock'],
   typicalDuration_s: () => [30, 120],
-  data: v.object({
+  dataSchema: v.object({
     pinned: v.boolean(),
     recordsLeft: v.optional(v.literal(true)),
     isShared: v.optional(v.literal(true)),
@@ -28,7 +33,9 @@ export const switchTraffic: StepDefinition<'switch-traffic', TrafficData> = {
   describe: (plan) => {
     const move = getTrafficMove(plan);
     const description =
-      move === undefined ? notApplicable('no traffic is moved') : mutating(move.region, move.calls, move.subject);
+      move === undefined
+        ? notApplicable('no traffic is moved')
+        : describeReversibleStep(move.region, move.calls, move.subject);
     // Without a database, this change decides which region serves.
     return description.applies
       ? { ...description, irreversible: getMoveRules(plan).decidingStep === 'switch-traffic' }

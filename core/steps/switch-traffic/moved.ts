@@ -1,4 +1,4 @@
-import { isSameData } from '../../base/same.ts';
+import { isSameIgnoringSays } from '../../base/same.ts';
 import { findDecidingOperation } from '../../engine/intent.ts';
 import type { Note } from '../../engine/notes.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -11,12 +11,12 @@ import { switchTraffic } from './definition.ts';
 export const RECORDS_MOVED_NOTE: Note = { kind: 'records-moved' };
 
 /** Returns whether record sets still lead home after a promote, as far as the ledger knows. Pure. */
-export const hasRecordsLeft = (operation: Operation): boolean =>
+export const hasRecordSetsLeadingHome = (operation: Operation): boolean =>
   operation.ended !== undefined &&
   // Home serves again, and its users stay there.
   operation.home.fenceLifted?.restores !== true &&
   getStepData(operation, switchTraffic)?.recordsLeft === true &&
-  !operation.notes.some(({ note }) => isSameData(note, RECORDS_MOVED_NOTE));
+  !operation.notes.some(({ note }) => isSameIgnoringSays(note, RECORDS_MOVED_NOTE));
 
 /**
  * Returns where the newest finished move holds users, or undefined if none does. A rehearsal that runs meanwhile moves
@@ -27,16 +27,16 @@ export function findLastMove(newestFirst: readonly Operation[]): Topology['lastM
   // The reconciler saw users at home again, so another tool has moved them back.
   if (lastMove?.ended?.outcome !== 'succeeded' || lastMove.home.fenceLifted?.cause === 'users-led-back')
     return undefined;
-  return { to: lastMove.plan.to, hasRecordsLeft: hasRecordsLeft(lastMove) };
+  return { to: lastMove.plan.to, hasRecordsLeft: hasRecordSetsLeadingHome(lastMove) };
 }
 
 /** The reconciler has seen the pin hold. */
-export const PINNED_NOTE: Note = { kind: 'health-check-pinned' };
+export const HEALTH_CHECK_PINNED_NOTE: Note = { kind: 'health-check-pinned' };
 
 /**
  * Returns whether users were moved to the standby but Muster never saw the pin hold, however the operation ended. Pure.
  */
-export function isUnpinned(operation: Operation): boolean {
+export function lacksConfirmedPin(operation: Operation): boolean {
   const { ended, notes, plan, steps } = operation;
   const { fenceLifted } = operation.home;
   // Users were moved home, so no pin has to hold them.
@@ -46,7 +46,8 @@ export function isUnpinned(operation: Operation): boolean {
   if (ended === undefined || step === undefined || fenceLifted?.restores === true) return false;
   if (!wereUsersRoutedAway(operation) && step.acts.length === 0) return false;
   return (
-    getStepData(operation, switchTraffic)?.pinned !== true && !notes.some(({ note }) => isSameData(note, PINNED_NOTE))
+    getStepData(operation, switchTraffic)?.pinned !== true &&
+    !notes.some(({ note }) => isSameIgnoringSays(note, HEALTH_CHECK_PINNED_NOTE))
   );
 }
 

@@ -1,9 +1,14 @@
 import * as v from 'valibot';
 import type { WorkerConfig } from '../../base/config/schema.ts';
 import { assertNever } from '../../base/refusals.ts';
-import { mutating, notApplicable, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReversibleStep,
+  notApplicable,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { getStartingStep, listCapacityCalls } from '../../plan/capacity-calls.ts';
+import { findServiceStartStep, listCapacityCalls } from '../../plan/capacity-calls.ts';
 
 interface UnswitchedWorker {
   readonly worker: string;
@@ -25,17 +30,17 @@ export const switchWorkers: StepDefinition<'switch-workers', WorkersData> = {
   comment: 'Starts in the region that takes over the workers that must run once only.',
   side: 'to',
   permissions: ['stop-workers:from', 'start-workers:to'],
-  data: v.object({ stranded: v.optional(UnswitchedWorkers, []), idle: v.optional(UnswitchedWorkers, []) }),
+  dataSchema: v.object({ stranded: v.optional(UnswitchedWorkers, []), idle: v.optional(UnswitchedWorkers, []) }),
   describe: (plan, app) => {
     const calls = new Set(app.workers.flatMap(({ kind }) => listWorkerCalls(kind)));
-    const services = app.services.filter((service) => getStartingStep(service, plan) === 'switch-workers');
+    const services = app.services.filter((service) => findServiceStartStep(service, plan) === 'switch-workers');
     const notes = [
       ...(calls.size === 0 ? [] : [`on in ${plan.to}, off in ${plan.from} (best effort)`]),
       ...(services.length === 0 ? [] : [`starts ${services.map(({ name }) => name).join(', ')}`]),
     ];
     return notes.length === 0
       ? notApplicable('the application has no workers')
-      : mutating(plan.to, [...calls, ...listCapacityCalls(services)], notes.join('; '));
+      : describeReversibleStep(plan.to, [...calls, ...listCapacityCalls(services)], notes.join('; '));
   },
 };
 

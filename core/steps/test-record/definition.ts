@@ -1,17 +1,22 @@
 import type { StepCheckData } from '../../base/check-results.ts';
-import { DRILL_CHECK_STEP, mutating, readOnly, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  DRILL_CHECK_DEFAULTS,
+  describeReadOnlyStep,
+  describeReversibleStep,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 
 export const testRecord: StepDefinition<'test-record', StepCheckData> = {
-  ...DRILL_CHECK_STEP,
+  ...DRILL_CHECK_DEFAULTS,
   ...STEP_RULES['test-record'],
   id: 'test-record',
   comment: 'Makes a record of its own that leads to the standby, and waits until resolvers answer it.',
   permissions: ['read-records', 'make-test-record'],
   describe: (plan, { drill, traffic }) =>
     drill?.record === undefined
-      ? readOnly(plan.to, 'no name for it: write drill.record into muster.yaml')
-      : mutating(
+      ? describeReadOnlyStep(plan.to, 'no name for it: write drill.record into muster.yaml')
+      : describeReversibleStep(
           plan.to,
           ['route53:ChangeResourceRecordSets'],
           `${drill.record}, and no other name; ${traffic.record} stays as it is`,

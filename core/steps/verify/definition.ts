@@ -1,5 +1,10 @@
 import * as v from 'valibot';
-import { mutating, readOnly, STEP_DEFAULTS, type StepDefinition } from '../../engine/step-definition.ts';
+import {
+  describeReadOnlyStep,
+  describeReversibleStep,
+  STEP_DEFAULTS,
+  type StepDefinition,
+} from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
 import { listCapacityCalls } from '../../plan/capacity-calls.ts';
 
@@ -38,7 +43,7 @@ export const verify: StepDefinition<'verify', VerifyData> = {
     'read-switch',
     'read-alarms',
   ],
-  data: v.object({
+  dataSchema: v.object({
     writtenAt: v.nullable(v.string()),
     checks: v.number(),
     starting: v.array(v.string()),
@@ -49,8 +54,8 @@ export const verify: StepDefinition<'verify', VerifyData> = {
   }),
   describe: (plan, app) =>
     app.services.length === 0
-      ? readOnly(plan.to, 'DNS and HTTPS requests from outside')
-      : mutating(
+      ? describeReadOnlyStep(plan.to, 'DNS and HTTPS requests from outside')
+      : describeReversibleStep(
           plan.to,
           listCapacityCalls(app.services),
           'DNS and HTTPS requests from outside; capacity that something has taken away again is set again',

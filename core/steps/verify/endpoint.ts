@@ -6,11 +6,12 @@ import { promoteDatabase } from '../promote-database/definition.ts';
 import { verify } from './definition.ts';
 
 /** Returns whether this operation has detached the standby's cluster, or has found it detached. */
-export const hasDetached = (operation: Operation): boolean =>
-  getMoveRules(operation.plan).oldSide === 'stale' || getStepData(operation, promoteDatabase)?.standalone === true;
+export const isStandbyDetachedBy = (operation: Operation): boolean =>
+  getMoveRules(operation.plan).oldDatabaseAfterMove === 'stale' ||
+  getStepData(operation, promoteDatabase)?.standalone === true;
 
 /** Returns whether `verify` has written through the standby since its detach. Only that shows the tasks' endpoint. Pure. */
-export function isEndpointVerified(newestFirst: readonly Operation[]): boolean {
+export function isDatabaseEndpointVerified(newestFirst: readonly Operation[]): boolean {
   const holder = findIntentHolder(newestFirst);
-  return holder !== undefined && hasDetached(holder) && getStepData(holder, verify)?.writtenAt != null;
+  return holder !== undefined && isStandbyDetachedBy(holder) && getStepData(holder, verify)?.writtenAt != null;
 }

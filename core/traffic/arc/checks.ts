@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import {
   COMPARE_ENDPOINTS_FIX,
-  type ControlResponse,
-  isClusterUnreachable,
+  isArcClusterUnreachable,
   listEndpointProblems,
   pickBestResponse,
+  type RoutingControlResponse,
 } from '../../aws/control-endpoints.ts';
 import { parseArcEndpointRegion } from '../../base/config/regions.ts';
 import { err, ok } from '../../base/result.ts';
@@ -20,20 +20,20 @@ import {
   warn,
 } from '../../checks/check.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
-import { listControlProblems } from './rules.ts';
+import { listArcRecordSetProblems } from './rules.ts';
 
 /**
  * AWS takes endpoints out of service for maintenance, and keeps at least three of the five in service (ARC Developer
  * Guide, "Getting and updating routing control states using the ARC API"). Fewer are a fault.
  */
-const MAX_IN_MAINTENANCE = 2;
+const MAX_ENDPOINTS_IN_MAINTENANCE = 2;
 
 const ControlStateResponse = v.pipe(
   v.object({ RoutingControlState: v.string() }),
   v.transform(({ RoutingControlState }) => RoutingControlState),
 );
 
-const routingControls: ReadinessCheck = {
+const routingControlsCheck: ReadinessCheck = {
   id: 'routing-controls',
   title: 'The endpoints of the routing controls',
   why: 'A promote moves the users at one of these endpoints. If none answers, the users stay in the lost region.',
@@ -46,7 +46,7 @@ const routingControls: ReadinessCheck = {
         Promise.all(endpoints.map((endpoint) => readControlState(read, endpoint, controls[side], side))),
       ),
     );
-    if (isClusterUnreachable(answers)) {
+    if (isArcClusterUnreachable(answers)) {
       return [fail('no-endpoint', 'no endpoint of the routing controls answers', COMPARE_ENDPOINTS_FIX)];
     }
     const problems = listEndpointProblems(endpoints, answers);
@@ -69,7 +69,7 @@ const routingControls: ReadinessCheck = {
             ]
           : [],
       ),
-      ...(silentEndpoints.length > MAX_IN_MAINTENANCE
+      ...(silentEndpoints.length > MAX_ENDPOINTS_IN_MAINTENANCE
         ? [warn('few-endpoints', fewEndpointsText, COMPARE_ENDPOINTS_FIX)]
         : []),
     ];
@@ -81,7 +81,7 @@ async function readControlState(
   endpoint: string,
   RoutingControlArn: string,
   side: Side,
-): Promise<ControlResponse> {
+): Promise<RoutingControlResponse> {
   try {
     const state = await read({
       action: 'route53-recovery-cluster:GetRoutingControlState',
@@ -101,13 +101,13 @@ async function readControlState(
   }
 }
 
-const recordSets: ReadinessCheck = {
+const recordSetsCheck: ReadinessCheck = {
   ...RECORD_SETS_CHECK,
   run: async (context) => {
     const { traffic } = context.app;
     if (traffic.strategy !== 'arc') return [];
-    return checkRecordSets(context, { listFaults: (sets) => listControlProblems(traffic, sets) });
+    return checkRecordSets(context, { listFaults: (sets) => listArcRecordSetProblems(traffic, sets) });
   },
 };
 
-export const ARC_CHECKS: readonly ReadinessCheck[] = [recordSets, routingControls];
+export const ARC_CHECKS: readonly ReadinessCheck[] = [recordSetsCheck, routingControlsCheck];

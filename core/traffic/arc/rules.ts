@@ -10,18 +10,18 @@ export type ArcTraffic = TrafficOf<'arc'>;
 /** Two routing controls of the Application Recovery Controller, which any endpoint of their cluster can set. */
 export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
   apiRegion: null,
-  describeMove: ({ from, to }, names) => ({
+  describeMove: ({ from, to }, namesText) => ({
     region: to,
     calls: ['route53-recovery-cluster:UpdateRoutingControlStates'],
-    subject: `${names}: the routing control of ${to} On, that of ${from} Off; any endpoint of the cluster can do it`,
+    subject: `${namesText}: the routing control of ${to} On, that of ${from} Off; any endpoint of the cluster can do it`,
     needsPin: false,
-    beforeRetry: ['Change a safety rule that refuses it first.'],
+    adviceBeforeRetry: ['Change a safety rule that refuses it first.'],
   }),
   bind: (traffic) => {
     const { controls } = traffic;
     const fix = "name the standby's own routing control: this one is home's";
     return {
-      resources: SIDES.map((side) => ({
+      exclusiveResources: SIDES.map((side) => ({
         label: `routing control ${side} ${controls[side]}`,
         path: ['controls', side],
         value: controls[side],
@@ -30,11 +30,11 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
       contradictions:
         controls.home === controls.standby ? [{ path: ['controls', 'standby'], value: controls.standby, fix }] : [],
       propagation_s: 60,
-      canFailOverAlone: false,
+      canFailOverWithoutMuster: false,
       failback: { fields: {}, notices: [] },
       routesHome: null,
       reverse: () => reverseControls(traffic),
-      findFault: (sets) => findRecordSetBlocker(traffic, sets, listControlProblems),
+      findFault: (sets) => findRecordSetBlocker(traffic, sets, listArcRecordSetProblems),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };
@@ -47,7 +47,7 @@ export const reverseControls = (traffic: ArcTraffic): ArcTraffic => ({
 });
 
 /** Returns why routing controls would not move the users of these sets, which are of one name and type. */
-export function listControlProblems(
+export function listArcRecordSetProblems(
   { home, standby }: TrafficConfig,
   sets: readonly RecordSetSummary[],
 ): readonly RecordSetProblem[] {

@@ -15,16 +15,16 @@ export function createArcRunbook(
   const getRank = (endpoint: string): number =>
     Number(parseArcEndpointRegion(endpoint) === app[from]) - Number(parseArcEndpointRegion(endpoint) === app[to]);
   // The region that is left may be lost, so its endpoint comes last.
-  const ranked = endpoints.toSorted((a, b) => getRank(a) - getRank(b));
-  const [first, ...others] = ranked.map(
+  const orderedEndpoints = endpoints.toSorted((a, b) => getRank(a) - getRank(b));
+  const [firstEndpointArgs, ...otherEndpointArgs] = orderedEndpoints.map(
     (endpoint) => `--region ${parseArcEndpointRegion(endpoint)} --endpoint-url ${shellQuote(endpoint)}`,
   );
   return {
     commands: [
-      `aws route53-recovery-cluster update-routing-control-states ${first} --update-routing-control-state-entries RoutingControlArn=${controls[to]},RoutingControlState=On RoutingControlArn=${controls[from]},RoutingControlState=Off`,
+      `aws route53-recovery-cluster update-routing-control-states ${firstEndpointArgs} --update-routing-control-state-entries RoutingControlArn=${controls[to]},RoutingControlState=On RoutingControlArn=${controls[from]},RoutingControlState=Off`,
     ],
-    troubleshooting: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${others.map((endpointArguments) => `\`${endpointArguments}\``).join(', ')}.`,
-    variables: { ON: controls[to], OFF: controls[from], ENDPOINTS: ranked.join(' ') },
+    troubleshooting: `if a safety rule refuses it, change that rule. Without an answer, use another endpoint: ${otherEndpointArgs.map((endpointArguments) => `\`${endpointArguments}\``).join(', ')}.`,
+    variables: { ON: controls[to], OFF: controls[from], ENDPOINTS: orderedEndpoints.join(' ') },
     lists: {},
     script: bash`
 check_traffic() { :; }

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { isAtHome, listSetsOf, type RecordSetSummary } from '../../aws/record-sets.ts';
+import { filterRecordSetsByName, isTargetAtHome, type RecordSetSummary } from '../../aws/record-sets.ts';
 import { findRouting } from '../../aws/routing.ts';
 import { type CheckOutcome, fail, PASS, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { formatMissingZone, readTrafficRecords } from '../read-records.ts';
@@ -16,7 +16,7 @@ const ZoneResponse = v.pipe(
   v.transform(({ HostedZone }) => HostedZone),
 );
 
-const acceleratedRecovery: ReadinessCheck = {
+const acceleratedRecoveryCheck: ReadinessCheck = {
   id: 'accelerated-recovery',
   title: 'Accelerated recovery of the hosted zone',
   why: 'The traffic of this application moves by record changes, which Route 53 takes in us-east-1. While that region is lost they wait; with accelerated recovery about 60 minutes.',
@@ -50,21 +50,26 @@ const acceleratedRecovery: ReadinessCheck = {
   },
 };
 
-const recordSets: ReadinessCheck = {
+const recordSetsCheck: ReadinessCheck = {
   ...RECORD_SETS_CHECK,
   run: async (context) => {
     const { traffic, armed } = context.app;
     if (traffic.strategy !== 'record') return [];
-    const isArmed = armed !== undefined && context.isAway !== true;
-    return checkRecordSets(context, { checkMore: async (sets) => (isArmed ? checkWitness(traffic, sets) : []) });
+    const isArmed = armed !== undefined && context.isIntendedInStandby !== true;
+    return checkRecordSets(context, {
+      runStrategyChecks: async (sets) => (isArmed ? checkSetsOfArmedApp(traffic, sets) : []),
+    });
   },
 };
 
 /** An armed application needs Route 53 to move its users because home is lost, and for no other reason. */
-export function checkWitness(traffic: RecordTraffic, sets: readonly RecordSetSummary[]): readonly CheckOutcome[] {
+export function checkSetsOfArmedApp(
+  traffic: RecordTraffic,
+  sets: readonly RecordSetSummary[],
+): readonly CheckOutcome[] {
   return sets.flatMap(({ name, type, target, routing, healthCheckId }) => {
     const id = `armed ${name} ${type} ${target}`;
-    if (!isAtHome(target, traffic)) {
+    if (!isTargetAtHome(target, traffic)) {
       const what = `${name} (${type}) sends users to ${target} by chance, so an armed Muster learns nothing from the resolvers`;
       return /^weight [1-9]/.test(routing ?? '')
         ? [fail(id, what, "give that set the weight 0, or remove 'armed'")]
@@ -76,25 +81,33 @@ export function checkWitness(traffic: RecordTraffic, sets: readonly RecordSetSum
   });
 }
 
-const routing: ReadinessCheck = {
+const routingPolicyCheck: ReadinessCheck = {
   id: null,
   title: 'traffic.routing against the record sets',
   why: 'muster rehearse --config simulates other records than yours.',
   run: async ({ app, read }) =>
-    app.traffic.strategy === 'record' ? checkRouting(app.traffic, await readTrafficRecords(read, app)) : [],
+    app.traffic.strategy === 'record' ? checkRoutingPolicy(app.traffic, await readTrafficRecords(read, app)) : [],
 };
 
-export function checkRouting(traffic: RecordTraffic, allSets: readonly RecordSetSummary[]): readonly CheckOutcome[] {
-  const { record, routing: configured } = traffic;
-  const sets = listSetsOf(record, allSets).filter(({ type }) => type !== 'AAAA');
+export function checkRoutingPolicy(
+  traffic: RecordTraffic,
+  allSets: readonly RecordSetSummary[],
+): readonly CheckOutcome[] {
+  const { record, routing: configuredRouting } = traffic;
+  const sets = filterRecordSetsByName(record, allSets).filter(({ type }) => type !== 'AAAA');
   const foreignSets = listForeignSets(traffic, sets);
   const actualRouting = findRouting(
-    sets.map((set) => ({ routing: set.routing, isCname: set.type === 'CNAME', isOwn: !foreignSets.includes(set) })),
+    sets.map((set) => ({
+      routing: set.routing,
+      isCname: set.type === 'CNAME',
+      isApplicationSet: !foreignSets.includes(set),
+    })),
   );
   // Left out, it says only that Route 53 does not choose among several sets.
-  if (sets.length === 0 || (configured === undefined && (sets.length === 1 || actualRouting === undefined))) return [];
-  if (actualRouting === configured) return [pass(`${record} has the routing ${configured}`)];
-  const what = `${record} has the routing ${actualRouting ?? sets[0]?.routing}, and traffic.routing is ${configured ?? 'left out'}`;
+  if (sets.length === 0 || (configuredRouting === undefined && (sets.length === 1 || actualRouting === undefined)))
+    return [];
+  if (actualRouting === configuredRouting) return [pass(`${record} has the routing ${configuredRouting}`)];
+  const what = `${record} has the routing ${actualRouting ?? sets[0]?.routing}, and traffic.routing is ${configuredRouting ?? 'left out'}`;
   return [
     warn(
       'routing',
@@ -104,4 +117,4 @@ export function checkRouting(traffic: RecordTraffic, allSets: readonly RecordSet
   ];
 }
 
-export const RECORD_CHECKS: readonly ReadinessCheck[] = [recordSets, routing, acceleratedRecovery];
+export const RECORD_CHECKS: readonly ReadinessCheck[] = [recordSetsCheck, routingPolicyCheck, acceleratedRecoveryCheck];

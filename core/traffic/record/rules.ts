@@ -1,37 +1,39 @@
-import { formatRecordTarget, isAtHome, ROUTE_53_REGION, shouldMoveSet } from '../../aws/record-sets.ts';
+import { formatRecordTarget, isTargetAtHome, ROUTE_53_REGION, shouldMoveRecordSet } from '../../aws/record-sets.ts';
 import { swapSides } from '../../base/side.ts';
-import { findMissingNames } from '../faults.ts';
+import { findMissingRecordProblem } from '../faults.ts';
 import type { TrafficFacts, TrafficKind, TrafficNotices, TrafficOf } from '../rules.ts';
-import { findRecordProblem, findRegionalNameProblem, listForeignSets } from './sets.ts';
+import { findRegionalNameProblem, findUnwritableSetsProblem, listForeignSets } from './sets.ts';
 
 export type RecordTraffic = TrafficOf<'record'>;
 
 /** Muster writes over the team's own record sets (docs/deploy.md#the-traffic-strategy-record). */
 export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
   apiRegion: ROUTE_53_REGION,
-  describeMove: (_, names) => ({
+  describeMove: (_, namesText) => ({
     region: ROUTE_53_REGION,
     calls: ['route53:ChangeResourceRecordSets'],
-    subject: `${names}; this control plane is in us-east-1`,
+    subject: `${namesText}; this control plane is in us-east-1`,
     needsPin: false,
-    beforeRetry: [],
+    adviceBeforeRetry: [],
   }),
   bind: (traffic) => ({
-    resources: [],
+    exclusiveResources: [],
     accountResources: [],
     contradictions: [],
     propagation_s: 60,
-    canFailOverAlone: true,
+    canFailOverWithoutMuster: true,
     failback: { fields: {}, notices: [] },
-    routesHome: (sets) => sets.some(({ target }) => isAtHome(target, traffic)),
+    routesHome: (sets) => sets.some(({ target }) => isTargetAtHome(target, traffic)),
     reverse: () => swapSides(traffic),
     findFault: (sets) =>
-      findMissingNames(traffic, sets) ?? findRecordProblem(traffic, sets) ?? findRegionalNameProblem(traffic, sets),
+      findMissingRecordProblem(traffic, sets) ??
+      findUnwritableSetsProblem(traffic, sets) ??
+      findRegionalNameProblem(traffic, sets),
     listForeignSets: (sets) => listForeignSets(traffic, sets),
-    listNotices: (from, to, { recordSets, traffic: observed }) => {
-      if (recordSets?.known === false) return warnOfSilentApi(from, to, observed, recordSets.why);
+    listNotices: (from, to, { recordSets, traffic: observedTraffic }) => {
+      if (recordSets?.known === false) return buildSilentApiNotices(from, to, observedTraffic, recordSets.why);
       const warnings = listForeignSets(traffic, recordSets?.value ?? []).map((set) => {
-        const effect = shouldMoveSet(set, traffic)
+        const effect = shouldMoveRecordSet(set, traffic)
           ? 'this plan moves the name away from it'
           : 'this plan leaves it as it is: users whom Route 53 sends there stay there';
         return `${formatRecordTarget(set)}. That is no load balancer of muster.yaml, and ${effect}.`;
@@ -43,13 +45,18 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
   }),
 };
 
-function warnOfSilentApi(from: string, to: string, observed: TrafficFacts['traffic'], why: string): TrafficNotices {
-  const { answer, isPartlyElsewhere } = observed.known ? observed.value : { answer: 'neither' };
-  const isRouted = answer === 'standby' || answer === 'mixed';
+function buildSilentApiNotices(
+  from: string,
+  to: string,
+  observedTraffic: TrafficFacts['traffic'],
+  why: string,
+): TrafficNotices {
+  const { answer, isPartlyElsewhere } = observedTraffic.known ? observedTraffic.value : { answer: 'neither' };
+  const areSomeUsersRouted = answer === 'standby' || answer === 'mixed';
   const mixedNote = answer === 'mixed' ? ` Some resolvers still answer with ${from}.` : '';
   const warning =
-    isRouted && isPartlyElsewhere !== true
+    areSomeUsersRouted && isPartlyElsewhere !== true
       ? `Route 53 already routes users to ${to}. Muster cannot hold them there until the Route 53 API in ${ROUTE_53_REGION} answers. If ${from} recovers first, users may return to it for up to 3 minutes.${mixedNote}`
       : `Users cannot move until Route 53’s API in ${ROUTE_53_REGION} answers. Muster tries every minute, for about an hour if the hosted zone has accelerated recovery. Before that, only a health check on your records moves users (${why}).`;
-  return { warnings: [warning], notices: [], isDowntimeOpen: !isRouted };
+  return { warnings: [warning], notices: [], isDowntimeOpen: !areSomeUsersRouted };
 }

@@ -1,8 +1,8 @@
-import { aliasTargetName, escapeRecordName, listRecordNames, normalizeHostName } from '../../aws/alias.ts';
-import { withTarget } from '../../aws/record-moves.ts';
+import { escapeRecordName, getAliasTargetName, listRecordNames, normalizeHostName } from '../../aws/alias.ts';
+import { withRecordTarget } from '../../aws/record-moves.ts';
 import { parseLoadBalancerRegion } from '../../base/config/regions.ts';
 import type { ApplicationConfig } from '../../base/config/schema.ts';
-import { formatAssignments } from '../../base/shell.ts';
+import { formatShellAssignments } from '../../base/shell.ts';
 import { getOtherSide, type Side } from '../../base/side.ts';
 import type { TrafficRunbook } from '../rules.ts';
 import { RECORD_SETS_BASH } from './bash.ts';
@@ -18,8 +18,8 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
   const listCommand = `aws route53 list-resource-record-sets ${zoneArguments} --output json`;
   return {
     commands: [
-      formatAssignments({ SETS: buildSelectQuery(traffic, getOtherSide(to)) }),
-      formatAssignments({ MOVED: buildChangeQuery(traffic, to) }),
+      formatShellAssignments({ SETS: buildSelectQuery(traffic, getOtherSide(to)) }),
+      formatShellAssignments({ MOVED: buildChangeQuery(traffic, to) }),
       '# Keep records-before.json: the way back needs these record sets, with their health checks.',
       `${listCommand} --query "$SETS" | tee -a records-before.json`,
       `${listCommand} --query "{Changes:$SETS.$MOVED}" | grep -v ': null,$' > records-moved.json`,
@@ -31,7 +31,7 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
       ZONE: traffic.hostedZoneId,
       TO_ZONE: zoneId,
       TTL_S: String(traffic.ttl_s),
-      TO_TARGET_IPV6: aliasTargetName(target, 'AAAA'),
+      TO_TARGET_IPV6: getAliasTargetName(target, 'AAAA'),
       FROM_HOST: normalizeHostName(traffic[getOtherSide(to)].target),
       TO_HOST: normalizeHostName(target),
       NAMES: listRecordNames(traffic).map(escapeRecordName).join(' '),
@@ -45,19 +45,24 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
 /** Returns a value as JMESPath writes it. */
 const toJmesPathLiteral = (value: unknown): string => `\`${JSON.stringify(value)}\``;
 
-const TARGET = '(AliasTarget.DNSName||ResourceRecords[0].Value)';
-const DROPPED = toJmesPathLiteral({ HealthCheckId: null, TTL: null, ResourceRecords: null, AliasTarget: null });
+const TARGET_EXPRESSION = '(AliasTarget.DNSName||ResourceRecords[0].Value)';
+const NULLED_MEMBERS_LITERAL = toJmesPathLiteral({
+  HealthCheckId: null,
+  TTL: null,
+  ResourceRecords: null,
+  AliasTarget: null,
+});
 
-function buildOwnSetsFilter(traffic: RecordTraffic): string {
+function buildAppSetsFilter(traffic: RecordTraffic): string {
   const absoluteNames = listRecordNames(traffic).map((name) => `${escapeRecordName(name)}.`);
   return `contains(${toJmesPathLiteral(absoluteNames)},Name)&&contains(${toJmesPathLiteral(['A', 'AAAA', 'CNAME'])},Type)`;
 }
 
 /** Returns the expression for the columns that bash.ts reads. */
 const buildRowsQuery = (traffic: RecordTraffic): string =>
-  `ResourceRecordSets[?${buildOwnSetsFilter(traffic)}].[join(${toJmesPathLiteral(' ')},[Name,Type]),to_string([SetIdentifier]),${TARGET},not_null(Failover,Region,Weight),HealthCheckId,AliasTarget.EvaluateTargetHealth,TTL,to_string(merge(${DROPPED},@,${DROPPED}))]`;
+  `ResourceRecordSets[?${buildAppSetsFilter(traffic)}].[join(${toJmesPathLiteral(' ')},[Name,Type]),to_string([SetIdentifier]),${TARGET_EXPRESSION},not_null(Failover,Region,Weight),HealthCheckId,AliasTarget.EvaluateTargetHealth,TTL,to_string(merge(${NULLED_MEMBERS_LITERAL},@,${NULLED_MEMBERS_LITERAL}))]`;
 
-/** Returns the expression for the sets that move, by the rule of `shouldMoveSet` (core/aws/record-sets.ts). */
+/** Returns the expression for the sets that move, by the rule of `shouldMoveRecordSet` (core/aws/record-sets.ts). */
 function buildSelectQuery(traffic: RecordTraffic, from: Side): string {
   const names = listRecordNames(traffic).map(escapeRecordName);
   const absoluteNames = names.map((name) => `${name}.`);
@@ -65,10 +70,10 @@ function buildSelectQuery(traffic: RecordTraffic, from: Side): string {
   const region = parseLoadBalancerRegion(sourceTarget);
   const targetMarkers = region === undefined ? [sourceTarget] : [`.${region}.elb.`, `.elb.${region}.`];
   const moveConditions = [
-    `!SetIdentifier&&!contains(${toJmesPathLiteral([...names, ...absoluteNames])},${TARGET})`,
-    ...targetMarkers.map((mark) => `contains(${TARGET},${toJmesPathLiteral(mark)})`),
+    `!SetIdentifier&&!contains(${toJmesPathLiteral([...names, ...absoluteNames])},${TARGET_EXPRESSION})`,
+    ...targetMarkers.map((mark) => `contains(${TARGET_EXPRESSION},${toJmesPathLiteral(mark)})`),
   ];
-  return `ResourceRecordSets[?${buildOwnSetsFilter(traffic)}&&(${moveConditions.join('||')})]`;
+  return `ResourceRecordSets[?${buildAppSetsFilter(traffic)}&&(${moveConditions.join('||')})]`;
 }
 
 /**
@@ -76,8 +81,9 @@ function buildSelectQuery(traffic: RecordTraffic, from: Side): string {
  * and `grep` drops their lines. They are merged first too, so that none is the last line, which has no comma.
  */
 function buildChangeQuery(traffic: RecordTraffic, to: Side): string {
-  const byType = ['A', 'AAAA', 'CNAME'].map(
-    (Type) => `Type==${toJmesPathLiteral(Type)}&&${toJmesPathLiteral(withTarget({ Type }, traffic[to], traffic))}`,
+  const targetExpressions = ['A', 'AAAA', 'CNAME'].map(
+    (Type) =>
+      `Type==${toJmesPathLiteral(Type)}&&${toJmesPathLiteral(withRecordTarget({ Type }, traffic[to], traffic))}`,
   );
-  return `{Action:${toJmesPathLiteral('UPSERT')},ResourceRecordSet:merge(${DROPPED},@,${DROPPED},${byType.join('||')})}`;
+  return `{Action:${toJmesPathLiteral('UPSERT')},ResourceRecordSet:merge(${NULLED_MEMBERS_LITERAL},@,${NULLED_MEMBERS_LITERAL},${targetExpressions.join('||')})}`;
 }

@@ -1,20 +1,28 @@
 import { listRecordNames, normalizeHostName } from '../../aws/alias.ts';
-import { formatRecordSet, isAtHome, listSetsOf, type RecordSetSummary } from '../../aws/record-sets.ts';
+import {
+  filterRecordSetsByName,
+  formatRecordSet,
+  isTargetAtHome,
+  type RecordSetSummary,
+} from '../../aws/record-sets.ts';
 import type { TrafficConfig } from '../../base/config/schema.ts';
 import { removeLocationLabels } from '../../base/host-names.ts';
 
 type TrafficNames = Pick<TrafficConfig, 'record' | 'names' | 'home' | 'standby'>;
 
 /** Returns why Muster cannot write the record sets of these names, or undefined if it can. */
-export function findRecordProblem(traffic: TrafficNames, sets: readonly RecordSetSummary[]): string | undefined {
+export function findUnwritableSetsProblem(
+  traffic: TrafficNames,
+  sets: readonly RecordSetSummary[],
+): string | undefined {
   const problems = listRecordNames(traffic).flatMap(
-    (name) => findNameProblem(name, listSetsOf(name, sets), traffic) ?? [],
+    (name) => findNameProblem(name, filterRecordSetsByName(name, sets), traffic) ?? [],
   );
   return problems.length === 0 ? undefined : problems.join('; ');
 }
 
 /** Policies whose sets Muster cannot write. */
-const UNSUPPORTED_POLICIES: Readonly<Record<string, string>> = {
+const UNSUPPORTED_POLICY_REASONS: Readonly<Record<string, string>> = {
   'multivalue answer': 'they cannot be aliases: use weighted record sets',
   'traffic policy': 'only a new version of that policy changes them',
 };
@@ -23,11 +31,11 @@ function findNameProblem(name: string, sets: readonly RecordSetSummary[], traffi
   const policySets = sets.filter(({ routing }) => routing !== undefined);
   if (policySets.length === 0) return undefined;
   const setsText = policySets.map(formatRecordSet).join(', ');
-  const unsupported = policySets.find(({ routing = '' }) => routing in UNSUPPORTED_POLICIES)?.routing;
-  if (unsupported !== undefined)
-    return `the record sets of ${name} are of the kind ${unsupported}, and ${UNSUPPORTED_POLICIES[unsupported]} (${setsText})`;
+  const unsupportedPolicy = policySets.find(({ routing = '' }) => routing in UNSUPPORTED_POLICY_REASONS)?.routing;
+  if (unsupportedPolicy !== undefined)
+    return `the record sets of ${name} are of the kind ${unsupportedPolicy}, and ${UNSUPPORTED_POLICY_REASONS[unsupportedPolicy]} (${setsText})`;
   const hasKnownTarget = policySets.some(
-    ({ target }) => target === normalizeHostName(traffic.standby.target) || isAtHome(target, traffic),
+    ({ target }) => target === normalizeHostName(traffic.standby.target) || isTargetAtHome(target, traffic),
   );
   return hasKnownTarget
     ? undefined
@@ -53,6 +61,6 @@ export function findRegionalNameProblem(
 
 /** Returns the record sets that lead to no load balancer of muster.yaml, and to no other name of the application. */
 export function listForeignSets(traffic: TrafficNames, sets: readonly RecordSetSummary[]): readonly RecordSetSummary[] {
-  const ownTargets = [traffic.home.target, traffic.standby.target, ...listRecordNames(traffic)].map(normalizeHostName);
-  return sets.filter(({ target }) => !ownTargets.includes(target));
+  const appTargets = [traffic.home.target, traffic.standby.target, ...listRecordNames(traffic)].map(normalizeHostName);
+  return sets.filter(({ target }) => !appTargets.includes(target));
 }

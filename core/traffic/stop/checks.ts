@@ -3,7 +3,7 @@ import type { RecordSetSummary } from '../../aws/record-sets.ts';
 import { type CheckContext, type CheckOutcome, fail, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
 import { checkRoutingHealthChecks, listHealthCheckIds, readHealthCheck } from '../record-health.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
-import { listPairProblems, type StopTraffic } from './pair.ts';
+import { listFailoverPairProblems, type StopTraffic } from './pair.ts';
 
 const HealthCheckConfig = v.object({
   Inverted: v.optional(v.boolean(), false),
@@ -12,33 +12,36 @@ const HealthCheckConfig = v.object({
   FailureThreshold: v.optional(v.number()),
 });
 
-const healthCheck: ReadinessCheck = {
+const flagHealthCheckReadiness: ReadinessCheck = {
   id: 'health-check',
   title: 'The inverted health check of the strategy `stop`',
   why: 'It is what moves the users once the flag is written: not inverted or switched off, it leaves them in the lost region.',
-  run: async ({ app: { traffic }, read, isAway }) => {
+  run: async ({ app: { traffic }, read, isIntendedInStandby }) => {
     if (traffic.strategy !== 'stop') return [];
-    const found = await readHealthCheck(read, traffic.healthCheckId, HealthCheckConfig);
-    return evaluateHealthCheck(traffic, { ...found, Disabled: found.Disabled && !(found.Inverted && isAway) });
+    const checkConfig = await readHealthCheck(read, traffic.healthCheckId, HealthCheckConfig);
+    return evaluateHealthCheck(traffic, {
+      ...checkConfig,
+      Disabled: checkConfig.Disabled && !(checkConfig.Inverted && isIntendedInStandby),
+    });
   },
 };
 
 /** Pure. */
 function evaluateHealthCheck(
   { healthCheckId: id, interval_s, threshold }: Pick<StopTraffic, 'healthCheckId' | 'interval_s' | 'threshold'>,
-  found: v.InferOutput<typeof HealthCheckConfig>,
+  checkConfig: v.InferOutput<typeof HealthCheckConfig>,
 ): readonly CheckOutcome[] {
   const updateCommand = `aws route53 update-health-check --health-check-id ${id}`;
-  if (!found.Inverted) {
+  if (!checkConfig.Inverted) {
     // `force-home.sh` leaves it disabled too. Inverting it would then lead all users to the standby.
-    const fix = found.Disabled
+    const fix = checkConfig.Disabled
       ? 'it holds users at home: `/dr failback` deletes the flag and restores it'
       : `${updateCommand} --inverted`;
     return [fail(`not-inverted ${id}`, `the health check ${id} is not inverted`, fix)];
   }
   // A disabled check counts as healthy, and an inverted one then as unhealthy. A promote pins it in this way
   // (docs/deploy.md#the-traffic-strategy-stop).
-  if (found.Disabled) {
+  if (checkConfig.Disabled) {
     return [
       warn(
         `disabled ${id}`,
@@ -48,30 +51,34 @@ function evaluateHealthCheck(
     ];
   }
   const mismatches = [
-    ...(found.RequestInterval === interval_s ? [] : [`asks every ${found.RequestInterval} s, not ${interval_s}`]),
-    ...(found.FailureThreshold === threshold ? [] : [`has the threshold ${found.FailureThreshold}, not ${threshold}`]),
+    ...(checkConfig.RequestInterval === interval_s
+      ? []
+      : [`asks every ${checkConfig.RequestInterval} s, not ${interval_s}`]),
+    ...(checkConfig.FailureThreshold === threshold
+      ? []
+      : [`has the threshold ${checkConfig.FailureThreshold}, not ${threshold}`]),
   ];
   const fix = `correct traffic in muster.yaml, or: ${updateCommand} --failure-threshold ${threshold}`;
   return mismatches.length === 0
     ? [pass(`health check ${id} is inverted, every ${interval_s} s, threshold ${threshold}`)]
     : [
         warn(
-          `differs ${id} ${found.RequestInterval} ${found.FailureThreshold}`,
+          `differs ${id} ${checkConfig.RequestInterval} ${checkConfig.FailureThreshold}`,
           `the health check ${id} ${mismatches.join(' and ')}: the expected downtime is wrong`,
           fix,
         ),
       ];
 }
 
-const recordSets: ReadinessCheck = {
+const recordSetsCheck: ReadinessCheck = {
   ...RECORD_SETS_CHECK,
   run: async (context) => {
     const { traffic } = context.app;
     if (traffic.strategy !== 'stop') return [];
     return checkRecordSets(context, {
-      listFaults: (sets) => listPairProblems(traffic, sets),
+      listFaults: (sets) => listFailoverPairProblems(traffic, sets),
       fix: `npx muster adopt-record ${context.name}, which makes the failover pair`,
-      checkMore: (sets) => checkCalculatedHealthCheck(context, traffic, sets),
+      runStrategyChecks: (sets) => checkCalculatedHealthCheck(context, traffic, sets),
     });
   },
 };
@@ -90,18 +97,24 @@ export async function checkCalculatedHealthCheck(
 ): Promise<readonly CheckOutcome[]> {
   if (homeCheckId === undefined) return [];
   const requiredChildren = [healthCheckId, homeCheckId];
-  const found = listHealthCheckIds(sets.filter(({ routing }) => routing === 'failover PRIMARY')).map(async (id) => {
-    const { Type, HealthThreshold, ChildHealthChecks } = await readHealthCheck(context.read, id, CalculatedHealthCheck);
-    const hasAllChildren = requiredChildren.every((child) => ChildHealthChecks.includes(child));
-    if (Type === 'CALCULATED' && hasAllChildren && HealthThreshold === ChildHealthChecks.length) return [];
-    const what = `the health check ${id} of PRIMARY does not need both ${requiredChildren.join(' and ')} to be healthy: the flag would not move users`;
-    const fix = `aws route53 update-health-check --health-check-id ${id} --child-health-checks ${requiredChildren.join(' ')} --health-threshold 2`;
-    return [fail(`not-calculated ${id}`, what, fix)];
-  });
-  return (await Promise.all([checkRoutingHealthChecks(context, [homeCheckId]), ...found])).flat();
+  const pendingOutcomes = listHealthCheckIds(sets.filter(({ routing }) => routing === 'failover PRIMARY')).map(
+    async (id) => {
+      const { Type, HealthThreshold, ChildHealthChecks } = await readHealthCheck(
+        context.read,
+        id,
+        CalculatedHealthCheck,
+      );
+      const hasAllChildren = requiredChildren.every((child) => ChildHealthChecks.includes(child));
+      if (Type === 'CALCULATED' && hasAllChildren && HealthThreshold === ChildHealthChecks.length) return [];
+      const what = `the health check ${id} of PRIMARY does not need both ${requiredChildren.join(' and ')} to be healthy: the flag would not move users`;
+      const fix = `aws route53 update-health-check --health-check-id ${id} --child-health-checks ${requiredChildren.join(' ')} --health-threshold 2`;
+      return [fail(`not-calculated ${id}`, what, fix)];
+    },
+  );
+  return (await Promise.all([checkRoutingHealthChecks(context, [homeCheckId]), ...pendingOutcomes])).flat();
 }
 
-const flagBucket: ReadinessCheck = {
+const flagBucketCheck: ReadinessCheck = {
   id: null,
   title: 'The bucket of the flag',
   why: 'A promote moves users by writing the flag there. Its versions show who removed the flag, and when.',
@@ -119,4 +132,4 @@ const flagBucket: ReadinessCheck = {
   },
 };
 
-export const STOP_CHECKS: readonly ReadinessCheck[] = [recordSets, healthCheck, flagBucket];
+export const STOP_CHECKS: readonly ReadinessCheck[] = [recordSetsCheck, flagHealthCheckReadiness, flagBucketCheck];

@@ -1,5 +1,5 @@
 import { listAddressTypes, listRecordNames, normalizeHostName } from '../../aws/alias.ts';
-import { isSameSet, withTarget } from '../../aws/record-moves.ts';
+import { isSameRecordSet, withRecordTarget } from '../../aws/record-moves.ts';
 import { formatRecordSet, type RecordSet, type RecordSetSummary, summarizeRecordSet } from '../../aws/record-sets.ts';
 import type { RecordSetProblem } from '../faults.ts';
 import type { TrafficOf } from '../rules.ts';
@@ -10,15 +10,15 @@ export type StopTraffic = TrafficOf<'stop'>;
  * Returns the failover pairs that the strategy `stop` needs: one for each name and type of address. SECONDARY has no
  * health check, because Route 53 answers PRIMARY if both are unhealthy.
  */
-export const listPairSets = (traffic: StopTraffic, primaryCheckId: string): readonly RecordSet[] =>
+export const buildFailoverPairSets = (traffic: StopTraffic, primaryCheckId: string): readonly RecordSet[] =>
   listRecordNames(traffic).flatMap((Name) =>
     listAddressTypes(traffic).flatMap((Type) => [
-      withTarget(
+      withRecordTarget(
         { Name, Type, SetIdentifier: 'home', Failover: 'PRIMARY', HealthCheckId: primaryCheckId },
         traffic.home,
         traffic,
       ),
-      withTarget({ Name, Type, SetIdentifier: 'standby', Failover: 'SECONDARY' }, traffic.standby, traffic),
+      withRecordTarget({ Name, Type, SetIdentifier: 'standby', Failover: 'SECONDARY' }, traffic.standby, traffic),
     ]),
   );
 
@@ -38,19 +38,19 @@ export function diffRecordSets(from: readonly RecordSet[], to: readonly RecordSe
     Action: RecordChange['Action'],
   ) =>
     sets
-      .filter((set) => !others.some((other) => isSameSet(set, other)))
+      .filter((set) => !others.some((other) => isSameRecordSet(set, other)))
       .map((ResourceRecordSet) => ({ Action, ResourceRecordSet }));
   return [...listChangesOnlyIn(from, to, 'DELETE'), ...listChangesOnlyIn(to, from, 'CREATE')];
 }
 
 /** Returns why the pair would send users elsewhere than today's sets do, each reason with its fix. */
-export const findPairBlockers = (sets: readonly RecordSet[], traffic: StopTraffic): readonly string[] =>
+export const listFailoverPairBlockers = (sets: readonly RecordSet[], traffic: StopTraffic): readonly string[] =>
   listRecordNames(traffic).flatMap((name) =>
     ['A', 'AAAA', 'CNAME'].flatMap((type) => {
-      const own = sets.filter(
+      const setsOfType = sets.filter(
         (set) => normalizeHostName(set.Name ?? '') === normalizeHostName(name) && set.Type === type,
       );
-      const blocker = own.length === 0 ? undefined : findBlocker(own, traffic);
+      const blocker = setsOfType.length === 0 ? undefined : findBlocker(setsOfType, traffic);
       return blocker === undefined ? [] : [`${name}: ${blocker}`];
     }),
   );
@@ -70,16 +70,16 @@ function findBlocker(sets: readonly RecordSet[], traffic: StopTraffic): string |
     return 'it has AAAA records, whose users a promote would leave behind. Set traffic.ipv6: true in muster.yaml';
   }
   const homeSets = sets.filter((set) => routesHome(set, traffic));
-  const others = sets.filter((set) => !homeSets.includes(set));
-  const foreignSets = others.filter(
+  const nonHomeSets = sets.filter((set) => !homeSets.includes(set));
+  const foreignSets = nonHomeSets.filter(
     (set) => summarizeRecordSet(set).target !== normalizeHostName(traffic.standby.target),
   );
   if (foreignSets.length > 0) {
     return `the pair would replace ${formatSets(foreignSets)}, which is no load balancer of muster.yaml. Correct traffic.home.target, change that set first, or use the strategy record`;
   }
   const isReserve = ({ Failover, Weight }: RecordSet): boolean => Failover === 'SECONDARY' || Weight === 0;
-  return others.length > 0 && homeSets.every(isReserve)
-    ? `users are in the standby (${formatSets(others)}), and the pair would send them home. Run \`/dr failback\` first`
+  return nonHomeSets.length > 0 && homeSets.every(isReserve)
+    ? `users are in the standby (${formatSets(nonHomeSets)}), and the pair would send them home. Run \`/dr failback\` first`
     : undefined;
 }
 
@@ -87,7 +87,10 @@ function findBlocker(sets: readonly RecordSet[], traffic: StopTraffic): string |
  * Returns how the sets of one name and type differ from the failover pair that the strategy `stop` needs
  * (docs/deploy.md#the-traffic-strategy-stop).
  */
-export function listPairProblems(traffic: StopTraffic, sets: readonly RecordSetSummary[]): readonly RecordSetProblem[] {
+export function listFailoverPairProblems(
+  traffic: StopTraffic,
+  sets: readonly RecordSetSummary[],
+): readonly RecordSetProblem[] {
   const findSet = (role: string): RecordSetSummary | undefined =>
     sets.find(({ routing }) => routing === `failover ${role}`);
   const [primary, secondary] = [findSet('PRIMARY'), findSet('SECONDARY')];
@@ -98,12 +101,12 @@ export function listPairProblems(traffic: StopTraffic, sets: readonly RecordSetS
   if (secondary?.target !== normalizeHostName(traffic.standby.target)) {
     problems.push({ description: `SECONDARY does not lead to ${traffic.standby.target}`, isBlocking: true });
   }
-  const own = primary?.healthCheckId;
-  if (traffic.homeCheckId === undefined && own !== traffic.healthCheckId) {
+  const primaryCheckId = primary?.healthCheckId;
+  if (traffic.homeCheckId === undefined && primaryCheckId !== traffic.healthCheckId) {
     problems.push({ description: `PRIMARY does not use the health check ${traffic.healthCheckId}`, isBlocking: true });
   }
   // Which checks it calculates with, only Route 53's API tells (checks.ts).
-  if (traffic.homeCheckId !== undefined && (own === undefined || own === traffic.homeCheckId)) {
+  if (traffic.homeCheckId !== undefined && (primaryCheckId === undefined || primaryCheckId === traffic.homeCheckId)) {
     problems.push({
       description: `PRIMARY does not use a CALCULATED check that has ${traffic.healthCheckId}`,
       isBlocking: true,
@@ -119,5 +122,5 @@ export function listPairProblems(traffic: StopTraffic, sets: readonly RecordSetS
 }
 
 /** Returns the seconds until a health check that was enabled again has a new result, and resolvers have its answer. */
-export const getSettleTime_s = ({ interval_s, threshold, ttl_s }: StopTraffic): number =>
+export const getHealthCheckSettleTime_s = ({ interval_s, threshold, ttl_s }: StopTraffic): number =>
   interval_s * (threshold + 1) + ttl_s;

@@ -2,43 +2,43 @@ import type { Config } from '../../base/config/schema.ts';
 import { swapSides } from '../../base/side.ts';
 import { findRecordSetBlocker } from '../faults.ts';
 import { NO_NOTICES, type TrafficKind } from '../rules.ts';
-import { listPairProblems, type StopTraffic } from './pair.ts';
+import { listFailoverPairProblems, type StopTraffic } from './pair.ts';
 
 /** A flag in the standby, which an inverted health check watches (docs/deploy.md#the-traffic-strategy-stop). */
 export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
   apiRegion: null,
-  describeMove: ({ from, to, traffic }, names) =>
+  describeMove: ({ from, to, traffic }, namesText) =>
     traffic.flag === 'lifted'
       ? {
           region: from,
           calls: ['s3:DeleteObject', 'route53:UpdateHealthCheck'],
-          subject: `the flag that holds ${names} in ${from}; the health check watches it again, and that control plane is in us-east-1`,
+          subject: `the flag that holds ${namesText} in ${from}; the health check watches it again, and that control plane is in us-east-1`,
           needsPin: false,
-          beforeRetry: [],
+          adviceBeforeRetry: [],
         }
       : {
           region: to,
           calls: ['s3:PutObject'],
-          subject: `the flag that moves ${names}: data plane only; then route53:UpdateHealthCheck pins it, best effort`,
+          subject: `the flag that moves ${namesText}: data plane only; then route53:UpdateHealthCheck pins it, best effort`,
           needsPin: true,
-          beforeRetry: [],
+          adviceBeforeRetry: [],
         },
   bind: (traffic) => {
     const { flag, healthCheckId, homeCheckId } = traffic;
     const fix = 'name your own check of home, or leave it out: this one watches the flag';
     return {
-      resources: [
+      exclusiveResources: [
         { label: `flag ${flag.bucket}/${flag.key}`, path: ['flag', 'key'], value: flag.key },
         { label: `check ${healthCheckId}`, path: ['healthCheckId'], value: healthCheckId },
       ],
       accountResources: [{ path: ['flag', 'bucket'], value: flag.bucket }],
       contradictions: homeCheckId === healthCheckId ? [{ path: ['homeCheckId'], value: homeCheckId, fix }] : [],
       propagation_s: traffic.interval_s * traffic.threshold,
-      canFailOverAlone: homeCheckId !== undefined,
+      canFailOverWithoutMuster: homeCheckId !== undefined,
       failback: { fields: { flag: 'lifted' }, notices: [UNPIN_NOTICE] },
       routesHome: null,
       reverse: () => swapSides(traffic),
-      findFault: (sets) => findRecordSetBlocker(traffic, sets, listPairProblems),
+      findFault: (sets) => findRecordSetBlocker(traffic, sets, listFailoverPairProblems),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
     };

@@ -2,26 +2,26 @@ import type { ApplicationConfig } from '../../base/config/schema.ts';
 import { bash, shellQuote } from '../../base/shell.ts';
 import type { Side } from '../../base/side.ts';
 import type { TrafficRunbook } from '../rules.ts';
-import { getSettleTime_s, type StopTraffic } from './pair.ts';
+import { getHealthCheckSettleTime_s, type StopTraffic } from './pair.ts';
 
 /** Sets or removes the flag in the standby, and the pin of the health check that watches it. */
 export function createStopRunbook(traffic: StopTraffic, app: ApplicationConfig, to: Side): TrafficRunbook {
   const { flag, healthCheckId } = traffic;
   const objectArguments = `--region ${app.standby} --bucket ${shellQuote(flag.bucket)} --key ${shellQuote(flag.key)}`;
-  const isAway = to === 'standby';
+  const isToStandby = to === 'standby';
   return {
     commands: [
-      isAway
+      isToStandby
         ? `aws s3api put-object ${objectArguments} --content-type text/plain`
         : `aws s3api delete-object ${objectArguments}`,
-      `aws route53 update-health-check --region us-east-1 --health-check-id ${shellQuote(healthCheckId)} ${isAway ? '--disabled' : '--no-disabled'} --inverted --query HealthCheck.Id`,
+      `aws route53 update-health-check --region us-east-1 --health-check-id ${shellQuote(healthCheckId)} ${isToStandby ? '--disabled' : '--no-disabled'} --inverted --query HealthCheck.Id`,
     ],
     troubleshooting: 'Route 53’s own API is in us-east-1: try again until it answers.',
     variables: {
       FLAG_BUCKET: flag.bucket,
       FLAG_KEY: flag.key,
       HEALTH_CHECK: healthCheckId,
-      SETTLE_S: String(getSettleTime_s(traffic)),
+      SETTLE_S: String(getHealthCheckSettleTime_s(traffic)),
     },
     lists: {},
     script: bash`

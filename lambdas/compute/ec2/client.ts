@@ -10,12 +10,12 @@ import {
 } from '@aws-sdk/client-auto-scaling';
 import type { Side } from '../../../core/base/side.ts';
 import {
-  GROUP_PROCESSES,
+  AUTO_SCALING_PROCESSES,
   listSuspendedProcesses,
   parseGroupScheduledAction,
 } from '../../../core/compute/ec2/scaling.ts';
 import type { ServiceOfKind } from '../../../core/compute/rules.ts';
-import { listHealthyIds } from '../../aws/targets.ts';
+import { listHealthyTargetIds } from '../../aws/targets.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
 import { type ComputeClient, createOptionalReader, observeServiceTargets } from '../client.ts';
@@ -35,12 +35,12 @@ export function createEc2Client(
   const { group: AutoScalingGroupName, targetGroupArn } = service[side];
 
   const observe: ComputeClient['observe'] = async (scope) => {
-    const { told, unreadParts } = createOptionalReader(scope);
+    const { told: readPart, unreadParts } = createOptionalReader(scope);
     const [answer, targets] = await Promise.all([
       autoScaling.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
       scope === 'left' || targetGroupArn === undefined
         ? undefined
-        : told('health', observeServiceTargets(region, clientOptions, scope, [targetGroupArn])),
+        : readPart('health', observeServiceTargets(region, clientOptions, scope, [targetGroupArn])),
     ]);
     const group = answer.AutoScalingGroups?.[0];
     if (group === undefined)
@@ -61,7 +61,7 @@ export function createEc2Client(
       healthy:
         targets &&
         countCapacityUnits(
-          listHealthyIds(targets).map((id) => instances.find((instance) => instance.InstanceId === id)),
+          listHealthyTargetIds(targets).map((id) => instances.find((instance) => instance.InstanceId === id)),
         ),
       ...unreadParts(),
     };
@@ -69,8 +69,8 @@ export function createEc2Client(
 
   const set: ComputeClient['set'] = async (capacity) => {
     const { suspended } = capacity;
-    const toSuspend = GROUP_PROCESSES.filter((name) => suspended?.includes(name) === true);
-    const toResume = GROUP_PROCESSES.filter((name) => suspended?.includes(name) === false);
+    const toSuspend = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === true);
+    const toResume = AUTO_SCALING_PROCESSES.filter((name) => suspended?.includes(name) === false);
     // Name the processes in both calls, because an empty list means all of them. Suspend what would undo the change
     // before it, and resume the rest afterwards.
     if (toSuspend.length > 0)

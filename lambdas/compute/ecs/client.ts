@@ -4,12 +4,12 @@ import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Side } from '../../../core/base/side.ts';
 import { listSuspendedFlags, parseEcsScheduledAction } from '../../../core/compute/ecs/scaling.ts';
 import type { ServiceOfKind } from '../../../core/compute/rules.ts';
-import { countHealthy } from '../../aws/targets.ts';
+import { countHealthyTargets } from '../../aws/targets.ts';
 import { batchCalls } from '../../base/batch-calls.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
 import { type ComputeClient, createOptionalReader, observeServiceTargets } from '../client.ts';
-import { createScalingClient, type EcsServiceRef } from './scaling.ts';
+import { createEcsScalingClient, type EcsServiceRef } from './scaling.ts';
 
 export const getEcsClient = cachePerRegion(
   (region, clientOptions: ClientOptions) => new ECSClient(createClientConfig(region, clientOptions)),
@@ -25,18 +25,18 @@ export function createEcsClient(
   clientOptions: ClientOptions,
 ): ComputeClient {
   const ecs = getEcsClient(region, clientOptions);
-  const scaling = createScalingClient(region, clientOptions);
+  const scaling = createEcsScalingClient(region, clientOptions);
   const serviceRef = service[side];
-  const describe = async (services: readonly string[]): Promise<readonly Service[]> =>
+  const describeServices = async (services: readonly string[]): Promise<readonly Service[]> =>
     (await ecs.send(new DescribeServicesCommand({ cluster: serviceRef.cluster, services: [...services] }))).services ??
     [];
 
   const observe: ComputeClient['observe'] = async (scope, previous) => {
-    const { told, unreadParts } = createOptionalReader(scope);
-    const [services, target] = await Promise.all([
-      describe([serviceRef.service]),
+    const { told: readPart, unreadParts } = createOptionalReader(scope);
+    const [services, scalableTarget] = await Promise.all([
+      describeServices([serviceRef.service]),
       previous === undefined || previous.unreadParts?.bounds !== undefined
-        ? told('bounds', scaling.describeTarget(serviceRef))
+        ? readPart('bounds', scaling.describeTarget(serviceRef))
         : undefined,
     ]);
     const ecsService = requireActiveService(services[0], serviceRef, region);
@@ -44,14 +44,14 @@ export function createEcsClient(
     const targets =
       scope === 'left' || targetGroupArn === undefined
         ? undefined
-        : await told(
+        : await readPart(
             'health',
             observeServiceTargets(region, clientOptions, scope, listBlueGreenGroups(ecsService, targetGroupArn)),
           );
     const counts = {
       desired: ecsService.desiredCount ?? 0,
       running: ecsService.runningCount ?? 0,
-      healthy: targets && countHealthy(targets),
+      healthy: targets && countHealthyTargets(targets),
     };
     if (previous !== undefined && previous.unreadParts?.bounds === undefined) {
       const { unreadParts: _, ...previousFields } = previous;
@@ -60,11 +60,11 @@ export function createEcsClient(
     return {
       name: service.name,
       region,
-      min: target?.MinCapacity,
-      max: target?.MaxCapacity,
+      min: scalableTarget?.MinCapacity,
+      max: scalableTarget?.MaxCapacity,
       ...counts,
       ...(ecsService.schedulingStrategy === 'DAEMON' ? { isDaemon: true } : {}),
-      ...(target === undefined ? {} : { suspended: listSuspendedFlags(target.SuspendedState) }),
+      ...(scalableTarget === undefined ? {} : { suspended: listSuspendedFlags(scalableTarget.SuspendedState) }),
       ...unreadParts(),
     };
   };
@@ -84,7 +84,7 @@ export function createEcsClient(
   };
 
   const observeCounts = async (names: readonly string[]): Promise<readonly (ServiceObserved | Error)[]> => {
-    const described = await describe(names);
+    const described = await describeServices(names);
     return names.map((name) => {
       const ecsService = described.find(({ serviceName }) => serviceName === name);
       if (ecsService?.status !== 'ACTIVE')
@@ -98,18 +98,18 @@ export function createEcsClient(
     observe,
     observeInBatch: async (batches) => {
       const key = `ecs ${serviceRef.cluster}`;
-      const batch = batches.get(key) ?? batchCalls(MAX_SERVICES_PER_CALL, observeCounts);
-      batches.set(key, batch);
-      return { ...(await batch(serviceRef.service)), name: service.name };
+      const observeBatched = batches.get(key) ?? batchCalls(MAX_SERVICES_PER_CALL, observeCounts);
+      batches.set(key, observeBatched);
+      return { ...(await observeBatched(serviceRef.service)), name: service.name };
     },
     deployments: {
-      listTargetGroups: async () => (await describe([serviceRef.service])).flatMap(listServiceTargetGroups),
-      findAlternates: async (configuredArn) => {
-        const ecsService = requireActiveService((await describe([serviceRef.service]))[0], serviceRef, region);
+      listTargetGroups: async () => (await describeServices([serviceRef.service])).flatMap(listServiceTargetGroups),
+      findAlternateTargetGroups: async (configuredArn) => {
+        const ecsService = requireActiveService((await describeServices([serviceRef.service]))[0], serviceRef, region);
         // CodeDeploy, which has task sets, rewrites the listener itself.
         return {
           groups: listBlueGreenGroups(ecsService, configuredArn),
-          needsAll: (ecsService.taskSets ?? []).length === 0,
+          needsAllInListener: (ecsService.taskSets ?? []).length === 0,
         };
       },
     },

@@ -20,7 +20,7 @@ export interface EcsServiceRef {
 }
 
 /** The scaling of ECS services in one region. ECS alone starts and stops tasks, so no call waits long for it. */
-export interface ScalingClient {
+export interface EcsScalingClient {
   /** Returns undefined if the service has no scaling target. */
   describeTarget(serviceRef: EcsServiceRef): Promise<ScalableTarget | undefined>;
   /** Does nothing where the capacity names no bounds. */
@@ -30,12 +30,12 @@ export interface ScalingClient {
   listActivities(serviceRef: EcsServiceRef, maxResults: number): Promise<readonly ScalingActivity[]>;
 }
 
-const getScalingClient = cachePerRegion(
+const getAppAutoScalingClient = cachePerRegion(
   (region, clientOptions: ClientOptions) => new ApplicationAutoScalingClient(createClientConfig(region, clientOptions)),
 );
 
-export function createScalingClient(region: string, clientOptions: ClientOptions): ScalingClient {
-  const scaling = getScalingClient(region, withShortTimeout(clientOptions));
+export function createEcsScalingClient(region: string, clientOptions: ClientOptions): EcsScalingClient {
+  const scaling = getAppAutoScalingClient(region, withShortTimeout(clientOptions));
   return {
     describeTarget: async (serviceRef) => {
       const { ResourceId, ...dimension } = toScalableDimension(serviceRef);

@@ -49,12 +49,12 @@ export function createEcsTaskClient(
       if (ecsService?.status !== 'ACTIVE') {
         throw new Error(`ECS service ${cluster}/${service} in ${region} is ${ecsService?.status ?? 'missing'}`);
       }
-      const deployments = (ecsService.deployments ?? []).flatMap((deployment) =>
+      const deploymentTimes_ms = (ecsService.deployments ?? []).flatMap((deployment) =>
         deployment.createdAt === undefined ? [] : [+deployment.createdAt],
       );
       return {
         controller: ecsService.deploymentController?.type ?? 'ECS',
-        deployedAt_ms: deployments.length === 0 ? undefined : Math.max(...deployments),
+        deployedAt_ms: deploymentTimes_ms.length === 0 ? undefined : Math.max(...deploymentTimes_ms),
         tasks: tasks.flatMap((task) =>
           task.taskArn === undefined
             ? []

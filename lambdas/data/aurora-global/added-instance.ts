@@ -1,21 +1,21 @@
 import { CreateDBInstanceCommand, DeleteDBInstanceCommand } from '@aws-sdk/client-rds';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
-import type { Aurora } from '../../../core/data/aurora-global/config.ts';
+import type { AuroraConfig } from '../../../core/data/aurora-global/config.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { getRdsClient } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import type { AddedInstanceClient } from '../database-client.ts';
-import { createRegionClient } from './database.ts';
+import { createAuroraRegionClient } from './database.ts';
 
 export function createAddedInstanceClient(
-  database: Aurora,
+  database: AuroraConfig,
   { standby }: AppRegions,
   clientOptions: ClientOptions,
 ): AddedInstanceClient {
   const rds = getRdsClient(standby, clientOptions);
   return {
-    observeCluster: () => createRegionClient(standby, clientOptions).cluster(database.standby),
+    observeCluster: () => createAuroraRegionClient(standby, clientOptions).readCluster(database.standby),
     create: async (instance, { engine }, operation) => {
       const command = new CreateDBInstanceCommand({
         DBInstanceIdentifier: instance.id,

@@ -1,44 +1,50 @@
 import { known, unknown } from '../../../core/base/observed.ts';
 import { isSameResource } from '../../../core/base/resources.ts';
 import { formatDuration } from '../../../core/base/units.ts';
-import type { Aurora } from '../../../core/data/aurora-global/config.ts';
+import type { AuroraConfig } from '../../../core/data/aurora-global/config.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
-import { findWriterRegion, getMovement, isInstanceServing } from '../../../core/data/database-state.ts';
+import { findWriterRegion, getWriterMovement, isInstanceServing } from '../../../core/data/database-state.ts';
 import type { SeriesSelector } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { DatabaseBatches, DatabaseClient } from '../database-client.ts';
-import { createRegionClient, observeDatabase } from './database.ts';
-import { getFleetReader } from './fleet.ts';
+import { createAuroraRegionClient, observeAuroraDatabase } from './database.ts';
+import { getBatchedAuroraReader } from './fleet.ts';
 
 export function createAuroraClient(
-  database: Aurora,
+  database: AuroraConfig,
   { home, standby }: AppRegions,
   batches?: DatabaseBatches,
 ): DatabaseClient {
   const { globalCluster } = database;
   const getReader = (region: string, clientOptions: ClientOptions) =>
-    batches === undefined ? createRegionClient(region, clientOptions) : getFleetReader(region, clientOptions, batches);
+    batches === undefined
+      ? createAuroraRegionClient(region, clientOptions)
+      : getBatchedAuroraReader(region, clientOptions, batches);
   const observeMembers = (region: string, clientOptions: ClientOptions) =>
     getReader(region, clientOptions).readGlobalCluster(globalCluster);
   return {
-    observe: (clientOptions, { now_ms, lagWithin_ms, home: homeOptions } = {}) =>
-      observeDatabase(
+    observe: (clientOptions, { now_ms, lagTimeout_ms, home: homeOptions } = {}) =>
+      observeAuroraDatabase(
         getReader(standby, clientOptions),
         homeOptions && getReader(home, homeOptions),
         database,
         now_ms,
-        lagWithin_ms,
+        lagTimeout_ms,
       ),
     pollMove: async (clientOptions, responseCache) => {
-      const client = createRegionClient(standby, clientOptions, responseCache);
+      const client = createAuroraRegionClient(standby, clientOptions, responseCache);
       const membership = await tryCall(client.readGlobalCluster(globalCluster));
       if (!membership.ok) return unknown(membership.failure.text);
-      const observation = membership.value && { globalCluster, ...membership.value, ...NOT_OBSERVED };
+      const observation = membership.value && { globalCluster, ...membership.value, ...NOT_OBSERVED_DURING_MOVE };
       // While the writer moves, the other calls have no news. So Muster makes one call a second instead of three.
-      if (observation && getMovement(observation) !== 'settled' && findWriterRegion(observation, standby) !== standby)
+      if (
+        observation &&
+        getWriterMovement(observation) !== 'settled' &&
+        findWriterRegion(observation, standby) !== standby
+      )
         return known(observation);
-      return observeDatabase(
+      return observeAuroraDatabase(
         { ...client, readGlobalCluster: async () => membership.value },
         undefined,
         database,
@@ -46,9 +52,9 @@ export function createAuroraClient(
       );
     },
     observeMembers,
-    observePart: ({ region, name }, clientOptions) => getReader(region, clientOptions).cluster(name),
+    observePart: ({ region, name }, clientOptions) => getReader(region, clientOptions).readCluster(name),
     observeLag: (clientOptions, now_ms) => getReader(standby, clientOptions).readLag(database.standby, now_ms),
-    promote: (plan, clientOptions) => createRegionClient(plan.callRegion, clientOptions).promote(plan),
+    promote: (plan, clientOptions) => createAuroraRegionClient(plan.callRegion, clientOptions).promote(plan),
     readBack: ({ resource, region }, clientOptions) =>
       isSameResource(resource, { kind: 'global-cluster', name: globalCluster })
         ? observeMembers(region, clientOptions).then((global) => ({
@@ -71,7 +77,7 @@ export function createAuroraClient(
   };
 }
 
-const NOT_OBSERVED = {
+const NOT_OBSERVED_DURING_MOVE = {
   standbyCluster: unknown('not asked while the move is under way'),
   homeVersion: unknown('not asked'),
   lag: unknown('not asked'),
@@ -82,7 +88,7 @@ const MAX_METRIC_AGE_S = 420;
 
 /** The documentation does not say whether the metric also has the dimension `SourceRegion`, so both forms are read. */
 function describeLagMetric(
-  { standby, maxLoss_s, addInstance }: Aurora,
+  { standby, maxLoss_s, addInstance }: AuroraConfig,
   region: string,
 ): DatabaseClient['lagMetrics'][number] {
   const selector: SeriesSelector = {
@@ -98,7 +104,8 @@ function describeLagMetric(
       const [newest, previous] = lagSeries.flat(2).toSorted((a, b) => a.age_s - b.age_s);
       if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) {
         // A standby that is headless on purpose may have no metric. Its membership still shows whether it follows.
-        const cluster = addInstance && (await tryCall(createRegionClient(region, clientOptions).cluster(standby)));
+        const cluster =
+          addInstance && (await tryCall(createAuroraRegionClient(region, clientOptions).readCluster(standby)));
         if (cluster !== undefined && !(cluster.ok && cluster.value.instances.some(isInstanceServing))) return undefined;
         return {
           says: `Aurora has measured no replication for ${newest ? formatDuration(newest.age_s) : '30 min'}`,

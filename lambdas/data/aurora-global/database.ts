@@ -11,9 +11,14 @@ import {
   RemoveFromGlobalClusterCommand,
   SwitchoverGlobalClusterCommand,
 } from '@aws-sdk/client-rds';
-import { findLargest, toInstanceSize } from '../../../core/aws/instance-sizes.ts';
+import { findLargestInstanceSize, toInstanceSize } from '../../../core/aws/instance-sizes.ts';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
-import type { ClusterObserved, DatabaseObserved, LagPoint, Membership } from '../../../core/aws/topology.ts';
+import type {
+  ClusterObserved,
+  DatabaseObserved,
+  GlobalClusterMembership,
+  LagPoint,
+} from '../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import type { Result } from '../../../core/base/result.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
@@ -23,49 +28,52 @@ import { getMetricsClient } from '../../aws/metric-data.ts';
 import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
-import { type Failure, toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
+import { type AwsCallFailure, toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
 import type { CallCache } from '../database-client.ts';
 
 /** Aurora Global Database, seen and changed through one region's endpoint. */
-export interface RegionClient {
+export interface AuroraRegionClient {
   /** Returns undefined if there is none by that name. */
-  readGlobalCluster(id: string): Promise<Membership | undefined>;
-  cluster(id: string): Promise<ClusterObserved>;
+  readGlobalCluster(id: string): Promise<GlobalClusterMembership | undefined>;
+  readCluster(id: string): Promise<ClusterObserved>;
   readLag(clusterId: string, now_ms: number): Promise<Observed<LagPoint>>;
   promote(move: DatabasePlan): Promise<void>;
 }
 
-export type RegionReader = Omit<RegionClient, 'promote'>;
+export type AuroraRegionReader = Omit<AuroraRegionClient, 'promote'>;
 
-const NO_CACHE: CallCache = { call: (_, call) => call() };
+const NO_CACHE: CallCache = { callOrUseLast: (_, call) => call() };
 
-export function createRegionClient(
+export function createAuroraRegionClient(
   region: string,
   clientOptions: ClientOptions,
   responseCache = NO_CACHE,
-): RegionClient {
+): AuroraRegionClient {
   const rds = getRdsClient(region, clientOptions);
   const metrics = getMetricsClient(region, clientOptions);
   return {
     readGlobalCluster: async (id) => {
       const command = new DescribeGlobalClustersCommand({ GlobalClusterIdentifier: id });
-      const answer = await responseCache.call(`global cluster ${id}`, () =>
+      const answer = await responseCache.callOrUseLast(`global cluster ${id}`, () =>
         ignoreNotFound('GlobalCluster', rds.send(command)),
       );
-      return answer?.GlobalClusters?.map(toGlobalObservation)[0];
+      return answer?.GlobalClusters?.map(toGlobalClusterMembership)[0];
     },
-    cluster: async (id) => toClusterObservation(region, id, ...(await describeCluster(rds, id, responseCache))),
+    readCluster: async (id) =>
+      toClusterObservation(region, id, ...(await describeClusterAndInstances(rds, id, responseCache))),
     readLag: async (clusterId, now_ms) =>
-      (await readLags(metrics, [clusterId], now_ms))[0] ?? unknown('CloudWatch said nothing'),
+      (await readClusterLags(metrics, [clusterId], now_ms))[0] ?? unknown('CloudWatch said nothing'),
     promote: (plan) => promoteCluster(rds, plan),
   };
 }
 
-export async function describeCluster(rds: RDSClient, id: string, responseCache = NO_CACHE) {
+export async function describeClusterAndInstances(rds: RDSClient, id: string, responseCache = NO_CACHE) {
   const Filters = [{ Name: 'db-cluster-id', Values: [id] }];
   const [clusters, instances] = await Promise.all([
-    responseCache.call(`cluster ${id}`, () => rds.send(new DescribeDBClustersCommand({ DBClusterIdentifier: id }))),
-    responseCache.call(`instances of ${id}`, () => rds.send(new DescribeDBInstancesCommand({ Filters }))),
+    responseCache.callOrUseLast(`cluster ${id}`, () =>
+      rds.send(new DescribeDBClustersCommand({ DBClusterIdentifier: id })),
+    ),
+    responseCache.callOrUseLast(`instances of ${id}`, () => rds.send(new DescribeDBInstancesCommand({ Filters }))),
   ]);
   return [clusters.DBClusters?.[0], instances.DBInstances ?? []] as const;
 }
@@ -101,17 +109,17 @@ export function toClusterObservation(
   };
 }
 
-export function toGlobalObservation(described: GlobalCluster): Membership {
-  const { FailoverState: state } = described;
+export function toGlobalClusterMembership(globalCluster: GlobalCluster): GlobalClusterMembership {
+  const { FailoverState: state } = globalCluster;
   return {
-    status: described.Status ?? 'unknown',
-    globalVersion: described.EngineVersion,
+    status: globalCluster.Status ?? 'unknown',
+    globalVersion: globalCluster.EngineVersion,
     // The object is empty where nothing is under way (RDS API reference, GlobalCluster).
     failover:
       state?.Status === undefined
         ? undefined
         : { status: state.Status, toArn: state.ToDbClusterArn, dataLossAllowed: state.IsDataLossAllowed },
-    members: (described.GlobalClusterMembers ?? []).map((member) => ({
+    members: (globalCluster.GlobalClusterMembers ?? []).map((member) => ({
       clusterArn: member.DBClusterArn ?? '',
       region: getArnRegion(member.DBClusterArn ?? ''),
       isWriter: member.IsWriter === true,
@@ -141,37 +149,37 @@ export const MAX_LAGS_PER_CALL = MAX_METRICS_PER_CALL / 2;
  * AuroraGlobalDBRPOLag is 0 in some versions of Aurora MySQL (Aurora User Guide, "Monitoring an Amazon Aurora global
  * database"). So the larger one counts.
  */
-export async function readLags(
+export async function readClusterLags(
   metrics: CloudWatchClient,
   clusterIds: readonly string[],
   now_ms: number,
 ): Promise<readonly Observed<LagPoint>[]> {
   const selectors = clusterIds.flatMap((id) => [
-    lagMetric('AuroraGlobalDBReplicationLag', id),
-    lagMetric('AuroraGlobalDBRPOLag', id),
+    createLagSelector('AuroraGlobalDBReplicationLag', id),
+    createLagSelector('AuroraGlobalDBRPOLag', id),
   ]);
   const points = await readNewestPoints(metrics, selectors, now_ms);
   return clusterIds.map((_, index) => {
     const [replication, rpo] = [points[2 * index], points[2 * index + 1]];
     if (replication === undefined) return unknown('no data point in the last 30 minutes');
-    const worst = rpo !== undefined && replicationGap_s(rpo) > replicationGap_s(replication) ? rpo : replication;
+    const worst = rpo !== undefined && getReplicationGap_s(rpo) > getReplicationGap_s(replication) ? rpo : replication;
     return known({ lag_ms: worst.value, age_s: worst.age_s });
   });
 }
 
 /** A data point proves only what was copied by its time (core/plan/loss.ts). */
-const replicationGap_s = ({ value, age_s }: DataPoint): number => value / 1000 + age_s;
+const getReplicationGap_s = ({ value, age_s }: DataPoint): number => value / 1000 + age_s;
 
 /**
  * The documentation does not say whether the metrics also have the dimension `SourceRegion`. A query finds a metric
  * only by all its dimensions, so Muster asks for both forms.
  */
-const lagMetric = (name: string, clusterId: string): MetricSelector => ({
+const createLagSelector = (name: string, clusterId: string): MetricSelector => ({
   namespace: 'AWS/RDS',
   name,
   dimensions: { DBClusterIdentifier: clusterId },
   // CloudWatch user guide, "CloudWatch search expression syntax".
-  search: `SEARCH('{AWS/RDS,DBClusterIdentifier,SourceRegion} MetricName="${name}" DBClusterIdentifier="${clusterId}"', 'Maximum', 60)`,
+  searchExpression: `SEARCH('{AWS/RDS,DBClusterIdentifier,SourceRegion} MetricName="${name}" DBClusterIdentifier="${clusterId}"', 'Maximum', 60)`,
 });
 
 /** The call that the plan names. `AllowDataLoss` and `Switchover` never go together (AWS facts). */
@@ -200,12 +208,12 @@ const LAG_TIMEOUT_MS = 1_500;
  * lag is not read if `now_ms` is undefined. A missing global cluster is an observation and no failure, because a
  * standby that was detached by hand may have outlived it.
  */
-export async function observeDatabase(
-  standby: RegionReader,
-  home: Pick<RegionClient, 'cluster' | 'readLag'> | undefined,
+export async function observeAuroraDatabase(
+  standby: AuroraRegionReader,
+  home: Pick<AuroraRegionClient, 'readCluster' | 'readLag'> | undefined,
   names: { readonly globalCluster: string; readonly home: string; readonly standby: string },
   now_ms: number | undefined,
-  lagWithin_ms = LAG_TIMEOUT_MS,
+  lagTimeout_ms = LAG_TIMEOUT_MS,
 ): Promise<Observed<DatabaseObserved>> {
   const globalResult = tryCall(standby.readGlobalCluster(names.globalCluster));
   const readHomeLag = async (): Promise<Observed<LagPoint> | undefined> => {
@@ -217,13 +225,13 @@ export async function observeDatabase(
   };
   const [global, cluster, lag, homeCluster, homeLag] = await Promise.all([
     globalResult,
-    tryCall(standby.cluster(names.standby)),
+    tryCall(standby.readCluster(names.standby)),
     tryCallWithin(
-      lagWithin_ms,
+      lagTimeout_ms,
       'CloudWatch',
       now_ms === undefined ? NOT_OBSERVED : standby.readLag(names.standby, now_ms),
     ),
-    home === undefined ? undefined : tryCall(home.cluster(names.home)),
+    home === undefined ? undefined : tryCall(home.readCluster(names.home)),
     readHomeLag(),
   ]);
   if (!global.ok) return unknown(global.failure.text);
@@ -234,11 +242,13 @@ export async function observeDatabase(
     homeVersion: homeCluster?.ok
       ? known(homeCluster.value.engineVersion)
       : unknown('home was not asked or did not answer'),
-    homeInstance: homeCluster?.ok ? findLargest(homeCluster.value.instances.map(({ size }) => size)) : undefined,
+    homeInstance: homeCluster?.ok
+      ? findLargestInstanceSize(homeCluster.value.instances.map(({ size }) => size))
+      : undefined,
     lag: toLag(lag),
     ...(homeLag && { homeLag }),
   });
 }
 
-const toLag = (read: Result<Observed<LagPoint>, Failure>): Observed<LagPoint> =>
-  read.ok ? read.value : unknown(read.failure.text, toFailureCause(read.failure).code);
+const toLag = (result: Result<Observed<LagPoint>, AwsCallFailure>): Observed<LagPoint> =>
+  result.ok ? result.value : unknown(result.failure.text, toFailureCause(result.failure).code);

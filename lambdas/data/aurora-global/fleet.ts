@@ -9,39 +9,43 @@ import { batchCalls } from '../../base/batch-calls.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import type { DatabaseBatches } from '../database-client.ts';
 import {
+  type AuroraRegionReader,
   MAX_LAGS_PER_CALL,
-  type RegionReader,
   readAllPages,
-  readLags,
+  readClusterLags,
   toClusterObservation,
-  toGlobalObservation,
+  toGlobalClusterMembership,
 } from './database.ts';
 
 /** RDS lists at most 100 at once, and takes as many in a filter (RDS API reference, DescribeDBClusters, MaxRecords). */
 const MAX_CLUSTERS_PER_CALL = 100;
 
 /** Returns the reader that all applications of an account share in this region. It reads lists. */
-export function getFleetReader(region: string, clientOptions: ClientOptions, batches: DatabaseBatches): RegionReader {
+export function getBatchedAuroraReader(
+  region: string,
+  clientOptions: ClientOptions,
+  batches: DatabaseBatches,
+): AuroraRegionReader {
   const key = `aurora-global ${region} ${clientOptions.account?.id ?? 'own'} ${clientOptions.timeout_ms}`;
-  if (!batches.has(key)) batches.set(key, createBatchedDatabaseClient(region, clientOptions));
-  return batches.get(key) as RegionReader;
+  if (!batches.has(key)) batches.set(key, createBatchedAuroraReader(region, clientOptions));
+  return batches.get(key) as AuroraRegionReader;
 }
 
-function createBatchedDatabaseClient(region: string, clientOptions: ClientOptions): RegionReader {
+function createBatchedAuroraReader(region: string, clientOptions: ClientOptions): AuroraRegionReader {
   const rds = getRdsClient(region, clientOptions);
   const MaxRecords = MAX_CLUSTERS_PER_CALL;
   const metrics = getMetricsClient(region, clientOptions);
-  const loadGlobal = batchCalls(Number.POSITIVE_INFINITY, async (ids: readonly string[]) => {
+  const loadGlobalCluster = batchCalls(Number.POSITIVE_INFINITY, async (ids: readonly string[]) => {
     const pages = await readAllPages((cursor) =>
       rds.send(new DescribeGlobalClustersCommand({ MaxRecords, ...cursor })),
     );
     const globalClusters = pages.flatMap((page) => page.GlobalClusters ?? []);
     const found = ids.map((id) => globalClusters.find(({ GlobalClusterIdentifier: name }) => name === id));
     return found.map((globalCluster) => ({
-      seen: globalCluster === undefined ? undefined : toGlobalObservation(globalCluster),
+      seen: globalCluster === undefined ? undefined : toGlobalClusterMembership(globalCluster),
     }));
   });
-  const cluster = batchCalls(MAX_CLUSTERS_PER_CALL, async (ids: readonly string[]) => {
+  const loadCluster = batchCalls(MAX_CLUSTERS_PER_CALL, async (ids: readonly string[]) => {
     const Filters = [{ Name: 'db-cluster-id', Values: [...ids] }];
     const [clusterPages, instancePages] = await Promise.all([
       readAllPages((cursor) => rds.send(new DescribeDBClustersCommand({ Filters, MaxRecords, ...cursor }))),
@@ -56,16 +60,18 @@ function createBatchedDatabaseClient(region: string, clientOptions: ClientOption
       return toClusterObservation(region, id, found, clusterInstances);
     });
   });
-  const lag = batchCalls(MAX_LAGS_PER_CALL, (requests: readonly { readonly id: string; readonly now_ms: number }[]) =>
-    readLags(
-      metrics,
-      requests.map(({ id }) => id),
-      Math.max(...requests.map(({ now_ms }) => now_ms)),
-    ),
+  const loadLag = batchCalls(
+    MAX_LAGS_PER_CALL,
+    (requests: readonly { readonly id: string; readonly now_ms: number }[]) =>
+      readClusterLags(
+        metrics,
+        requests.map(({ id }) => id),
+        Math.max(...requests.map(({ now_ms }) => now_ms)),
+      ),
   );
   return {
-    readGlobalCluster: async (id) => (await loadGlobal(id)).seen,
-    cluster,
-    readLag: (id, now_ms) => lag({ id, now_ms }),
+    readGlobalCluster: async (id) => (await loadGlobalCluster(id)).seen,
+    readCluster: loadCluster,
+    readLag: (id, now_ms) => loadLag({ id, now_ms }),
   };
 }

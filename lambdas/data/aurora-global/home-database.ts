@@ -4,7 +4,7 @@ import { getRdsClient, ignoreNotFound } from '../../aws/rds.ts';
 import { readSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import type { ClusterDetails } from '../database-client.ts';
-import { describeCluster, toClusterObservation } from './database.ts';
+import { describeClusterAndInstances, toClusterObservation } from './database.ts';
 import { toDatabaseShape } from './shape.ts';
 
 /** Returns undefined if there is none by that name. */
@@ -13,7 +13,7 @@ export async function describeClusterDetails(
   options: ClientOptions,
   name: string,
 ): Promise<ClusterDetails | undefined> {
-  const described = await ignoreNotFound('DBCluster', describeCluster(getRdsClient(region, options), name));
+  const described = await ignoreNotFound('DBCluster', describeClusterAndInstances(getRdsClient(region, options), name));
   if (described === undefined) return undefined;
   const [cluster = {}, members] = described;
   const { arn, id = '', status, memberOf, instances } = toClusterObservation(region, name, cluster, members);
@@ -21,7 +21,7 @@ export async function describeClusterDetails(
   return { arn, id, status, memberOf, isProtected, encrypted, instances, shape: toDatabaseShape(cluster, members) };
 }
 
-const CONNECTIONS = { namespace: 'AWS/RDS', name: 'DatabaseConnections', statistic: 'Maximum' } as const;
+const CONNECTIONS_METRIC = { namespace: 'AWS/RDS', name: 'DatabaseConnections', statistic: 'Maximum' } as const;
 const CONNECTIONS_WINDOW_MS = 20 * 60_000;
 
 /** Those of all its instances, a data point a minute (Aurora User Guide, "Instance-level metrics"). */
@@ -32,7 +32,7 @@ export async function readConnectionCounts(
   now_ms: number,
 ): Promise<ConnectionSamples> {
   const selector = {
-    ...CONNECTIONS,
+    ...CONNECTIONS_METRIC,
     dimensions: { DBClusterIdentifier: name },
     since_ms: now_ms - CONNECTIONS_WINDOW_MS,
   };

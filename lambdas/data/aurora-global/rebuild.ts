@@ -13,7 +13,7 @@ import {
 } from '@aws-sdk/client-rds';
 import type { Act } from '../../../core/aws/acts.ts';
 import { formatHomeInstancesSetting, listUnpermittedInstances } from '../../../core/aws/aurora-instances.ts';
-import type { Aurora } from '../../../core/data/aurora-global/config.ts';
+import type { AuroraConfig } from '../../../core/data/aurora-global/config.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import {
   findMember,
@@ -35,28 +35,35 @@ import type {
   RebuildProgress,
 } from '../database-client.ts';
 import { readSnapshotKeyState } from '../snapshots.ts';
-import { createRegionClient } from './database.ts';
+import { createAuroraRegionClient } from './database.ts';
 import { describeClusterDetails, readConnectionCounts } from './home-database.ts';
-import { createSnapshotClient } from './snapshots.ts';
+import { createClusterSnapshotClient } from './snapshots.ts';
 
-export function createAuroraRebuild(database: Aurora, app: AppRegions, clientOptions: ClientOptions): RebuildClient {
+export function createAuroraRebuildClient(
+  database: AuroraConfig,
+  app: AppRegions,
+  clientOptions: ClientOptions,
+): RebuildClient {
   const { home: name } = database;
-  const [homeRds, snapshots] = [getRdsClient(app.home, clientOptions), createSnapshotClient(app.home, clientOptions)];
+  const [homeRds, snapshots] = [
+    getRdsClient(app.home, clientOptions),
+    createClusterSnapshotClient(app.home, clientOptions),
+  ];
   return {
     name,
     observeHome: () => describeClusterDetails(app.home, clientOptions, name),
-    observeWriter: () => createRegionClient(app.standby, clientOptions).cluster(database.standby),
-    observeClients: (now_ms) => readConnectionCounts(app.home, clientOptions, name, now_ms),
+    observeWriter: () => createAuroraRegionClient(app.standby, clientOptions).readCluster(database.standby),
+    observeConnections: (now_ms) => readConnectionCounts(app.home, clientOptions, name, now_ms),
     observeSnapshot: snapshots.find,
-    observeKey: (snapshot) => readSnapshotKeyState(app.home, clientOptions, snapshot),
+    observeKeyState: (snapshot) => readSnapshotKeyState(app.home, clientOptions, snapshot),
     takeSnapshot: (id, operation) => snapshots.create(name, id, operation),
-    findObstacle: async ({ instances, shape }, version, deployed) => {
-      if (deployed?.kind === 'aurora-global') {
+    findRebuildObstacle: async ({ instances, shape }, version, deployedConfig) => {
+      if (deployedConfig?.kind === 'aurora-global') {
         const unpermitted = listUnpermittedInstances(
-          deployed,
+          deployedConfig,
           instances.map(({ id }) => id),
         );
-        const remedy = `Write "${formatHomeInstancesSetting(deployed, unpermitted)}" under database in muster.yaml, and deploy Muster`;
+        const remedy = `Write "${formatHomeInstancesSetting(deployedConfig, unpermitted)}" under database in muster.yaml, and deploy Muster`;
         if (unpermitted.length > 0) return `Muster's roles may not delete ${unpermitted.join(', ')}. ${remedy}`;
       }
       // If people or their code create the cluster, they check this themselves.
@@ -68,24 +75,24 @@ export function createAuroraRebuild(database: Aurora, app: AppRegions, clientOpt
         await readRegionCapabilities(app.home, clientOptions, shape, version),
       );
     },
-    listDeletions: (home) => listDeletions(homeRds, home),
-    planCleanUp: (active) => planCleanUp(homeRds, active),
-    planSource: (active) => planSource(getRdsClient(app.standby, clientOptions), active),
+    listDeletions: (home) => listNextDeletionCalls(homeRds, home),
+    planCleanUp: (active) => planGlobalClusterDeletion(homeRds, active),
+    planReplicationSource: (active) => planGlobalClusterCreation(getRdsClient(app.standby, clientOptions), active),
     planFollower: (active, home, shape, application) => {
-      if (home === undefined) return shape && createCluster(homeRds, name, active, shape);
+      if (home === undefined) return shape && planClusterCreation(homeRds, name, active, shape);
       if (home.memberOf === active.globalCluster || findMember(active, home.arn) !== undefined) {
-        return planInstances(homeRds, name, home, shape);
+        return planInstanceCreation(homeRds, name, home, shape);
       }
       const why = `there is a cluster ${name} that does not follow ${parseClusterName(active.writer.arn)}: it was created meanwhile. Abort, and type /dr failback ${application} for a plan that fits`;
       return { do: 'pause', why };
     },
-    rescue: (side) => {
-      const { list, copy: keep } = createSnapshotClient(app[side], clientOptions);
+    getRescueClient: (side) => {
+      const { list, copy: copySnapshot } = createClusterSnapshotClient(app[side], clientOptions);
       return {
         cluster: database[side],
         within_days: database.rescueWithin_days,
         list: () => list(database[side]),
-        keep,
+        copySnapshot,
       };
     },
   };
@@ -97,7 +104,7 @@ const toChangeProgress = (act: Act, apply: RebuildCall['apply']): RebuildProgres
 });
 
 /** Lifting the deletion protection is a separate act, so that the thread and CloudTrail show it. */
-function listDeletions(client: RDSClient, home: ClusterDetails): readonly RebuildCall[] {
+function listNextDeletionCalls(client: RDSClient, home: ClusterDetails): readonly RebuildCall[] {
   const { arn, memberOf: globalCluster } = home;
   const cluster = parseClusterName(arn);
   if (globalCluster !== undefined) {
@@ -124,7 +131,7 @@ function listDeletions(client: RDSClient, home: ClusterDetails): readonly Rebuil
 }
 
 /** Deletes the rest of the old global cluster, because the new one needs its name. */
-function planCleanUp(client: RDSClient, active: ActiveDatabase): RebuildProgress | undefined {
+function planGlobalClusterDeletion(client: RDSClient, active: ActiveDatabase): RebuildProgress | undefined {
   const { globalCluster, status, members, writer } = active;
   if (status === NO_GLOBAL_CLUSTER || findMember(active, writer.arn) !== undefined) return undefined;
   if (members.length > 0) {
@@ -138,7 +145,7 @@ function planCleanUp(client: RDSClient, active: ActiveDatabase): RebuildProgress
 }
 
 /** Creates the global cluster from the writer, in the writer's region. */
-function planSource(client: RDSClient, active: ActiveDatabase): RebuildProgress | undefined {
+function planGlobalClusterCreation(client: RDSClient, active: ActiveDatabase): RebuildProgress | undefined {
   const { globalCluster, status, writer } = active;
   const source = parseClusterName(writer.arn);
   if (status === NO_GLOBAL_CLUSTER) {
@@ -150,7 +157,7 @@ function planSource(client: RDSClient, active: ActiveDatabase): RebuildProgress 
   return { do: 'wait', why: `${source} is not the writer of the global cluster ${globalCluster} yet (${status})` };
 }
 
-function createCluster(
+function planClusterCreation(
   client: RDSClient,
   name: string,
   active: ActiveDatabase,
@@ -170,7 +177,7 @@ function createCluster(
   );
 }
 
-function planInstances(
+function planInstanceCreation(
   client: RDSClient,
   name: string,
   home: ClusterDetails,
@@ -185,12 +192,12 @@ function planInstances(
     return { do: 'pause', why };
   }
   const instanceShapes = shape?.instances ?? [];
-  const missing = instanceShapes.filter(
+  const missingInstances = instanceShapes.filter(
     (instanceShape) => !home.instances.some(({ id }) => id === instanceShape['DBInstanceIdentifier']),
   );
   // Compares the number of instances too, because instances that were created by hand may have other names.
-  if (home.instances.length < instanceShapes.length && missing.length > 0) {
-    const changes = missing.map((instanceShape) => {
+  if (home.instances.length < instanceShapes.length && missingInstances.length > 0) {
+    const changes = missingInstances.map((instanceShape) => {
       const input = {
         ...omitDefaultGroups(instanceShape),
         DBClusterIdentifier: name,
@@ -206,6 +213,9 @@ function planInstances(
     });
     return { do: 'change', changes };
   }
-  const isUp = home.status === 'available' && home.instances.length > 0 && home.instances.every(isInstanceServing);
-  return isUp ? undefined : { do: 'wait', why: `${name} is ${home.status}, with ${formatInstances(home.instances)}` };
+  const isClusterServing =
+    home.status === 'available' && home.instances.length > 0 && home.instances.every(isInstanceServing);
+  return isClusterServing
+    ? undefined
+    : { do: 'wait', why: `${name} is ${home.status}, with ${formatInstances(home.instances)}` };
 }

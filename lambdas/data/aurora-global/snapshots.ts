@@ -17,7 +17,7 @@ import { toSnapshotObservation } from '../snapshots.ts';
 import { readAllPages } from './database.ts';
 
 /** The cluster snapshots of one region, as far as Muster has to do with them. */
-export interface SnapshotClient {
+export interface ClusterSnapshotClient {
   /** Returns the snapshots of a cluster: rescue snapshots, and those that Muster made. */
   list(cluster: string): Promise<readonly SnapshotObserved[]>;
   /** Returns the snapshot with this name, of any cluster. Undefined if there is none. */
@@ -30,7 +30,7 @@ export interface SnapshotClient {
 
 const SNAPSHOT_PREFIXES = [RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX, STALE_SNAPSHOT_PREFIX];
 
-export function createSnapshotClient(region: string, clientOptions: ClientOptions): SnapshotClient {
+export function createClusterSnapshotClient(region: string, clientOptions: ClientOptions): ClusterSnapshotClient {
   const rds = getRdsClient(region, clientOptions);
   return {
     list: async (cluster) => {

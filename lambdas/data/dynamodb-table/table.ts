@@ -25,7 +25,10 @@ export async function describeTable(
 }
 
 /** The region that writes publishes both, and only while something is written (Developer Guide, "Monitoring global tables"). */
-export const tableSeries = (name: string, { to }: Pick<ReplicationDirection, 'to'>): readonly SeriesSelector[] => [
+export const listTableSeriesSelectors = (
+  name: string,
+  { to }: Pick<ReplicationDirection, 'to'>,
+): readonly SeriesSelector[] => [
   {
     namespace: 'AWS/DynamoDB',
     name: 'ReplicationLatency',
@@ -35,7 +38,7 @@ export const tableSeries = (name: string, { to }: Pick<ReplicationDirection, 'to
   { namespace: 'AWS/DynamoDB', name: 'ConsumedWriteCapacityUnits', dimensions: { TableName: name }, statistic: 'Sum' },
 ];
 
-/** Observes one table. `series` are the answers to `tableSeries`. */
+/** Observes one table. `series` are the answers to `listTableSeriesSelectors`. */
 export async function observeTable(
   name: string,
   { to }: ReplicationDirection,

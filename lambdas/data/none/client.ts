@@ -3,15 +3,15 @@ import { NO_DATABASE_REASON } from '../../../core/data/none/rules.ts';
 import type { DatabaseClient } from '../database-client.ts';
 
 const observeNothing = (): Promise<undefined> => Promise.resolve(undefined);
-const refuse = (): Promise<never> => Promise.reject(new Error(NO_DATABASE_REASON));
+const rejectWithoutDatabase = (): Promise<never> => Promise.reject(new Error(NO_DATABASE_REASON));
 
 export const NO_DATABASE_CLIENT: DatabaseClient = {
   observe: observeNothing,
   pollMove: observeNothing,
   observeMembers: observeNothing,
-  observePart: refuse,
+  observePart: rejectWithoutDatabase,
   observeLag: () => Promise.resolve(unknown(NO_DATABASE_REASON)),
-  promote: refuse,
+  promote: rejectWithoutDatabase,
   readBack: () => undefined,
   findDisconnection: observeNothing,
   lagMetrics: [],

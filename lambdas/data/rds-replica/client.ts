@@ -3,31 +3,35 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { NO_GLOBAL_CLUSTER } from '../../../core/data/database-state.ts';
-import { type Replica, type ReplicaApp, reverse } from '../../../core/data/rds-replica/config.ts';
+import { type ReplicaApp, type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import {
   findSourceArn,
   PROMOTION_STATUSES,
   toClusterObserved,
-  toFollower,
+  toFollowerMember,
   toMembership,
 } from '../../../core/data/rds-replica/instance.ts';
-import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
+import {
+  findReplicatedUntil_ms,
+  findReplicationProblem,
+  toLossBoundingLag,
+} from '../../../core/data/rds-replica/lag.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
 import { ignoreNotFound } from '../../aws/rds.ts';
 import { readSeries } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import { toFailureCause, toObserved, tryCall } from '../../base/errors.ts';
-import type { DatabaseClient, ObserveOptions } from '../database-client.ts';
-import { describeInstance } from './instance.ts';
+import type { DatabaseClient, DatabaseObserveOptions } from '../database-client.ts';
+import { describeStandbyInstance } from './instance.ts';
 import { promoteReplica } from './promote.ts';
 
 /** Returns the data points of the last minutes, newest first. */
-export async function readMetric(
+export async function readStandbyMetric(
   { database, standby }: ReplicaApp,
   options: ClientOptions,
   name: string,
-  minutes: number,
+  window_minutes: number,
   now_ms: number,
 ): Promise<readonly MetricPoint[]> {
   const dimensions = { DBInstanceIdentifier: database.standby.toLowerCase() };
@@ -36,16 +40,16 @@ export async function readMetric(
     name,
     dimensions,
     statistic: 'Maximum',
-    since_ms: now_ms - minutes * 60_000,
+    since_ms: now_ms - window_minutes * 60_000,
   } as const;
   return (await readSeries(getMetricsClient(standby, options), [selector], now_ms)).flat(2);
 }
 
 /** Home may have been silent for hours. A replication that is broken for longer needs coarser points of two weeks. */
 async function readLags(app: ReplicaApp, options: ClientOptions, now_ms: number): Promise<readonly MetricPoint[]> {
-  const recent = await readMetric(app, options, 'ReplicaLag', 180, now_ms);
+  const recent = await readStandbyMetric(app, options, 'ReplicaLag', 180, now_ms);
   if (recent.some(({ value }) => value >= 0)) return recent;
-  const older = await readMetric(app, options, 'ReplicaLag', 14 * 24 * 60, now_ms);
+  const older = await readStandbyMetric(app, options, 'ReplicaLag', 14 * 24 * 60, now_ms);
   return [...recent, ...older.filter(({ age_s }) => age_s > 180 * 60)];
 }
 
@@ -55,17 +59,17 @@ const LAG_TIMEOUT_MS = 1_500;
 async function observeReplica(
   app: ReplicaApp,
   options: ClientOptions,
-  { now_ms, lagWithin_ms = LAG_TIMEOUT_MS, home, oldWriter }: ObserveOptions = {},
+  { now_ms, lagTimeout_ms = LAG_TIMEOUT_MS, home, oldWriter }: DatabaseObserveOptions = {},
 ): Promise<Observed<DatabaseObserved>> {
-  const [described, lags, atHome, slotLags] = await Promise.all([
-    tryCall(describeInstance(app, options)),
-    now_ms === undefined ? undefined : tryCallWithin(lagWithin_ms, 'CloudWatch', readLags(app, options, now_ms)),
-    home && tryCall(describeInstance(reverse(app), home)),
+  const [standbyResult, lags, homeResult, slotLags] = await Promise.all([
+    tryCall(describeStandbyInstance(app, options)),
+    now_ms === undefined ? undefined : tryCallWithin(lagTimeout_ms, 'CloudWatch', readLags(app, options, now_ms)),
+    home && tryCall(describeStandbyInstance(reverseReplicaApp(app), home)),
     oldWriter && now_ms !== undefined
-      ? tryCall(readMetric(reverse(app), oldWriter, 'OldestReplicationSlotLag', 10, now_ms))
+      ? tryCall(readStandbyMetric(reverseReplicaApp(app), oldWriter, 'OldestReplicationSlotLag', 10, now_ms))
       : undefined,
   ]);
-  const homeInstance = atHome?.ok ? atHome.value : undefined;
+  const homeInstance = homeResult?.ok ? homeResult.value : undefined;
   const lagPoints = lags?.ok ? lags.value : [];
   const common = {
     globalCluster: app.database.standby,
@@ -74,22 +78,28 @@ async function observeReplica(
       lags === undefined
         ? unknown('not asked')
         : lags.ok
-          ? toLossLag(lagPoints)
+          ? toLossBoundingLag(lagPoints)
           : unknown(lags.failure.text, toFailureCause(lags.failure).code),
   };
-  if (!described.ok) {
-    if (!toFailureCause(described.failure).code.startsWith('DBInstanceNotFound')) return toObserved<never>(described);
-    return known({ ...common, status: NO_GLOBAL_CLUSTER, members: [], standbyCluster: toObserved<never>(described) });
+  if (!standbyResult.ok) {
+    if (!toFailureCause(standbyResult.failure).code.startsWith('DBInstanceNotFound'))
+      return toObserved<never>(standbyResult);
+    return known({
+      ...common,
+      status: NO_GLOBAL_CLUSTER,
+      members: [],
+      standbyCluster: toObserved<never>(standbyResult),
+    });
   }
-  const instance = described.value;
+  const instance = standbyResult.value;
   const { status, members } = toMembership(app, instance);
   const mayBePromoting = findSourceArn(instance) !== undefined && PROMOTION_STATUSES.includes(status);
-  const completeAt_ms = findCompleteAt_ms(instance, lagPoints, slotLags?.ok ? slotLags.value : [], now_ms ?? 0);
+  const completeAt_ms = findReplicatedUntil_ms(instance, lagPoints, slotLags?.ok ? slotLags.value : [], now_ms ?? 0);
   return known({
     ...common,
     status,
     members: members.map((member) =>
-      !member.isWriter && member.region === app.home && homeInstance ? toFollower(homeInstance) : member,
+      !member.isWriter && member.region === app.home && homeInstance ? toFollowerMember(homeInstance) : member,
     ),
     failover: mayBePromoting ? { status } : undefined,
     standbyCluster: known(toClusterObserved(app, instance)),
@@ -97,19 +107,21 @@ async function observeReplica(
   });
 }
 
-export function createReplicaClient(database: Replica, { home, standby }: AppRegions): DatabaseClient {
+export function createReplicaClient(database: ReplicaConfig, { home, standby }: AppRegions): DatabaseClient {
   const app = { database, home, standby };
-  const seenFrom = (region: string): ReplicaApp => (region === standby ? app : reverse(app));
+  const withStandbyIn = (region: string): ReplicaApp => (region === standby ? app : reverseReplicaApp(app));
   const observeMembers: DatabaseClient['observeMembers'] = async (region, options) => {
-    const view = seenFrom(region);
-    const instance = await ignoreNotFound('DBInstance', describeInstance(view, options));
-    const membership = instance && toMembership(view, instance);
+    const orientedApp = withStandbyIn(region);
+    const instance = await ignoreNotFound('DBInstance', describeStandbyInstance(orientedApp, options));
+    const membership = instance && toMembership(orientedApp, instance);
     const [writer, follower] = membership?.members ?? [];
     if (membership === undefined || writer?.region !== region || follower === undefined || !options.bestEffort)
       return membership;
     // Only a replica's own region says whether it replicates.
-    const other = await tryCall(describeInstance(reverse(view), options));
-    return other.ok ? { ...membership, members: [writer, toFollower(other.value)] } : membership;
+    const followerResult = await tryCall(describeStandbyInstance(reverseReplicaApp(orientedApp), options));
+    return followerResult.ok
+      ? { ...membership, members: [writer, toFollowerMember(followerResult.value)] }
+      : membership;
   };
   return {
     observe: (options, observeOptions) => observeReplica(app, options, observeOptions),
@@ -125,19 +137,19 @@ export function createReplicaClient(database: Replica, { home, standby }: AppReg
     },
     observeMembers,
     observePart: async ({ region }, options) =>
-      toClusterObserved(seenFrom(region), await describeInstance(seenFrom(region), options)),
-    observeLag: async (options, now_ms) => toLossLag(await readLags(app, options, now_ms)),
-    promote: (plan, options, readShape) => promoteReplica(seenFrom(plan.callRegion), plan, options, readShape),
+      toClusterObserved(withStandbyIn(region), await describeStandbyInstance(withStandbyIn(region), options)),
+    observeLag: async (options, now_ms) => toLossBoundingLag(await readLags(app, options, now_ms)),
+    promote: (plan, options, readShape) => promoteReplica(withStandbyIn(plan.callRegion), plan, options, readShape),
     readBack: ({ resource, region }, options) =>
       resource.kind === 'database'
-        ? describeInstance(seenFrom(region), options).then((instance) => ({
-            writer: toMembership(seenFrom(region), instance).members[0]?.clusterArn ?? instance.DBInstanceArn,
+        ? describeStandbyInstance(withStandbyIn(region), options).then((instance) => ({
+            writer: toMembership(withStandbyIn(region), instance).members[0]?.clusterArn ?? instance.DBInstanceArn,
           }))
         : undefined,
     findDisconnection: async (options) => {
       const [instance, lags] = await Promise.all([
-        ignoreNotFound('DBInstance', describeInstance(app, options)),
-        readMetric(app, options, 'ReplicaLag', 10, Date.now()),
+        ignoreNotFound('DBInstance', describeStandbyInstance(app, options)),
+        readStandbyMetric(app, options, 'ReplicaLag', 10, Date.now()),
       ]);
       const says = instance ? findReplicationProblem(instance, lags, database.maxLoss_s)?.says : 'it does not exist';
       const fix = `aws rds describe-db-instances --region ${standby} --db-instance-identifier ${database.standby}`;

@@ -4,7 +4,10 @@ import { getRdsClient } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 
 /** Returns the instance on `app`'s standby side. */
-export async function describeInstance({ database, standby }: ReplicaApp, options: ClientOptions): Promise<DBInstance> {
+export async function describeStandbyInstance(
+  { database, standby }: ReplicaApp,
+  options: ClientOptions,
+): Promise<DBInstance> {
   const command = new DescribeDBInstancesCommand({ DBInstanceIdentifier: database.standby });
   const [instance] = (await getRdsClient(standby, options).send(command)).DBInstances ?? [];
   if (instance?.DBInstanceArn === undefined) throw new Error(`RDS in ${standby} answered without ${database.standby}`);

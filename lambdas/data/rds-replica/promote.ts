@@ -4,14 +4,14 @@ import {
   RemoveTagsFromResourceCommand,
 } from '@aws-sdk/client-rds';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
-import { type ReplicaApp, reverse } from '../../../core/data/rds-replica/config.ts';
+import { type ReplicaApp, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { findSuccessorArn, isStillFollowing, SUCCESSOR_TAG } from '../../../core/data/rds-replica/instance.ts';
 import type { DatabaseShape } from '../../../core/data/shape.ts';
 import { getRdsClient } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { countAttempts, toCallFailure, tryCall } from '../../base/errors.ts';
-import { isRetryable } from '../../base/retryable.ts';
-import { describeInstance } from './instance.ts';
+import { isRetryableRefusal } from '../../base/retryable.ts';
+import { describeStandbyInstance } from './instance.ts';
 
 /** Promotes the instance on `app`'s standby side. A planned move also tags the old writer as stale. */
 export async function promoteReplica(
@@ -22,18 +22,18 @@ export async function promoteReplica(
 ): Promise<void> {
   const isPlanned = method === 'switchover' && writerArn !== null;
   const [replica, writer, shape] = await Promise.all([
-    describeInstance(app, options),
-    isPlanned ? describeInstance(reverse(app), options) : undefined,
+    describeStandbyInstance(app, options),
+    isPlanned ? describeStandbyInstance(reverseReplicaApp(app), options) : undefined,
     isPlanned ? undefined : readShape?.().catch(() => undefined),
   ]);
-  const markStale = async (): Promise<void> => {
+  const tagOldWriterAsStale = async (): Promise<void> => {
     if (!isPlanned) return;
     const Tags = [{ Key: SUCCESSOR_TAG, Value: targetArn }];
     await getRdsClient(app.home, options).send(new AddTagsToResourceCommand({ ResourceName: writerArn, Tags }));
   };
   // The tag comes first, because the call's answer may get lost. A call that AWS is going to refuse leaves none.
-  const isAvailable = replica.DBInstanceStatus === 'available';
-  if (isAvailable) await markStale();
+  const isReplicaAvailable = replica.DBInstanceStatus === 'available';
+  if (isReplicaAvailable) await tagOldWriterAsStale();
   // A source without backups can have no replica, and the failback needs one.
   const retention_days = (writer ?? shape?.cluster)?.BackupRetentionPeriod ?? replica.BackupRetentionPeriod ?? 0;
   const command = new PromoteReadReplicaCommand({
@@ -43,13 +43,14 @@ export async function promoteReplica(
   await getRdsClient(app.standby, options)
     .send(command)
     .catch(async (error: Error) => {
-      const isTagged = writer !== undefined && (isAvailable || findSuccessorArn(reverse(app), writer) !== undefined);
-      if (isTagged) await tryCall(untagIfRefused(app, writer.DBInstanceArn, error, options));
+      const isOldWriterTagged =
+        writer !== undefined && (isReplicaAvailable || findSuccessorArn(reverseReplicaApp(app), writer) !== undefined);
+      if (isOldWriterTagged) await tryCall(untagIfRefused(app, writer.DBInstanceArn, error, options));
       // AWS's refusal does not name the status.
-      if (!isAvailable) error.message = `The replica is ${replica.DBInstanceStatus}. ${error.message}`;
+      if (!isReplicaAvailable) error.message = `The replica is ${replica.DBInstanceStatus}. ${error.message}`;
       throw error;
     });
-  if (!isAvailable) await tryCall(markStale());
+  if (!isReplicaAvailable) await tryCall(tagOldWriterAsStale());
 }
 
 /**
@@ -64,9 +65,9 @@ async function untagIfRefused(
 ): Promise<void> {
   const failure = toCallFailure(error);
   if (failure.kind !== 'refused' || countAttempts(error) > 1) return;
-  const replica = await describeInstance(app, options);
+  const replica = await describeStandbyInstance(app, options);
   // RDS may still describe a replica as available when it has begun to promote it.
-  if (!isStillFollowing(replica) || (isRetryable(failure) && replica.DBInstanceStatus === 'available')) return;
+  if (!isStillFollowing(replica) || (isRetryableRefusal(failure) && replica.DBInstanceStatus === 'available')) return;
   await getRdsClient(app.home, options).send(
     new RemoveTagsFromResourceCommand({ ResourceName, TagKeys: [SUCCESSOR_TAG] }),
   );

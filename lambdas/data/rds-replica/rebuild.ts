@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-rds';
 import { OPERATION_TAG } from '../../../core/aws/snapshots.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
-import { isInstanceOf, type Replica, reverse } from '../../../core/data/rds-replica/config.ts';
+import { isInstanceArnOfSide, type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { findSourceArn, toClusterObserved } from '../../../core/data/rds-replica/instance.ts';
 import { isFailedStatus } from '../../../core/data/rebuild.ts';
 import { findRecreateBlocker } from '../../../core/data/region-capabilities.ts';
@@ -16,24 +16,28 @@ import type { ClientOptions } from '../../base/clients.ts';
 import { readRegionCapabilities } from '../capabilities.ts';
 import type { RebuildClient } from '../database-client.ts';
 import { readSnapshotKeyState, toSnapshotObservation } from '../snapshots.ts';
-import { readMetric } from './client.ts';
-import { describeInstance } from './instance.ts';
+import { readStandbyMetric } from './client.ts';
+import { describeStandbyInstance } from './instance.ts';
 import { toInstanceShape, toReplicaInput } from './shape.ts';
 
-export function createReplicaRebuild(database: Replica, regions: AppRegions, options: ClientOptions): RebuildClient {
+export function createReplicaRebuildClient(
+  database: ReplicaConfig,
+  regions: AppRegions,
+  options: ClientOptions,
+): RebuildClient {
   const app = { database, home: regions.home, standby: regions.standby };
-  const [name, atHome] = [database.home, reverse(app)];
+  const [name, reversedApp] = [database.home, reverseReplicaApp(app)];
   const rds = getRdsClient(app.home, options);
   const DBInstanceIdentifier = name;
   return {
     name,
     observeHome: async () => {
-      const instance = await ignoreNotFound('DBInstance', describeInstance(atHome, options));
+      const instance = await ignoreNotFound('DBInstance', describeStandbyInstance(reversedApp, options));
       if (instance === undefined) return undefined;
-      const { arn, id = '', status, instances } = toClusterObserved(atHome, instance);
+      const { arn, id = '', status, instances } = toClusterObserved(reversedApp, instance);
       const [isProtected, encrypted] = [instance.DeletionProtection === true, instance.StorageEncrypted === true];
-      const followers = instance.ReadReplicaDBInstanceIdentifiers?.filter(
-        (other) => !isInstanceOf(app, 'standby', other),
+      const otherReplicas = instance.ReadReplicaDBInstanceIdentifiers?.filter(
+        (other) => !isInstanceArnOfSide(app, 'standby', other),
       );
       const memberOf = findSourceArn(instance);
       return {
@@ -44,13 +48,13 @@ export function createReplicaRebuild(database: Replica, regions: AppRegions, opt
         isProtected,
         encrypted,
         instances,
-        followers,
+        otherReplicas,
         shape: toInstanceShape(instance),
       };
     },
-    observeWriter: async () => toClusterObserved(app, await describeInstance(app, options)),
-    observeClients: async (now_ms) =>
-      (await readMetric(atHome, options, 'DatabaseConnections', 20, now_ms)).map(({ value, age_s }) => ({
+    observeWriter: async () => toClusterObserved(app, await describeStandbyInstance(app, options)),
+    observeConnections: async (now_ms) =>
+      (await readStandbyMetric(reversedApp, options, 'DatabaseConnections', 20, now_ms)).map(({ value, age_s }) => ({
         count: value,
         age_s,
       })),
@@ -61,16 +65,17 @@ export function createReplicaRebuild(database: Replica, regions: AppRegions, opt
       );
       return answer?.DBSnapshots?.map(toSnapshotObservation)[0];
     },
-    observeKey: (snapshot) => readSnapshotKeyState(app.home, options, snapshot),
+    observeKeyState: (snapshot) => readSnapshotKeyState(app.home, options, snapshot),
     takeSnapshot: async (DBSnapshotIdentifier, operation) => {
       const Tags = [{ Key: OPERATION_TAG, Value: operation }];
       await rds.send(new CreateDBSnapshotCommand({ DBInstanceIdentifier, DBSnapshotIdentifier, Tags }));
     },
-    findObstacle: async ({ followers = [], memberOf, shape }, version) => {
+    findRebuildObstacle: async ({ otherReplicas = [], memberOf, shape }, version) => {
       if (memberOf !== undefined) return `${name} is a read replica now. Check who created it`;
       // RDS would promote each of them to a writer.
-      if (followers.length > 0) return `${name} has the read replicas ${followers.join(', ')}. Delete or promote them`;
-      if ((await describeInstance(app, options)).BackupRetentionPeriod === 0) {
+      if (otherReplicas.length > 0)
+        return `${name} has the read replicas ${otherReplicas.join(', ')}. Delete or promote them`;
+      if ((await describeStandbyInstance(app, options)).BackupRetentionPeriod === 0) {
         return `${database.standby} has no automated backups, so it can have no replica. Set its backup retention`;
       }
       if (database.recreate !== 'api') return undefined;
@@ -94,7 +99,7 @@ export function createReplicaRebuild(database: Replica, regions: AppRegions, opt
         : [{ act: { kind: 'delete-instance', instance: name }, apply: () => rds.send(remove) }];
     },
     planCleanUp: () => undefined,
-    planSource: () => undefined,
+    planReplicationSource: () => undefined,
     planFollower: ({ writer }, home, shape, application) => {
       if (home === undefined) {
         if (shape === undefined) return undefined;
@@ -113,9 +118,9 @@ export function createReplicaRebuild(database: Replica, regions: AppRegions, opt
         const why = `there is an instance ${name} that does not follow ${database.standby}. Abort, and type /dr failback ${application} for a plan that fits`;
         return { do: 'pause', why };
       }
-      const isBusy = home.status === 'creating' || home.status === 'deleting';
-      return isBusy ? { do: 'wait', why: `${name} is ${home.status}`, every_s: 60 } : undefined;
+      const isCreatingOrDeleting = home.status === 'creating' || home.status === 'deleting';
+      return isCreatingOrDeleting ? { do: 'wait', why: `${name} is ${home.status}`, every_s: 60 } : undefined;
     },
-    rescue: null,
+    getRescueClient: null,
   };
 }

@@ -1,6 +1,11 @@
 import { GetBucketEncryptionCommand, GetBucketReplicationCommand, S3Client } from '@aws-sdk/client-s3';
 import { isKmsAlgorithm } from '../../../core/aws/replication-rules.ts';
-import type { BucketCopy, FailedCopies, RuleMetrics, SourceObserved } from '../../../core/aws/stores.ts';
+import type {
+  BucketReplicationPair,
+  FailedCopies,
+  ReplicationRuleMetrics,
+  SourceBucketObserved,
+} from '../../../core/aws/stores.ts';
 import type { StoreConfig } from '../../../core/base/config/data.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed } from '../../../core/base/observed.ts';
@@ -12,7 +17,7 @@ export const getBucketCopy = (
   { home, standby, prefix }: Extract<StoreConfig, { kind: 's3-bucket' }>,
   app: Pick<ApplicationConfig, 'home'>,
   from: string,
-): BucketCopy =>
+): BucketReplicationPair =>
   from === app.home ? { source: home, destination: standby, prefix } : { source: standby, destination: home, prefix };
 
 /** Returns undefined if S3 answers with the code that means "not configured". */
@@ -53,8 +58,8 @@ export async function readBucketKey(
 }
 
 /** S3 publishes these only for rules with metrics or Replication Time Control (S3 User Guide, "Using S3 Replication metrics"). */
-export const ruleSeries = (
-  { source, destination }: BucketCopy,
+export const createRuleSeriesSelector = (
+  { source, destination }: BucketReplicationPair,
   name: string,
   statistic: SeriesSelector['statistic'],
 ): SeriesSelector => ({
@@ -66,13 +71,16 @@ export const ruleSeries = (
 });
 
 /** These are in the destination's region. */
-export const replicationSeries = (copy: BucketCopy): readonly SeriesSelector[] => [
-  ruleSeries(copy, 'ReplicationLatency', 'Maximum'),
-  ruleSeries(copy, 'OperationsPendingReplication', 'Maximum'),
+export const listBucketSeriesSelectors = (copy: BucketReplicationPair): readonly SeriesSelector[] => [
+  createRuleSeriesSelector(copy, 'ReplicationLatency', 'Maximum'),
+  createRuleSeriesSelector(copy, 'OperationsPendingReplication', 'Maximum'),
 ];
 
-/** Reads the answers to `replicationSeries`. CloudWatch does not say which rule a series belongs to, and each must be well. */
-export const groupByRule = ([latency = [], pending = []]: readonly Series[]): readonly RuleMetrics[] =>
+/** Reads the answers to `listBucketSeriesSelectors`. CloudWatch does not say which rule a series belongs to, and each must be well. */
+export const groupMetricsByRule = ([
+  latency = [],
+  pending = [],
+]: readonly Series[]): readonly ReplicationRuleMetrics[] =>
   Array.from({ length: Math.max(latency.length, pending.length) }, (_, index) => ({
     latency: latency[index] ?? [],
     pending: pending[index] ?? [],
@@ -80,11 +88,11 @@ export const groupByRule = ([latency = [], pending = []]: readonly Series[]): re
 
 /** Observes a bucket in its own region. */
 export async function observeSourceBucket(
-  copy: BucketCopy,
+  copy: BucketReplicationPair,
   region: string,
   clientOptions: ClientOptions,
   failures: Promise<Observed<FailedCopies>>,
-): Promise<SourceObserved> {
+): Promise<SourceBucketObserved> {
   const [replication, encryption, failedCopies] = await Promise.all([
     tryCall(readReplication(copy.source, region, clientOptions)),
     tryCall(readEncryption(copy.source, region, clientOptions)),

@@ -1,4 +1,4 @@
-import type { BucketCopy, FailedCopies } from '../../../core/aws/stores.ts';
+import type { BucketReplicationPair, FailedCopies } from '../../../core/aws/stores.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed } from '../../../core/base/observed.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
@@ -6,20 +6,24 @@ import { readSeries, type Series, type SeriesSelector } from '../../aws/series.t
 import type { ClientOptions } from '../../base/clients.ts';
 import { readEnvironment } from '../../base/environment.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
-import { ruleSeries } from './bucket.ts';
+import { createRuleSeriesSelector } from './bucket.ts';
 import { findCompleteJob, getAccountId, listBatchJobs } from './jobs.ts';
 
 /** A search finds only metrics with data in two weeks (CloudWatch user guide, "Use search expressions in graphs"). */
-const WINDOW_MS = 14 * 86_400_000;
+const METRIC_SEARCH_WINDOW_MS = 14 * 86_400_000;
 const MINUTE_MS = 60_000;
 
 /**
  * S3 publishes this one in the source's region (S3 User Guide, "Using S3 Replication metrics"). `since_ms` makes the
  * window longer.
  */
-export const failureSeries = (copy: BucketCopy, now_ms: number, since_ms = now_ms): SeriesSelector => ({
-  ...ruleSeries(copy, 'OperationsFailedReplication', 'Sum'),
-  since_ms: Math.min(since_ms, now_ms - WINDOW_MS),
+export const createFailedCopiesSelector = (
+  copy: BucketReplicationPair,
+  now_ms: number,
+  since_ms = now_ms,
+): SeriesSelector => ({
+  ...createRuleSeriesSelector(copy, 'OperationsFailedReplication', 'Sum'),
+  since_ms: Math.min(since_ms, now_ms - METRIC_SEARCH_WINDOW_MS),
   period_s: 3_600,
 });
 
@@ -29,21 +33,21 @@ interface SourceContext {
   readonly clientOptions: ClientOptions;
   readonly now_ms: number;
   /** Copies failed earlier, perhaps before the window. */
-  readonly hadFailed?: boolean;
+  readonly hadFailedCopies?: boolean;
 }
 
 const sum = (series: Series = []): number => series.flat().reduce((total, { value }) => total + value, 0);
 
-/** Returns the failed copies that no job has copied since. `found` is the answer to `wanted`, a `failureSeries`. */
+/** Returns the failed copies that no job has copied since. `found` is the answer to `wanted`, a `createFailedCopiesSelector`. */
 export async function countFailedCopies(
   source: string,
   selector: SeriesSelector,
   failures: Observed<readonly Series[]>,
-  { app, region, clientOptions, now_ms, hadFailed = false }: SourceContext,
+  { app, region, clientOptions, now_ms, hadFailedCopies = false }: SourceContext,
 ): Promise<Observed<FailedCopies>> {
   if (!failures.known) return failures;
   const allFailures = known({ count: sum(failures.value[0]), hasJob: false });
-  if (sum(failures.value[0]) === 0 && !hadFailed) return allFailures;
+  if (sum(failures.value[0]) === 0 && !hadFailedCopies) return allFailures;
   const jobs = await tryCall(listBatchJobs(region, getAccountId(app, readEnvironment()), clientOptions));
   const job = jobs.ok ? findCompleteJob(jobs.value, source) : undefined;
   if (job === undefined || job.created_ms < (selector.since_ms ?? 0)) return allFailures;

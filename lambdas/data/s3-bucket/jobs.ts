@@ -1,13 +1,15 @@
 import { type JobListDescriptor, ListJobsCommand, S3ControlClient } from '@aws-sdk/client-s3-control';
 import type { CopyJob } from '../../../core/aws/stores.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { formatJobName } from '../../../core/data/s3-bucket/commands.ts';
+import { formatJobDescription } from '../../../core/data/s3-bucket/commands.ts';
 import { type ClientOptions, createClientConfig } from '../../base/clients.ts';
 import type { Environment } from '../../base/environment.ts';
 
 /** Returns the account of the application's resources. */
-export const getAccountId = ({ account }: Pick<ApplicationConfig, 'account'>, { machines }: Environment): string =>
-  account?.id ?? machines.split(':')[4] ?? '';
+export const getAccountId = (
+  { account }: Pick<ApplicationConfig, 'account'>,
+  { stateMachineArnPrefix }: Environment,
+): string => account?.id ?? stateMachineArnPrefix.split(':')[4] ?? '';
 
 /** Returns the jobs of S3 Batch Operations in a region, of the last 90 days. */
 export async function listBatchJobs(
@@ -45,15 +47,15 @@ export function findNewestCopyJob(
 
 /** Returns the newest job of a bucket that found objects and copied all of them, of any operation or none. */
 export function findCompleteJob(jobs: readonly JobListDescriptor[], source: string): CopyJob | undefined {
-  const complete = jobs.filter(
+  const completeJobs = jobs.filter(
     ({ Description = '', Status, ProgressSummary: { NumberOfTasksSucceeded = 0, NumberOfTasksFailed = 0 } = {} }) =>
-      Description.endsWith(formatJobName('', source)) &&
+      Description.endsWith(formatJobDescription('', source)) &&
       Status === 'Complete' &&
       NumberOfTasksSucceeded > 0 &&
       NumberOfTasksFailed === 0,
   );
   return findNewestCopyJob(
-    complete,
-    complete.map(({ Description = '' }) => Description),
+    completeJobs,
+    completeJobs.map(({ Description = '' }) => Description),
   );
 }

@@ -1,5 +1,5 @@
 import type { CloudWatchClient } from '@aws-sdk/client-cloudwatch';
-import type { BucketCopy } from '../../../core/aws/stores.ts';
+import type { BucketReplicationPair } from '../../../core/aws/stores.ts';
 import { readMetricData } from '../../aws/metric-data.ts';
 
 const DAY_MS = 86_400_000;
@@ -12,8 +12,8 @@ const choosePeriod_s = (age_ms: number): number => (age_ms <= 15 * DAY_MS ? 60 :
  */
 export async function hadReplicationMetrics(
   metrics: CloudWatchClient,
-  { source, destination }: BucketCopy,
-  rules: readonly string[],
+  { source, destination }: BucketReplicationPair,
+  ruleIds: readonly string[],
   { before_ms, now_ms }: { readonly before_ms: number; readonly now_ms: number },
 ): Promise<boolean> {
   const start_ms = before_ms - DAY_MS;
@@ -23,7 +23,7 @@ export async function hadReplicationMetrics(
   const results = await readMetricData(metrics, {
     StartTime: new Date(start_ms),
     EndTime: new Date(end_ms),
-    MetricDataQueries: rules.map((rule, index) => ({
+    MetricDataQueries: ruleIds.map((rule, index) => ({
       Id: `r${index}`,
       MetricStat: {
         Metric: {
@@ -40,5 +40,5 @@ export async function hadReplicationMetrics(
       },
     })),
   });
-  return rules.every((_, index) => results.some(({ Id, Values = [] }) => Id === `r${index}` && Values.length > 0));
+  return ruleIds.every((_, index) => results.some(({ Id, Values = [] }) => Id === `r${index}` && Values.length > 0));
 }

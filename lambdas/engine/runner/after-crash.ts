@@ -6,7 +6,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getStepRules } from '../../../core/engine/steps.ts';
 import {
   crashBackoff_s,
-  getHistoryUsage,
+  getExecutionHistoryUsage,
   minInvocationInterval_s,
   scaleWaitByOpenSteps_s,
   secondsSince,
@@ -22,16 +22,16 @@ import { applyPauseVerdict } from './paused.ts';
 export async function handleCrash(input: StepInput, deps: StepDependencies): Promise<StepResult> {
   const operation = await requireOperation(deps, input.operation);
   const now_ms = deps.now_ms();
-  const usage = getHistoryUsage(operation, now_ms);
+  const historyUsage = getExecutionHistoryUsage(operation, now_ms);
   const result = await decideAfterCrash(
     input,
     deps,
     operation,
-    scaleWaitByOpenSteps_s(crashBackoff_s(usage), operation),
+    scaleWaitByOpenSteps_s(crashBackoff_s(historyUsage), operation),
     now_ms,
   );
   return result.status === 'again'
-    ? repeatIn(Math.max(result.wait_s, scaleWaitByOpenSteps_s(minInvocationInterval_s(usage), operation)))
+    ? repeatIn(Math.max(result.wait_s, scaleWaitByOpenSteps_s(minInvocationInterval_s(historyUsage), operation)))
     : result;
 }
 

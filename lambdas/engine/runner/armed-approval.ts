@@ -6,20 +6,20 @@ import type { StepContext } from './step.ts';
 
 /**
  * Returns why Muster's own approval no longer holds, or undefined if it does or people have approved. It asks home and
- * the resolvers itself, unless a check `isRecent`. So false records of the watch move no database.
+ * the resolvers itself, unless a check `wasHomeJustChecked`. So false records of the watch move no database.
  */
 export async function findArmedObjection(
-  { configured: app, operation }: Pick<StepContext, 'configured' | 'operation'>,
-  isRecent = false,
+  { configuredApp: app, operation }: Pick<StepContext, 'configuredApp' | 'operation'>,
+  wasHomeJustChecked = false,
 ): Promise<{ readonly why: string; readonly isHomeBack?: true } | undefined> {
   if (!isApprovedByMuster(operation)) return undefined;
-  const homeIsBack = { why: `${app.home} is no longer silent`, isHomeBack: true } as const;
-  if (operation.home.answeredAt !== undefined) return homeIsBack;
+  const homeBackObjection = { why: `${app.home} is no longer silent`, isHomeBack: true } as const;
+  if (operation.home.answeredAt !== undefined) return homeBackObjection;
   if (operation.rounds.length > 1) return { why: 'people were asked since Muster’s own approval' };
-  if (operation.request.lockedSince.length > 0) return { why: 'a person has locked the application' };
-  if (isRecent) return undefined;
+  if (operation.request.locksSinceRequest.length > 0) return { why: 'a person has locked the application' };
+  if (wasHomeJustChecked) return undefined;
   const [home, traffic] = await Promise.all([sampleHome(app, INTERACTIVE_LIMITS), observeTraffic(app)]);
-  if (home.verdict !== 'lost') return homeIsBack;
-  const isRouted = traffic.known && traffic.value.answer === 'standby' && !traffic.value.hasSilentResolver;
-  return isRouted ? undefined : { why: `not all resolvers lead to ${app.standby}` };
+  if (home.verdict !== 'lost') return homeBackObjection;
+  const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby' && !traffic.value.hasSilentResolver;
+  return isRoutedToStandby ? undefined : { why: `not all resolvers lead to ${app.standby}` };
 }

@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
-import { getWaitTime_s, secondsSince } from '../../../core/engine/waiting.ts';
+import { getStepElapsed_s, secondsSince } from '../../../core/engine/waiting.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
 import { findAccessRefusal } from '../../base/access.ts';
 import type { StepDependencies } from './dependencies.ts';
@@ -16,20 +16,19 @@ export interface Attempt<Observation, Action, Data> {
   readonly operation: Operation;
   /** When it began, Unix milliseconds. */
   readonly now_ms: number;
-  /** What an earlier check of this call saw. */
-  readonly previous?: PreviousObservation<Observation> | undefined;
+  readonly previousObservation?: PreviousObservation<Observation> | undefined;
 }
 
-/** `configured` is the application as the operation's terms have it. */
+/** `configuredApp` is the application as the operation's terms have it. */
 export function createStepContext<Observation, Action, Data>(
   { step, input, deps, operation, now_ms }: Attempt<Observation, Action, Data>,
-  configured: ApplicationConfig,
+  configuredApp: ApplicationConfig,
 ): StepContext {
   const state = operation.steps.get(step.definition.id);
   // The time that people took to approve is not the step's.
-  const elapsed_s = getWaitTime_s(operation, secondsSince(state?.resumedAt ?? state?.startedAt, now_ms), now_ms);
-  const app = applyPlanToApp(operation.plan, configured);
-  return { ...deps, app, configured, operation, now_ms, elapsed_s, state, token: input.token };
+  const elapsed_s = getStepElapsed_s(operation, secondsSince(state?.resumedAt ?? state?.startedAt, now_ms), now_ms);
+  const app = applyPlanToApp(operation.plan, configuredApp);
+  return { ...deps, app, configuredApp, operation, now_ms, elapsed_s, state, token: input.token };
 }
 
 /** Returns false if people are asked at the step's limit. */

@@ -1,5 +1,5 @@
 import type { Act } from '../../../core/aws/acts.ts';
-import { isSameData } from '../../../core/base/same.ts';
+import { isSameIgnoringSays } from '../../../core/base/same.ts';
 import type { EventType, LedgerRecord, NewEvent, StepOutcome } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -29,12 +29,12 @@ export const appendUnlessEnded = async (
   operation: Operation,
   event: NewEvent,
 ): Promise<void> => {
-  const isLate = (records: readonly LedgerRecord[]): boolean =>
-    hasEnded(records) && !AWS_RESPONSE_EVENTS.includes(event.type);
-  await deps.ledger.append(deps.ledger.op(operation.id), (records) => (isLate(records) ? undefined : event));
+  const isBarredByEnd = (records: readonly LedgerRecord[]): boolean =>
+    hasOperationEnded(records) && !AWS_RESPONSE_EVENTS.includes(event.type);
+  await deps.ledger.append(deps.ledger.op(operation.id), (records) => (isBarredByEnd(records) ? undefined : event));
 };
 
-const hasEnded = (records: readonly LedgerRecord[]): boolean =>
+const hasOperationEnded = (records: readonly LedgerRecord[]): boolean =>
   records.some(({ event }) => event.type === 'operation-ended');
 
 export async function requireOperation(deps: StepDependencies, id: string): Promise<Operation> {
@@ -56,7 +56,7 @@ export async function finishStep(
   data?: unknown,
 ): Promise<StepResult> {
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    isStepDone(records, step) || hasEnded(records)
+    isStepDone(records, step) || hasOperationEnded(records)
       ? undefined
       : {
           type: 'step-done',
@@ -76,12 +76,14 @@ export async function pauseStep(
   options?: PauseOptions,
 ): Promise<StepResult> {
   const { pauseTimeout_minutes } = getStepRules(step);
-  const pause_s = pauseTimeout_minutes === undefined ? PAUSE_TIMEOUT_S : pauseTimeout_minutes * 60;
-  const expiry = { deadline: toIsoTime(now_ms + pause_s * 1000), nonce: deps.createNonce() };
+  const pauseTimeout_s = pauseTimeout_minutes === undefined ? PAUSE_TIMEOUT_S : pauseTimeout_minutes * 60;
+  const expiry = { deadline: toIsoTime(now_ms + pauseTimeout_s * 1000), nonce: deps.createNonce() };
   const data = { step, why, ...expiry, ...options };
   // If the step runs twice at the same time, the other run may have ended it.
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    isStepDone(records, step) || hasEnded(records) ? undefined : { type: 'step-paused', by: `step:${step}`, data },
+    isStepDone(records, step) || hasOperationEnded(records)
+      ? undefined
+      : { type: 'step-paused', by: `step:${step}`, data },
   );
   return repeatIn(2);
 }
@@ -97,7 +99,7 @@ export async function recordStepNote(
   note: Note,
   refusedAct?: Act,
 ): Promise<void> {
-  const isRecorded = operation.notes.some((entry) => entry.step === step && isSameData(entry.note, note));
+  const isRecorded = operation.notes.some((entry) => entry.step === step && isSameIgnoringSays(entry.note, note));
   if (isRecorded && refusedAct === undefined) return;
   await appendUnlessEnded(deps, operation, {
     type: 'step-noted',

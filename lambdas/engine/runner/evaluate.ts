@@ -14,7 +14,7 @@ import { findStepInterruption, holdInterruptedStep } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { withdrawIneffectiveCall, withdrawNoReturn } from './no-return.ts';
 import { observeAndDecide, type StepEvaluation } from './observe.ts';
-import { nextPoll_s, performChanges, wasTried } from './perform.ts';
+import { nextPoll_s, performChanges, wasChangeTried } from './perform.ts';
 import { requestNewApproval } from './round.ts';
 import type { Decision, StepContext } from './step.ts';
 
@@ -37,10 +37,11 @@ export async function evaluateStep<Observation, Action, Data>(
 ): Promise<AttemptResult<Observation>> {
   const { step, deps, operation } = attempt;
   const { id } = step.definition;
-  const configured = getApprovedApp(operation);
-  if (configured === undefined) throw new Error(`muster.yaml no longer has the application ${operation.application}`);
+  const configuredApp = getApprovedApp(operation);
+  if (configuredApp === undefined)
+    throw new Error(`muster.yaml no longer has the application ${operation.application}`);
   // The plan that people approved used the same rule.
-  const description = step.definition.describe(operation.plan, configured);
+  const description = step.definition.describe(operation.plan, configuredApp);
   // The start is written in parallel with the first observation. The step does not act on that before the start is in
   // the ledger. Parallel steps append in turn while users wait, so an idle one writes it only to name the old region.
   const needsStart = !operation.steps.has(id) && (description.applies || step.definition.side === 'from');
@@ -49,12 +50,12 @@ export async function evaluateStep<Observation, Action, Data>(
     await startRecorded;
     return finishStep(deps, operation, id, 'not-needed', description.why);
   }
-  const context = createStepContext(attempt, configured);
+  const context = createStepContext(attempt, configuredApp);
   const interruption = findStepInterruption(attempt);
   if (interruption !== undefined || operation.lostRegion !== undefined) await startRecorded;
   if (interruption !== undefined) return holdInterruptedStep(attempt, interruption);
-  const reaction = await reactToLostRegion(attempt, context);
-  if (reaction !== undefined) return reaction;
+  const lostRegionResult = await reactToLostRegion(attempt, context);
+  if (lostRegionResult !== undefined) return lostRegionResult;
   let evaluation: StepEvaluation<Observation, Action, Data>;
   try {
     evaluation = await observeAndDecide(attempt, context, startRecorded);
@@ -94,8 +95,8 @@ async function applyDecision<Observation, Action, Data>(
       return STOP;
     case 'change': {
       if (deps.changeUntil_ms !== undefined && deps.now_ms() > deps.changeUntil_ms) return repeatIn(1);
-      const isRepeat = decision.changes.every((change) => wasTried(change, context.state));
-      if (isRepeat && isOverdue(attempt, context)) {
+      const isRepeat = decision.changes.every((change) => wasChangeTried(change, context.state));
+      if (isRepeat && isPastStepOrOutageLimit(attempt, context)) {
         // The last check has just shown that the changes had no effect.
         for (const { act, closesAbort } of decision.changes) {
           if (closesAbort === true) await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect');
@@ -117,28 +118,28 @@ async function applyWait<Observation, Action, Data>(
   { why: waitsFor, every_s, isUnobserved, waitsForStep, isEndless }: Extract<Decision<Action, Data>, { do: 'wait' }>,
 ): Promise<AttemptResult<Observation>> {
   const why =
-    isEndless === true || (waitsForStep === true && !isPastLimit(attempt, context))
+    isEndless === true || (waitsForStep === true && !isPastStepLimit(attempt, context))
       ? findAccessBlocker(attempt, context.app)
       : findReasonToGiveUp(attempt, context, () => `not finished after ${formatElapsed(context)}: ${waitsFor}`);
   if (why !== undefined) return giveUp(attempt, why);
   const wroteProgress = await recordProgress(attempt, context, waitsFor);
-  const next = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : nextPoll_s(context)));
+  const repeatResult = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : nextPoll_s(context)));
   // The first attempt has written the start of the step, too.
   const mustReload = wroteEvents || wroteProgress || context.state === undefined || waitsForStep === true;
-  const withMinimumInterval = every_s === undefined ? next : { ...next, minInterval_s: every_s };
+  const withMinimumInterval = every_s === undefined ? repeatResult : { ...repeatResult, minInterval_s: every_s };
   return mustReload ? withMinimumInterval : { ...withMinimumInterval, reusable: { observation } };
 }
 
-export const isPastLimit = <Observation, Action, Data>(
+export const isPastStepLimit = <Observation, Action, Data>(
   { step, operation }: Attempt<Observation, Action, Data>,
   { app, elapsed_s }: StepContext,
 ): boolean => elapsed_s >= step.limit_s(app, operation);
 
-const isOverdue = <Observation, Action, Data>(
+const isPastStepOrOutageLimit = <Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
   context: StepContext,
 ): boolean =>
-  isPastLimit(attempt, context) ||
+  isPastStepLimit(attempt, context) ||
   (attempt.step.delaysUsers === true && isOutageLimitExceeded(context.operation, context.state, context.now_ms));
 
 /** Returns why the step no longer waits, or undefined if it does. `late` says it after the time limit. */
@@ -147,7 +148,10 @@ function findReasonToGiveUp<Observation, Action, Data>(
   context: StepContext,
   describeTimeout: () => string,
 ): string | undefined {
-  return findAccessBlocker(attempt, context.app) ?? (isOverdue(attempt, context) ? describeTimeout() : undefined);
+  return (
+    findAccessBlocker(attempt, context.app) ??
+    (isPastStepOrOutageLimit(attempt, context) ? describeTimeout() : undefined)
+  );
 }
 
 /** People need no seconds of a quarter of an hour. */
@@ -174,12 +178,12 @@ async function recordProgress<Observation, Action, Data>(
   if (state === undefined) return false;
   const { id } = step.definition;
   const now_ms = deps.now_ms();
-  const since = [state.startedAt, state.resumedAt, state.progress?.at]
+  const lastReportedAt = [state.startedAt, state.resumedAt, state.progress?.at]
     .flatMap((at) => at ?? [])
     .sort()
     .at(-1);
   const interval_s = progressInterval_s(operation.inFlight, secondsSince(state.startedAt, now_ms));
-  if (secondsSince(since, now_ms) < interval_s) return false;
+  if (secondsSince(lastReportedAt, now_ms) < interval_s) return false;
   await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data: { step: id, says } });
   return true;
 }

@@ -1,4 +1,4 @@
-import { findGap, type Interruption } from '../../../core/engine/folds/interruption.ts';
+import { findUnsettledInterruption, type Interruption } from '../../../core/engine/folds/interruption.ts';
 import { formatDuration } from '../../../core/engine/format/text.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
@@ -7,18 +7,18 @@ import type { Attempt } from './attempt.ts';
 import { appendUnlessEnded, pauseStep, repeatIn, toIsoTime } from './entries.ts';
 
 /** The reconciler has had two runs by then. */
-const MAX_WAIT_S = 150;
+const MAX_RECONCILER_WAIT_S = 150;
 
 export const findStepInterruption = <Observation, Action, Data>({
   step,
   operation,
   now_ms,
 }: Attempt<Observation, Action, Data>): Interruption | undefined =>
-  step.definition.runsWithoutApproval ? undefined : findGap(operation, toIsoTime(now_ms));
+  step.definition.runsWithoutApproval ? undefined : findUnsettledInterruption(operation, toIsoTime(now_ms));
 
 /** Returns whether the application may be home, or the reconciler has not told in time. */
-export const needsPeople = ({ endedAt, sign }: Interruption, now_ms: number): boolean =>
-  sign !== undefined || secondsSince(endedAt, now_ms) >= MAX_WAIT_S;
+export const shouldAskAboutInterruption = ({ endedAt, sign }: Interruption, now_ms: number): boolean =>
+  sign !== undefined || secondsSince(endedAt, now_ms) >= MAX_RECONCILER_WAIT_S;
 
 /**
  * Holds a step of a promote that Muster has lost sight of, until the reconciler has observed where the application is.
@@ -31,14 +31,14 @@ export async function holdInterruptedStep<Observation, Action, Data>(
   const { length_s, endedAt, sign } = interruption;
   const { id } = step.definition;
   const { application, noReturn, plan } = operation;
-  const stoodStill = `Muster stood still for ${formatDuration(60 * Math.round(length_s / 60))}`;
+  const standstillText = `Muster stood still for ${formatDuration(60 * Math.round(length_s / 60))}`;
   if (endedAt === undefined) {
-    const data = { step: id, says: `${stoodStill}, and checks where ${application} is` };
+    const data = { step: id, says: `${standstillText}, and checks where ${application} is` };
     await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data });
   }
-  if (!needsPeople(interruption, now_ms)) return repeatIn(5);
+  if (!shouldAskAboutInterruption(interruption, now_ms)) return repeatIn(5);
   const finding = sign ?? `cannot see where ${application} is`;
   const wayOut = noReturn === undefined ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
-  const why = `${stoodStill}, and ${finding}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${wayOut}. If no one has, Retry continues the move to ${plan.to}`;
+  const why = `${standstillText}, and ${finding}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${wayOut}. If no one has, Retry continues the move to ${plan.to}`;
   return pauseStep(deps, operation, id, why, now_ms, { isAfterInterruption: true });
 }

@@ -14,7 +14,7 @@ type NoReturnCause = EventData['no-return']['how'];
  * on a writer that is already there, and before the end. True means that no abort has come, and that Muster accepts
  * none from here on. False means that an abort or the end came first.
  */
-export async function passNoReturn(
+export async function tryPassNoReturn(
   deps: StepDependencies,
   operation: Operation,
   step: StepId,
@@ -23,23 +23,24 @@ export async function passNoReturn(
   { isFirstTry = false }: { readonly isFirstTry?: boolean } = {},
 ): Promise<boolean> {
   const { ledger } = deps;
-  const { records } = await ledger.append(ledger.abort(operation.id), (existing) => {
-    const events = toEvents(existing);
-    const { isOver, abort } = foldAbort(events);
+  const { records } = await ledger.append(ledger.abort(operation.id), (abortRecords) => {
+    const events = toEvents(abortRecords);
+    const { isOperationEnding: isOperationOver, abort } = foldAbort(events);
     // A second try takes a place too. The first may still run in another invocation, which must not withdraw both when
     // AWS refuses its own call. A third place would say nothing new.
-    const isRecorded = cause === 'ended' ? isOver : countNoReturnEntries(events, act) >= (cause === 'called' ? 2 : 1);
+    const isRecorded =
+      cause === 'ended' ? isOperationOver : countNoReturnEntries(events, act) >= (cause === 'called' ? 2 : 1);
     // A first try always takes a place of its own, even if another invocation's call has one. The invocation that
     // withdraws its call then finds this place.
-    if (abort !== undefined || isTooLate(cause, isOver) || (isRecorded && !isFirstTry)) return undefined;
+    if (abort !== undefined || isBarredByEnd(cause, isOperationOver) || (isRecorded && !isFirstTry)) return undefined;
     return { type: 'no-return', by: `step:${step}`, data: { step, act, how: cause } };
   });
-  const { abort, isOver } = foldAbort(toEvents(records));
-  return abort === undefined && !isTooLate(cause, isOver);
+  const { abort, isOperationEnding: isOperationOver } = foldAbort(toEvents(records));
+  return abort === undefined && !isBarredByEnd(cause, isOperationOver);
 }
 
 /** After the end of the operation, an invocation that still runs calls nothing. */
-const isTooLate = (cause: NoReturnCause, isOver: boolean): boolean => cause !== 'ended' && isOver;
+const isBarredByEnd = (cause: NoReturnCause, isOperationOver: boolean): boolean => cause !== 'ended' && isOperationOver;
 
 /**
  * Withdraws a call that certainly had no effect from the order of abort and point of no return. An abort is possible
@@ -53,8 +54,8 @@ export async function withdrawNoReturn(
   why: string,
 ): Promise<void> {
   const { ledger } = deps;
-  await ledger.append(ledger.abort(operation.id), (existing) =>
-    foldAbort(toEvents(existing)).openNoReturns.some((entry) => isSameAct(entry.act, act))
+  await ledger.append(ledger.abort(operation.id), (abortRecords) =>
+    foldAbort(toEvents(abortRecords)).openNoReturns.some((entry) => isSameAct(entry.act, act))
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }
       : undefined,
   );
@@ -94,9 +95,9 @@ export async function withdrawRefusedCall(
 ): Promise<boolean> {
   const { ledger } = deps;
   let isSoleAttempt = true;
-  await ledger.append(ledger.abort(operation.id), async (existing) => {
+  await ledger.append(ledger.abort(operation.id), async (abortRecords) => {
     const reloaded = await requireOperation(deps, operation.id);
-    const noReturnCount = countNoReturnEntries(toEvents(existing), act);
+    const noReturnCount = countNoReturnEntries(toEvents(abortRecords), act);
     const attemptCount = (reloaded.steps.get(step)?.acts ?? []).filter((entry) => isSameAct(entry.act, act)).length;
     isSoleAttempt = attemptCount <= 1 && (!isFirstTry || noReturnCount <= 1);
     return isSoleAttempt && noReturnCount > 0
@@ -119,7 +120,7 @@ export async function recordExternalPromotion(
   const promotion = findObservedNoReturn(operation);
   const observedEntry = operation.openNoReturns.find(({ how }) => how === 'seen');
   if (promotion !== undefined && operation.openNoReturns.length === 0) {
-    return passNoReturn(deps, operation, step, promotion.act, 'seen');
+    return tryPassNoReturn(deps, operation, step, promotion.act, 'seen');
   }
   if (promotion === undefined && observedEntry !== undefined) {
     await withdrawNoReturn(deps, operation, step, observedEntry.act, 'the writer is not there any more');
@@ -131,12 +132,12 @@ export async function recordExternalPromotion(
  * Returns whether AWS accepted one of these calls and no step has withdrawn it. Reads the ledger again, because the
  * round may have begun earlier.
  */
-export async function wasAccepted(
+export async function wasAnyCallAccepted(
   deps: StepDependencies,
   { id }: Operation,
   step: StepId,
   calls: readonly Act[],
 ): Promise<boolean> {
-  const acted = (await requireOperation(deps, id)).steps.get(step)?.acts ?? [];
-  return acted.some(({ act, acceptedAt }) => acceptedAt !== undefined && calls.some((call) => isSameAct(call, act)));
+  const acts = (await requireOperation(deps, id)).steps.get(step)?.acts ?? [];
+  return acts.some(({ act, acceptedAt }) => acceptedAt !== undefined && calls.some((call) => isSameAct(call, act)));
 }

@@ -1,4 +1,4 @@
-import { startDeadline, withDeadline } from '../../base/deadline.ts';
+import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import type { Attempt } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { appendUnlessEnded, requireOperation } from './entries.ts';
@@ -17,11 +17,14 @@ export interface StepEvaluation<Observation, Action, Data> {
  * `begun` settles when the start of the step is in the ledger.
  */
 export async function observeAndDecide<Observation, Action, Data>(
-  { step, deps, operation, previous }: Attempt<Observation, Action, Data>,
+  { step, deps, operation, previousObservation }: Attempt<Observation, Action, Data>,
   context: StepContext,
   startRecorded?: Promise<void>,
 ): Promise<StepEvaluation<Observation, Action, Data>> {
-  const [observation] = await Promise.all([endInTime(step.observe(context, previous), deps), startRecorded]);
+  const [observation] = await Promise.all([
+    awaitWithinObserveLimit(step.observe(context, previousObservation), deps),
+    startRecorded,
+  ]);
   const events = step.eventsToRecord?.(observation, context) ?? [];
   for (const event of events) await appendUnlessEnded(deps, operation, event);
   if (events.length > 0) {
@@ -33,13 +36,17 @@ export async function observeAndDecide<Observation, Action, Data>(
 }
 
 /** Rejects before Lambda ends the function, so that the step can say what it waits for and keep its own limit. */
-async function endInTime<Observation>(
+async function awaitWithinObserveLimit<Observation>(
   observation: Promise<Observation>,
   { now_ms, observeUntil_ms }: StepDependencies,
 ): Promise<Observation> {
   if (observeUntil_ms === undefined) return observation;
-  const timely = observation.then((value) => ({ value }));
-  const result = await withDeadline(startDeadline(Math.max(0, observeUntil_ms - now_ms())), timely, undefined);
+  const wrappedObservation = observation.then((value) => ({ value }));
+  const result = await withWaitBudget(
+    startWaitBudget(Math.max(0, observeUntil_ms - now_ms())),
+    wrappedObservation,
+    undefined,
+  );
   if (result === undefined) throw new Error('AWS answers too slowly to check it');
   return result.value;
 }

@@ -5,7 +5,7 @@ import type { LedgerRecord, NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { getStepRules, type StepId } from '../../../core/engine/steps.ts';
-import { getHistoryUsage, minInvocationInterval_s, secondsSince } from '../../../core/engine/waiting.ts';
+import { getExecutionHistoryUsage, minInvocationInterval_s, secondsSince } from '../../../core/engine/waiting.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { DONE, finishStep, pauseStep, repeatIn } from './entries.ts';
 
@@ -32,8 +32,8 @@ export async function applyPauseVerdict(
       ? ({ outcome: 'skipped', detail: `skipped by ${deciderName}: ${vote.reason ?? ''}` } as const)
       : pause?.isQuestion && ({ outcome: 'done', detail: `confirmed by ${deciderName}: ${pause.why}` } as const);
   // An end is a single event. Between two events, another invocation could run the step.
-  const isRelease = choice === 'skip' && pause?.isOfWave === true;
-  const decisionEvent: NewEvent = isRelease
+  const isWaveRelease = choice === 'skip' && pause?.isOfWave === true;
+  const decisionEvent: NewEvent = isWaveRelease
     ? { type: 'wave-released', by: vote.identity, data: { step } }
     : completion !== undefined
       ? { type: 'step-done', by: `step:${step}`, data: { step, ...completion } }
@@ -49,7 +49,8 @@ const VOTE_APPLIED_WITHIN_S = 180;
 
 /** Returns whether Muster may have stood still again since the vote, which then says nothing about where the application is. */
 const isVoteOverdue = (votedAt: string, operation: Operation, now_ms: number): boolean =>
-  secondsSince(votedAt, now_ms) > minInvocationInterval_s(getHistoryUsage(operation, now_ms)) + VOTE_APPLIED_WITHIN_S;
+  secondsSince(votedAt, now_ms) >
+  minInvocationInterval_s(getExecutionHistoryUsage(operation, now_ms)) + VOTE_APPLIED_WITHIN_S;
 
 /** Returns whether this pause is still open. If the step runs twice at the same time, one decision ends one pause. */
 function isPauseOpen(records: readonly LedgerRecord[], step: StepId, pause: StepState['pause']): boolean {

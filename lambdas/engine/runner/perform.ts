@@ -1,5 +1,5 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
-import { formatHold } from '../../../core/engine/armed.ts';
+import { formatArmedHold } from '../../../core/engine/armed.ts';
 import type { StepState } from '../../../core/engine/folds/steps.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -7,19 +7,22 @@ import type { StepResult } from '../../../core/engine/protocol.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { getLastDecisionTime, getPollInterval_s } from '../../../core/engine/waiting.ts';
 import { countAttempts, toCallFailure } from '../../base/errors.ts';
-import { isRetryable } from '../../base/retryable.ts';
+import { isRetryableRefusal } from '../../base/retryable.ts';
 import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { appendUnlessEnded, finishStep, recordStepNote, repeatIn, requireOperation, STOP } from './entries.ts';
-import { passNoReturn, wasAccepted, withdrawRefusedCall } from './no-return.ts';
+import { tryPassNoReturn, wasAnyCallAccepted, withdrawRefusedCall } from './no-return.ts';
 import { renewStaleApproval, requestNewApproval } from './round.ts';
 import { isOrderedWithAbort, type PauseOptions, type Step, type StepChange, type StepContext } from './step.ts';
 import { verifyApprovals } from './verify-votes.ts';
 
 export const CHANGES_ACCEPTED: StepResult = { status: 'again', wait_s: 1 };
 
-export const wasTried = <Action>(stepChange: StepChange<Action>, state: StepState | undefined, since = ''): boolean =>
-  state?.acts.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= since) === true;
+export const wasChangeTried = <Action>(
+  stepChange: StepChange<Action>,
+  state: StepState | undefined,
+  since = '',
+): boolean => state?.acts.some((entry) => isSameAct(entry.act, stepChange.act) && entry.at >= since) === true;
 
 /** Records the changes of one attempt, makes them in parallel, and records AWS's answers. */
 export async function performChanges<Observation, Action, Data>(
@@ -31,23 +34,24 @@ export async function performChanges<Observation, Action, Data>(
 ): Promise<StepResult> {
   const { operation } = context;
   const { id } = step.definition;
-  const irreversible = changes.filter(({ noReturn }) => noReturn === true).map(({ act }) => act);
+  const irreversibleActs = changes.filter(({ noReturn }) => noReturn === true).map(({ act }) => act);
   // The observed state may be older than AWS's acceptance. Muster does not repeat an accepted call until the step has
   // withdrawn it.
-  if (irreversible.length > 0 && (await wasAccepted(deps, operation, id, irreversible))) return repeatIn(1);
-  if (irreversible.length > 0 || changes.some(({ destroys }) => destroys === true)) {
-    const interruption =
-      (await renewStaleApproval(step, deps, context, irreversible)) ??
+  if (irreversibleActs.length > 0 && (await wasAnyCallAccepted(deps, operation, id, irreversibleActs)))
+    return repeatIn(1);
+  if (irreversibleActs.length > 0 || changes.some(({ destroys }) => destroys === true)) {
+    const blockingResult =
+      (await renewStaleApproval(step, deps, context, irreversibleActs)) ??
       (await verifyApprovals(deps, operation, id, context.now_ms));
-    if (interruption !== undefined) return interruption;
+    if (blockingResult !== undefined) return blockingResult;
   }
   // Without a database, these changes are the point of no return. Their steps cannot ask home, so the ledger tells.
   if (operation.noReturn === undefined && changes.some(({ closesAbort }) => closesAbort === true)) {
     const objection = await findArmedObjection(context, true);
-    if (objection !== undefined) return finishStep(deps, operation, id, 'failed', formatHold(objection.why));
+    if (objection !== undefined) return finishStep(deps, operation, id, 'failed', formatArmedHold(objection.why));
   }
   await recordChanges(id, deps, context, changes);
-  if (!(await canStillPerform(id, deps, context, changes))) return STOP;
+  if (!(await claimRightToPerform(id, deps, context, changes))) return STOP;
   const results = await Promise.allSettled(changes.map((stepChange) => step.perform(stepChange.action, context)));
   for (const [index, result] of results.entries()) {
     const stepChange = changes[index];
@@ -56,8 +60,8 @@ export async function performChanges<Observation, Action, Data>(
       if (stepChange.noReturn === true) await recordAccepted(deps, operation, id, stepChange);
       continue;
     }
-    const next = await handleFailedChange(step, deps, context, stepChange, result.reason, giveUp);
-    if (next !== undefined) return next;
+    const failureResult = await handleFailedChange(step, deps, context, stepChange, result.reason, giveUp);
+    if (failureResult !== undefined) return failureResult;
   }
   if (results.every((result) => result.status === 'fulfilled')) return CHANGES_ACCEPTED;
   // AWS throttled the call, failed or did not answer. The next attempt checks again, and repeats the change if it is
@@ -76,7 +80,7 @@ async function recordChanges<Action>(
   changes: readonly StepChange<Action>[],
 ): Promise<void> {
   for (const stepChange of changes) {
-    if (wasTried(stepChange, state, isOrderedWithAbort(stepChange) ? '' : getLastDecisionTime(operation, state)))
+    if (wasChangeTried(stepChange, state, isOrderedWithAbort(stepChange) ? '' : getLastDecisionTime(operation, state)))
       continue;
     const { act, change, noReturn } = stepChange;
     await appendUnlessEnded(deps, operation, {
@@ -106,12 +110,12 @@ async function handleFailedChange<Observation, Action, Data>(
   const failure = toCallFailure(reason);
   if (failure.kind !== 'refused' || countAttempts(reason) > 1) return undefined;
   const handling = step.handleRefusal?.(stepChange.action, failure, context);
-  const isFirstTry = !wasTried(stepChange, context.state);
+  const isFirstTry = !wasChangeTried(stepChange, context.state);
   const withdraw = (): Promise<boolean> =>
     withdrawRefusedCall(deps, operation, id, stepChange.act, failure.text, { isFirstTry });
   if (handling?.abortable) await withdraw();
   // AWS is busy with something else there. The next round tries again, up to the step's limit.
-  if (handling === undefined && isRetryable(failure)) {
+  if (handling === undefined && isRetryableRefusal(failure)) {
     if (isOrderedWithAbort(stepChange) && isFirstTry) await withdraw();
     return undefined;
   }
@@ -121,8 +125,8 @@ async function handleFailedChange<Observation, Action, Data>(
     await recordStepNote(deps, operation, id, handling.note, isFirstTry ? stepChange.act : undefined);
     return undefined;
   }
-  const isCertain = isFirstTry || handling?.isCertain === true;
-  if (isCertain && (!isOrderedWithAbort(stepChange) || (await withdraw()))) {
+  const surelyHadNoEffect = isFirstTry || handling?.surelyHadNoEffect === true;
+  if (surelyHadNoEffect && (!isOrderedWithAbort(stepChange) || (await withdraw()))) {
     const data = { step: id, act: stepChange.act, error: failure.text };
     await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${id}`, data });
   }
@@ -138,7 +142,7 @@ async function handleFailedChange<Observation, Action, Data>(
  * reads afterwards, so at least one sees the other. An irreversible change takes its place before or after the abort,
  * and gives way to an earlier one.
  */
-async function canStillPerform<Action>(
+async function claimRightToPerform<Action>(
   id: StepId,
   deps: StepDependencies,
   { operation, state }: StepContext,
@@ -148,16 +152,16 @@ async function canStillPerform<Action>(
   let isAllowed = reloaded.abort === undefined && reloaded.ended === undefined;
   for (const stepChange of changes) {
     if (!isAllowed || !isOrderedWithAbort(stepChange)) continue;
-    const isFirstTry = !wasTried(stepChange, state);
-    isAllowed = await passNoReturn(deps, operation, id, stepChange.act, 'called', { isFirstTry });
+    const isFirstTry = !wasChangeTried(stepChange, state);
+    isAllowed = await tryPassNoReturn(deps, operation, id, stepChange.act, 'called', { isFirstTry });
   }
   if (isAllowed) return true;
-  const acted = reloaded.steps.get(id)?.acts ?? [];
+  const acts = reloaded.steps.get(id)?.acts ?? [];
   for (const stepChange of changes) {
     // If the step ran twice, the other run's change must still be rolled back.
     const isSoleAttempt =
-      isOrderedWithAbort(stepChange) || acted.filter(({ act }) => isSameAct(act, stepChange.act)).length <= 1;
-    if (wasTried(stepChange, state) || !isSoleAttempt) continue;
+      isOrderedWithAbort(stepChange) || acts.filter(({ act }) => isSameAct(act, stepChange.act)).length <= 1;
+    if (wasChangeTried(stepChange, state) || !isSoleAttempt) continue;
     const data = { step: id, act: stepChange.act, error: 'an abort or the end came first', called: false } as const;
     await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${id}`, data });
   }

@@ -1,5 +1,5 @@
 import type { Operation } from '../../../core/engine/operation.ts';
-import { backoff_s, ledgerCacheTtl_s, minPollInterval_s } from '../../../core/engine/pace.ts';
+import { ledgerCacheTtl_s, minPollInterval_s, throttleBackoff_s } from '../../../core/engine/pace.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { PollDependencies } from './dependencies.ts';
 import { requireOperation } from './entries.ts';
@@ -16,7 +16,7 @@ const MAX_CHANGING_MS = 55_000;
 /** Parts that cannot end the wait are read again after so long. */
 const OBSERVATION_TTL_MS = 10_000;
 /** The longest pause between two checks, unless the step or the pace says otherwise. */
-const MAX_INTERVAL_S = 5;
+const MAX_DEFAULT_INTERVAL_S = 5;
 /** In a pause, the ledger is read at least this often. */
 const LEDGER_POLL_S = 2.5;
 /** For longer waits, which may take hours, the state machine waits instead of the function. */
@@ -39,29 +39,30 @@ export async function pollStep<Observation, Action, Data>(
     observeUntil_ms: invokedAt_ms + MAX_OBSERVING_MS,
   };
   const isOutOfTime = (): boolean => deps.now_ms() - invokedAt_ms >= MAX_POLLING_MS;
-  let readAt_ms = 0;
+  let ledgerReadAt_ms = 0;
   let cachedOperation: Operation | undefined;
   let fullObservation: PreviousObservation<Observation> | undefined;
   let consecutiveThrottles = 0;
-  for (let isFirst = true; ; isFirst = false) {
+  for (let isFirstPoll = true; ; isFirstPoll = false) {
     const pollStart_ms = deps.now_ms();
-    const isFresh =
-      cachedOperation !== undefined && pollStart_ms - readAt_ms < 1000 * ledgerCacheTtl_s(cachedOperation);
-    const previous =
+    const isCachedOperationFresh =
+      cachedOperation !== undefined && pollStart_ms - ledgerReadAt_ms < 1000 * ledgerCacheTtl_s(cachedOperation);
+    const previousObservation =
       fullObservation !== undefined && pollStart_ms - fullObservation.at_ms < OBSERVATION_TTL_MS
         ? fullObservation
         : undefined;
-    const attemptDeps = isFirst ? deps : { ...deps, changeUntil_ms: invokedAt_ms + MAX_CHANGING_MS };
+    const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + MAX_CHANGING_MS };
     const result = await runStep(step, input, attemptDeps, {
-      cachedOperation: isFresh ? cachedOperation : undefined,
-      previous,
+      cachedOperation: isCachedOperationFresh ? cachedOperation : undefined,
+      previousObservation,
     });
-    if (!isFresh) readAt_ms = pollStart_ms;
+    if (!isCachedOperationFresh) ledgerReadAt_ms = pollStart_ms;
     const { status, wait_s, operation, reusable } = result;
     if (status !== 'again' || operation === undefined) return { status, wait_s };
     cachedOperation = reusable === undefined ? undefined : operation;
     if (reusable === undefined) fullObservation = undefined;
-    else if (previous === undefined) fullObservation = { observation: reusable.observation, at_ms: pollStart_ms };
+    else if (previousObservation === undefined)
+      fullObservation = { observation: reusable.observation, at_ms: pollStart_ms };
     // The execution's history limits how soon the next call may come. This call's time counts.
     const reinvokeIn = (desired_s: number): StepResult => {
       const remaining_s = (result.minInterval_s ?? 1) - (deps.now_ms() - invokedAt_ms) / 1000;
@@ -69,14 +70,16 @@ export async function pollStep<Observation, Action, Data>(
     };
     if (result.isPaused === true || wait_s > MAX_SLEEP_S) return reinvokeIn(wait_s);
     consecutiveThrottles = result.isThrottled === true ? consecutiveThrottles + 1 : 0;
-    const minInterval_s = jitteredInterval_s(step, operation, deps);
-    const default_s = step.pollInterval_s ?? Math.min(MAX_INTERVAL_S, wait_s);
-    const throttled_s =
-      consecutiveThrottles === 0 ? 0 : backoff_s(consecutiveThrottles, deps.random(), step.pollInterval_s === 1);
-    const pause_s = Math.max(default_s, minInterval_s, throttled_s);
+    const minInterval_s = jitteredMinInterval_s(step, operation, deps);
+    const defaultInterval_s = step.pollInterval_s ?? Math.min(MAX_DEFAULT_INTERVAL_S, wait_s);
+    const throttleDelay_s =
+      consecutiveThrottles === 0
+        ? 0
+        : throttleBackoff_s(consecutiveThrottles, deps.random(), step.pollInterval_s === 1);
+    const pause_s = Math.max(defaultInterval_s, minInterval_s, throttleDelay_s);
     // A slow check leaves no time for the pause.
     if (isOutOfTime()) return reinvokeIn(Math.ceil(pause_s));
-    await sleepUntilChange(pause_s, operation, deps);
+    await sleepUntilLedgerChanges(pause_s, operation, deps);
     if (isOutOfTime()) return reinvokeIn(1);
   }
 }
@@ -85,7 +88,7 @@ export async function pollStep<Observation, Action, Data>(
  * Returns the seconds between two checks. They vary by 10 %, so that operations which share AWS's rate limits do not
  * check at the same moment.
  */
-function jitteredInterval_s<Observation, Action, Data>(
+function jitteredMinInterval_s<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
   operation: Operation,
   { config, random }: PollDependencies,
@@ -96,13 +99,13 @@ function jitteredInterval_s<Observation, Action, Data>(
 }
 
 /** Sleeps for `pause_s`, or until the ledger has new events. A long pause reads the ledger every `LEDGER_POLL_S` seconds. */
-async function sleepUntilChange(pause_s: number, operation: Operation, deps: PollDependencies): Promise<void> {
+async function sleepUntilLedgerChanges(pause_s: number, operation: Operation, deps: PollDependencies): Promise<void> {
   const until_ms = deps.now_ms() + 1000 * pause_s;
   for (;;) {
     const remaining_ms = until_ms - deps.now_ms();
     if (remaining_ms <= 0) return;
-    const isLong = remaining_ms > 1000 * LEDGER_POLL_S;
-    await deps.sleep(isLong ? 1000 * LEDGER_POLL_S : remaining_ms);
-    if (isLong && (await requireOperation(deps, operation.id)).eventCount > operation.eventCount) return;
+    const shouldPollLedger = remaining_ms > 1000 * LEDGER_POLL_S;
+    await deps.sleep(shouldPollLedger ? 1000 * LEDGER_POLL_S : remaining_ms);
+    if (shouldPollLedger && (await requireOperation(deps, operation.id)).eventCount > operation.eventCount) return;
   }
 }

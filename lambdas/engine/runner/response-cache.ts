@@ -16,7 +16,7 @@ export class ResponseCache {
   }
 
   /** Returns the answer to a question. If AWS gives none now, returns its last one, unless that is too old. */
-  async call<T>(key: string, call: () => Promise<T>): Promise<T> {
+  async callOrUseLast<T>(key: string, call: () => Promise<T>): Promise<T> {
     try {
       const value = await call();
       this.#last.set(key, { value, at_ms: this.#now_ms() });

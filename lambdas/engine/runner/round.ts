@@ -4,7 +4,7 @@ import { findApprovalStaleness } from '../../../core/engine/freshness.ts';
 import { getStreamHead, type NewEvent } from '../../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
-import { countRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
+import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { deriveIntent } from '../../../core/plan/intent.ts';
@@ -29,8 +29,8 @@ export async function requestNewApproval(
     readonly lostRegion?: string;
   },
 ): Promise<StepResult> {
-  const nextRound = (getCurrentRound(operation)?.round ?? 0) + 1;
-  if (question.isRenewal !== true && countRounds(operation) >= MAX_ROUNDS) {
+  const nextRoundNumber = (getCurrentRound(operation)?.round ?? 0) + 1;
+  if (question.isRenewal !== true && countNonRenewalRounds(operation) >= MAX_ROUNDS) {
     return finishStep(
       deps,
       operation,
@@ -41,11 +41,11 @@ export async function requestNewApproval(
   }
   const hash = hashPlan(question.plan, digest);
   const deadline = toIsoTime(deps.now_ms() + getApprovalRule(operation).expires_minutes * 60_000);
-  const asked: NewEvent = {
+  const askedEvent: NewEvent = {
     type: 'approval-asked',
     by: `step:${id}`,
     data: {
-      round: nextRound,
+      round: nextRoundNumber,
       planHash: hash,
       deadline,
       why: question.why,
@@ -58,7 +58,9 @@ export async function requestNewApproval(
   };
   // The step may run twice at the same time, but people are asked once.
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.some(({ event }) => event.type === 'approval-asked' && event.data.round >= nextRound) ? undefined : asked,
+    records.some(({ event }) => event.type === 'approval-asked' && event.data.round >= nextRoundNumber)
+      ? undefined
+      : askedEvent,
   );
   return id === 'preflight' ? ASK : repeatIn(2);
 }
@@ -79,10 +81,10 @@ export async function renewStaleApproval<Observation, Action, Data>(
   const { operation, state, now_ms } = context;
   const { id } = step.definition;
   const { outcome, endedAt } = operation.steps.get('preflight') ?? {};
-  const isRecent = outcome === 'done' && secondsSince(endedAt, deps.now_ms()) <= RECENT_CHECK_S;
+  const isPreflightRecent = outcome === 'done' && secondsSince(endedAt, deps.now_ms()) <= RECENT_CHECK_S;
   const why =
     findApprovalStaleness(operation, getApprovalRule(operation).valid_minutes, now_ms) ??
-    (await findArmedObjection(context, isRecent))?.why;
+    (await findArmedObjection(context, isPreflightRecent))?.why;
   if (why === undefined) return undefined;
   // People are still deciding another question. Wait for that first.
   if (getCurrentRound(operation)?.decision === undefined) return repeatIn(2);
@@ -110,47 +112,50 @@ export async function renewApproval<Observation, Action, Data>(
   const { id } = step.definition;
   const cause = lostRegion === undefined ? {} : { lostRegion };
   const lastRound = getCurrentRound(operation);
-  const { outcome: what, at = '' } =
+  const { outcome: lastRenewalOutcome, at: decidedAt = '' } =
     (lastRound?.isRenewal === true && lastRound.lostRegion === lostRegion ? lastRound.decision : undefined) ?? {};
-  if ((what === 'declined' || what === 'expired') && !((state?.resumedAt ?? '') > at)) {
-    const outcome = what === 'declined' ? 'declined' : 'not answered in time';
-    const request = lostRegion === undefined ? 'to approve it again' : 'to force it';
+  if (
+    (lastRenewalOutcome === 'declined' || lastRenewalOutcome === 'expired') &&
+    !((state?.resumedAt ?? '') > decidedAt)
+  ) {
+    const outcomeText = lastRenewalOutcome === 'declined' ? 'declined' : 'not answered in time';
+    const requestText = lostRegion === undefined ? 'to approve it again' : 'to force it';
     return pauseStep(
       deps,
       operation,
       id,
-      `${why}; the request ${request} was ${outcome}. Retry asks again`,
+      `${why}; the request ${requestText} was ${outcomeText}. Retry asks again`,
       now_ms,
       cause,
     );
   }
-  if (step.renew === undefined) throw new Error(`${id} calls what cannot be undone, and cannot renew its approval`);
-  const renewed = await step.renew(context);
-  if (!renewed.ok) return pauseStep(deps, operation, id, `${why}. ${renewed.failure}`, now_ms, cause);
-  const { plan, facts } = renewed.value;
+  if (step.replan === undefined) throw new Error(`${id} calls what cannot be undone, and cannot renew its approval`);
+  const renewal = await step.replan(context);
+  if (!renewal.ok) return pauseStep(deps, operation, id, `${why}. ${renewal.failure}`, now_ms, cause);
+  const { plan, facts } = renewal.value;
   if (lostRegion !== undefined && !plan.forced) return undefined;
   return requestNewApproval(deps, operation, id, { why, plan, facts, isRenewal: true, ...cause });
 }
 
 /** Writes down what the votes say of the round that people are asked in, once. */
 export async function recordRoundDecision(deps: StepDependencies, operation: Operation): Promise<Operation> {
-  const asked = getCurrentRound(operation);
-  if (asked === undefined || asked.decision !== undefined || operation.ended !== undefined) return operation;
-  const state = evaluateQuorum(createBallot(deps.config, operation), asked, toIsoTime(deps.now_ms()));
-  if (state.state === 'pending' || state.state === 'aborted') return operation;
-  const by = state.state === 'expired' ? [] : state.by;
-  const intent = state.state === 'approved' && isMove(asked.plan) ? { intent: deriveIntent(asked.plan) } : {};
+  const openRound = getCurrentRound(operation);
+  if (openRound === undefined || openRound.decision !== undefined || operation.ended !== undefined) return operation;
+  const quorum = evaluateQuorum(createBallot(deps.config, operation), openRound, toIsoTime(deps.now_ms()));
+  if (quorum.state === 'pending' || quorum.state === 'aborted') return operation;
+  const by = quorum.state === 'expired' ? [] : quorum.by;
+  const intent = quorum.state === 'approved' && isMove(openRound.plan) ? { intent: deriveIntent(openRound.plan) } : {};
   // Read after the votes were counted, so this position covers them all, and perhaps more.
-  const votes = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
+  const voteStreamHead = getStreamHead(await deps.ledger.readNewest(deps.ledger.vote(operation.id), 1));
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some(({ event: { type, data } }) =>
-      type === 'approval-decided' ? data.round === asked.round : type === 'operation-ended',
+      type === 'approval-decided' ? data.round === openRound.round : type === 'operation-ended',
     )
       ? undefined
       : {
           type: 'approval-decided',
           by: 'muster',
-          data: { round: asked.round, decision: state.state, by, votes, ...intent },
+          data: { round: openRound.round, decision: quorum.state, by, votes: voteStreamHead, ...intent },
         },
   );
   return requireOperation(deps, operation.id);

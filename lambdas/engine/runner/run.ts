@@ -6,7 +6,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { StepDefinition } from '../../../core/engine/step-definition.ts';
 import { getApprovedApp, hashTerms } from '../../../core/engine/terms.ts';
 import {
-  getHistoryUsage,
+  getExecutionHistoryUsage,
   getPausedPollInterval_s,
   minInvocationInterval_s,
   scaleWaitByOpenSteps_s,
@@ -28,8 +28,8 @@ import {
   STOP,
   toIsoTime,
 } from './entries.ts';
-import { type AttemptResult, evaluateStep, isPastLimit, recordCancellation } from './evaluate.ts';
-import { findStepInterruption, holdInterruptedStep, needsPeople } from './interruption.ts';
+import { type AttemptResult, evaluateStep, isPastStepLimit, recordCancellation } from './evaluate.ts';
+import { findStepInterruption, holdInterruptedStep, shouldAskAboutInterruption } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
 import { recordExternalPromotion } from './no-return.ts';
 import { observeAndDecide } from './observe.ts';
@@ -49,7 +49,7 @@ type RunResult<Observation> = AttemptResult<Observation> & {
 
 /**
  * Makes one attempt of a step. The ledger decides whether the step may run, the step decides what to do, and the ledger
- * records it first. `cachedOperation` is an operation that was read a moment ago and is still good for one check. `previous` is what
+ * records it first. `cachedOperation` is an operation that was read a moment ago and is still good for one check. `previousObservation` is what
  * the last check saw.
  */
 export async function runStep<Observation, Action, Data>(
@@ -58,14 +58,14 @@ export async function runStep<Observation, Action, Data>(
   deps: StepDependencies,
   {
     cachedOperation,
-    previous,
+    previousObservation,
   }: {
     readonly cachedOperation?: Operation | undefined;
-    readonly previous?: PreviousObservation<Observation> | undefined;
+    readonly previousObservation?: PreviousObservation<Observation> | undefined;
   } = {},
 ): Promise<RunResult<Observation>> {
   const operation = cachedOperation ?? (await recordRoundDecision(deps, await requireOperation(deps, input.operation)));
-  const attempt = { step, input, deps, operation, now_ms: deps.now_ms(), previous };
+  const attempt = { step, input, deps, operation, now_ms: deps.now_ms(), previousObservation };
   const throttlesBefore = getThrottleCount();
   const result = await (cachedOperation === undefined ? runIfAllowed(attempt) : evaluateAndRecheck(attempt));
   if (result.status !== 'again') return result;
@@ -76,7 +76,7 @@ export async function runStep<Observation, Action, Data>(
     // A step that waits for hours by its nature says its own pace.
     minInterval_s:
       result.minInterval_s ??
-      scaleWaitByOpenSteps_s(minInvocationInterval_s(getHistoryUsage(operation, attempt.now_ms)), operation),
+      scaleWaitByOpenSteps_s(minInvocationInterval_s(getExecutionHistoryUsage(operation, attempt.now_ms)), operation),
   };
 }
 
@@ -87,12 +87,12 @@ async function runIfAllowed<Observation, Action, Data>(
   const { step, deps, operation, now_ms } = attempt;
   const { id, runsWithoutApproval } = step.definition;
   const verdict = evaluateGate(deps.config, operation, id, toIsoTime(now_ms));
-  const held = verdict.do === 'run' || verdict.do === 'wait' ? await awaitTurn(attempt) : undefined;
-  if (held !== undefined) return held;
+  const waveWaitResult = verdict.do === 'run' || verdict.do === 'wait' ? await holdForEarlierWaves(attempt) : undefined;
+  if (waveWaitResult !== undefined) return waveWaitResult;
   // Also if the ledger says that the step is done or skipped, which may be forged too.
   const mustVerify = ['run', 'done', 'resume'].includes(verdict.do) && step.needsVerifiedVotes?.(operation) === true;
-  const unverified = mustVerify ? await verifyApprovals(deps, operation, id, now_ms) : undefined;
-  if (unverified !== undefined) return unverified;
+  const verificationFailure = mustVerify ? await verifyApprovals(deps, operation, id, now_ms) : undefined;
+  if (verificationFailure !== undefined) return verificationFailure;
   switch (verdict.do) {
     case 'done':
       return DONE;
@@ -120,15 +120,15 @@ async function runIfAllowed<Observation, Action, Data>(
 }
 
 /** An operation that waits for its wave asks about a lost region at once. So one question covers all waves. */
-async function awaitTurn<Observation, Action, Data>(
+async function holdForEarlierWaves<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
 ): Promise<StepResult | undefined> {
   const { step, deps, operation } = attempt;
   const app = getApprovedApp(operation);
-  if (step.awaitTurn === undefined || app === undefined || !isAwaitingWave(operation)) return undefined;
+  if (step.awaitEarlierWaves === undefined || app === undefined || !isAwaitingWave(operation)) return undefined;
   const context = createStepContext(attempt, app);
-  const reaction = context.state?.status === 'paused' ? undefined : await reactToLostRegion(attempt, context);
-  return reaction ?? step.awaitTurn(deps, operation);
+  const lostRegionResult = context.state?.status === 'paused' ? undefined : await reactToLostRegion(attempt, context);
+  return lostRegionResult ?? step.awaitEarlierWaves(deps, operation);
 }
 
 /**
@@ -144,7 +144,12 @@ async function evaluateAndRecheck<Observation, Action, Data>(
   const operation = await requireOperation(deps, input.operation);
   const now_ms = deps.now_ms();
   if (evaluateGate(deps.config, operation, step.definition.id, toIsoTime(now_ms)).do !== 'run') return CHANGES_ACCEPTED;
-  const { reusable: _, ...recheck } = await evaluateStep({ ...attempt, operation, now_ms, previous: undefined });
+  const { reusable: _, ...recheck } = await evaluateStep({
+    ...attempt,
+    operation,
+    now_ms,
+    previousObservation: undefined,
+  });
   return recheck;
 }
 
@@ -165,22 +170,22 @@ async function recheckPausedStep<Observation, Action, Data>(
 ): Promise<StepResult | undefined> {
   const { step, deps, operation, now_ms } = attempt;
   const { id } = step.definition;
-  const configured = getApprovedApp(operation);
-  if (configured === undefined || !matchesApprovedPlan(step, operation)) return undefined;
+  const configuredApp = getApprovedApp(operation);
+  if (configuredApp === undefined || !matchesApprovedPlan(step, operation)) return undefined;
   // People may have approved another plan meanwhile.
-  const description = step.definition.describe(operation.plan, configured);
+  const description = step.definition.describe(operation.plan, configuredApp);
   if (!description.applies) return finishStep(deps, operation, id, 'not-needed', description.why);
-  const context = createStepContext(attempt, configured);
+  const context = createStepContext(attempt, configuredApp);
   // What a region says of itself right after it wakes up must not end that pause.
   if (context.state?.pause?.isAfterInterruption === true) return undefined;
   const interruption = findStepInterruption(attempt);
   // People who have moved the application home must not be left with a question about something else.
   if (interruption !== undefined)
-    return needsPeople(interruption, now_ms) ? holdInterruptedStep(attempt, interruption) : undefined;
-  const isEarly = step.delaysUsers === true && !isPastLimit(attempt, context);
-  if (step.pollsWhilePaused !== true && !isEarly) return undefined;
+    return shouldAskAboutInterruption(interruption, now_ms) ? holdInterruptedStep(attempt, interruption) : undefined;
+  const isPausedBeforeLimit = step.delaysUsers === true && !isPastStepLimit(attempt, context);
+  if (step.pollsWhilePaused !== true && !isPausedBeforeLimit) return undefined;
   try {
-    const { decision } = await observeAndDecide({ ...attempt, previous: undefined }, context);
+    const { decision } = await observeAndDecide({ ...attempt, previousObservation: undefined }, context);
     if (decision.do === 'cancelled' || (decision.do === 'pause' && decision.cancelled !== undefined)) {
       await recordCancellation(attempt, decision);
       // The question is obsolete, so people get a new one with the present state.

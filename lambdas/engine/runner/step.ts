@@ -11,7 +11,7 @@ import type { StepDefinition } from '../../../core/engine/step-definition.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import type { Plan, PlanFacts, PlanWithFacts } from '../../../core/plan/plan.ts';
 import type { Environment } from '../../base/environment.ts';
-import type { Failure } from '../../base/errors.ts';
+import type { AwsCallFailure } from '../../base/errors.ts';
 import type { Ledger } from '../ledger.ts';
 import type { StepDependencies } from './dependencies.ts';
 import type { ResponseCache } from './response-cache.ts';
@@ -27,7 +27,7 @@ export interface StepContext {
    * The application in muster.yaml when the plan was made. It is for parts that belong to home only, and for the next
    * plan.
    */
-  readonly configured: ApplicationConfig;
+  readonly configuredApp: ApplicationConfig;
   readonly operation: Operation;
   readonly environment: Environment;
   readonly ledger: Ledger;
@@ -123,12 +123,12 @@ export type Decision<Action, Data = unknown> =
 export type RenewalResult = Result<PlanWithFacts, string>;
 
 /**
- * How a step goes on after a refusal by AWS. `isCertain` means that no try of this act had its effect. `abortable` means
+ * How a step goes on after a refusal by AWS. `surelyHadNoEffect` means that no try of this act had its effect. `abortable` means
  * the same for an act that is tried again. Until then, it does not prevent an abort.
  */
 export type RefusalHandling = { readonly abortable?: true } & (
   | { readonly do: 'retry'; readonly note: Note }
-  | (Extract<Decision<never>, { do: 'pause' | 'ask' }> & { readonly isCertain: boolean })
+  | (Extract<Decision<never>, { do: 'pause' | 'ask' }> & { readonly surelyHadNoEffect: boolean })
 );
 
 /**
@@ -158,7 +158,7 @@ export interface Step<Observation, Action, Data = unknown> {
    */
   observe(context: StepContext, previous?: PreviousObservation<Observation>): Promise<Observation>;
   /** Waits for the earlier waves of a group before the step begins. Returns undefined only to leave a pause as it is. */
-  awaitTurn?(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined>;
+  awaitEarlierWaves?(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined>;
   /** Returns whether the step lets the operation pass only on votes that KMS has verified. Pure. */
   needsVerifiedVotes?(operation: Operation): boolean;
   /** Pure. */
@@ -170,12 +170,12 @@ export interface Step<Observation, Action, Data = unknown> {
    * Decides how to go on after a refusal. If it is left out or returns undefined, people are asked and see AWS's
    * answer.
    */
-  handleRefusal?(action: Action, failure: Failure, context: StepContext): RefusalHandling | undefined;
+  handleRefusal?(action: Action, failure: AwsCallFailure, context: StepContext): RefusalHandling | undefined;
   /**
    * Observes and plans again when an approval is too old, or the region that is left is lost. Required with
    * `needsOldRegion`, or if a change has `noReturn` or `destroys`.
    */
-  renew?(context: StepContext): Promise<RenewalResult>;
+  replan?(context: StepContext): Promise<RenewalResult>;
   /** Returns whether the step of a planned move cannot end while the region that is left is lost. Pure. */
   needsOldRegion?(operation: Operation): boolean;
   /**

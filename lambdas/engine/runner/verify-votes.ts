@@ -26,8 +26,8 @@ export async function verifyApprovals(
   const pause = async (why: string): Promise<StepResult> =>
     operation.steps.get(step)?.status === 'done' ? STOP : pauseStep(deps, operation, step, why, now_ms);
   try {
-    const forged = await findForgedRecord(deps, operation);
-    return forged === undefined ? undefined : await pause(formatForgery(operation, forged));
+    const forgeryProblem = await findForgeryProblem(deps, operation);
+    return forgeryProblem === undefined ? undefined : await pause(formatForgery(operation, forgeryProblem));
   } catch (error) {
     const { kind, text } = toCallFailure(error);
     const summary = 'KMS does not verify the approvals';
@@ -36,8 +36,10 @@ export async function verifyApprovals(
         `${summary}: ${text}. Nothing was called. This function needs kms:VerifyMac on the ledger's key, and the key must be enabled. Retry verifies again`,
       );
     }
-    const since = operation.notes.find(({ note, ...entry }) => entry.step === step && note.kind === NOT_VERIFIED)?.at;
-    if (since !== undefined && now_ms - Date.parse(since) >= KMS_RETRY_S * 1000) {
+    const firstFailedAt = operation.notes.find(
+      ({ note, ...entry }) => entry.step === step && note.kind === NOT_VERIFIED,
+    )?.at;
+    if (firstFailedAt !== undefined && now_ms - Date.parse(firstFailedAt) >= KMS_RETRY_S * 1000) {
       return pause(`${summary}: ${text}. Nothing was called. Retry verifies again`);
     }
     await recordStepNote(deps, operation, step, { kind: NOT_VERIFIED });
@@ -46,7 +48,7 @@ export async function verifyApprovals(
 }
 
 /** Returns the record that is not as it was signed, or undefined if all are. Throws if KMS does not answer. */
-async function findForgedRecord(
+async function findForgeryProblem(
   { ledger, config }: StepDependencies,
   operation: Operation,
 ): Promise<string | undefined> {
@@ -56,8 +58,9 @@ async function findForgedRecord(
   const round = findApprovedRound(operation)?.round ?? 0;
   const records = listApprovalRecords({ events, votes }, round);
   const verdicts = await Promise.all(records.map((record) => ledger.isGenuine(record)));
-  const forged = records.find((_, index) => verdicts[index] !== true)?.event;
-  if (forged !== undefined) return `${forged.stream}: event ${forged.seq} was not signed with Muster's key`;
+  const forgedEvent = records.find((_, index) => verdicts[index] !== true)?.event;
+  if (forgedEvent !== undefined)
+    return `${forgedEvent.stream}: event ${forgedEvent.seq} was not signed with Muster's key`;
   const selectFrom = (list: readonly LedgerRecord[]) => records.filter((record) => list.includes(record));
   return isApprovalProven(config, operation, { events: selectFrom(events), votes: selectFrom(votes) })
     ? undefined

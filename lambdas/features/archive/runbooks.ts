@@ -3,7 +3,7 @@ import type { Config } from '../../../core/base/config/schema.ts';
 import { runbookBucketName } from '../../../core/base/names.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import { renderRunbook } from '../../../core/features/runbook/runbook.ts';
-import { bestEffort, createClientConfig, STANDARD_RETRY } from '../../base/clients.ts';
+import { bestEffortRetry, createClientConfig, STANDARD_RETRY } from '../../base/clients.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
 
@@ -23,7 +23,9 @@ export async function exportRunbooks(config: Config, { region, account, prefix }
   for (const [application, { home }] of Object.entries(config.applications)) {
     for (const bucketRegion of [region, home]) {
       const isMusterRegion = bucketRegion === region;
-      const s3 = new S3Client(createClientConfig(bucketRegion, isMusterRegion ? STANDARD_RETRY : bestEffort(5_000)));
+      const s3 = new S3Client(
+        createClientConfig(bucketRegion, isMusterRegion ? STANDARD_RETRY : bestEffortRetry(5_000)),
+      );
       try {
         for (const { name, text } of renderRunbook(config, application)) {
           await s3.send(

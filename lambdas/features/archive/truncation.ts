@@ -1,6 +1,6 @@
 import { ListObjectsV2Command, type S3Client } from '@aws-sdk/client-s3';
 import { parseStream, STREAM_KINDS, type Stream } from '../../../core/base/streams.ts';
-import { containsHead } from '../../../core/engine/ledger.ts';
+import { containsStreamHead } from '../../../core/engine/ledger.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 
 /** Returns the archive's folder of a stream: `vote#us-west-2#x` -> `vote/us-west-2/x/`. */
@@ -18,26 +18,29 @@ interface ArchiveDependencies {
  * Returns what is missing at the end of an operation's streams, one sentence each. DynamoDB reports events that were
  * removed through its API. This also finds events that disappeared in another way, such as with a replaced table.
  */
-export async function findTruncation(deps: ArchiveDependencies, operation: string): Promise<readonly string[]> {
+export async function listOperationTruncations(
+  deps: ArchiveDependencies,
+  operation: string,
+): Promise<readonly string[]> {
   const { ledger } = deps;
   // Read the events before the votes that they refer to, because streams only grow.
   const events = await ledger.read(ledger.op(operation));
   const votes = await ledger.read(ledger.vote(operation));
   const missingVoteProblems = events.flatMap(({ event }) =>
-    event.type !== 'approval-decided' || event.data.votes === undefined || containsHead(votes, event.data.votes)
+    event.type !== 'approval-decided' || event.data.votes === undefined || containsStreamHead(votes, event.data.votes)
       ? []
       : [
           `${ledger.vote(operation)}: event ${event.data.votes.seq}, the newest when round ${event.data.round} was decided, is missing`,
         ],
   );
-  const abort = await ledger.readNewest(ledger.abort(operation), 1);
-  const ends = [
+  const abortRecords = await ledger.readNewest(ledger.abort(operation), 1);
+  const streamEnds = [
     [ledger.op(operation), events.at(-1)],
     [ledger.vote(operation), votes.at(-1)],
-    [ledger.abort(operation), abort.at(-1)],
+    [ledger.abort(operation), abortRecords.at(-1)],
   ] as const;
   const problems = await Promise.all(
-    ends.map(([stream, lastRecord]) => checkStreamEnd(deps, stream, lastRecord?.event.seq ?? 0)),
+    streamEnds.map(([stream, lastRecord]) => checkStreamEnd(deps, stream, lastRecord?.event.seq ?? 0)),
   );
   return [...missingVoteProblems, ...problems.flat()];
 }
@@ -45,24 +48,24 @@ export async function findTruncation(deps: ArchiveDependencies, operation: strin
 async function checkStreamEnd(
   { s3, bucket }: ArchiveDependencies,
   stream: Stream,
-  newest: number,
+  newestTableSeq: number,
 ): Promise<readonly string[]> {
   const Prefix = archiveFolder(stream);
   // Changes are stored at the same place as their event. `~` sorts after all of them.
-  const StartAfter = `${Prefix}${padSequence(newest)}~`;
+  const StartAfter = `${Prefix}${padSequence(newestTableSeq)}~`;
   const { Contents = [] } = await s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix, StartAfter, MaxKeys: 1 }));
-  return Contents.length === 0 ? [] : [formatTruncation(stream, newest)];
+  return Contents.length === 0 ? [] : [formatTruncation(stream, newestTableSeq)];
 }
 
-const formatTruncation = (stream: string, newest: number): string =>
-  `${stream}: events after ${newest} are in the archive and not in the table`;
+const formatTruncation = (stream: string, newestTableSeq: number): string =>
+  `${stream}: events after ${newestTableSeq} are in the archive and not in the table`;
 
 /** Number of streams to check in parallel. */
 const PARALLEL_STREAMS = 16;
 
 /** Returns the same for every stream of this region in the archive, with one read for each. */
-export async function findAllTruncations(deps: ArchiveDependencies, region: string): Promise<readonly string[]> {
-  const archived = new Map<Stream, number>();
+export async function listAllTruncations(deps: ArchiveDependencies, region: string): Promise<readonly string[]> {
+  const newestArchivedSeqs = new Map<Stream, number>();
   // Placements are too many to list each day, and an operation records those that it relies on.
   for (const kind of STREAM_KINDS.filter((streamKind) => streamKind !== 'placement')) {
     for await (const key of listKeys(deps, `${kind}/${region}/`)) {
@@ -70,16 +73,16 @@ export async function findAllTruncations(deps: ArchiveDependencies, region: stri
       const name = stream?.replaceAll('/', '#') ?? '';
       // Only valid names became folders, and `parseStream` checks that.
       if (parseStream(name) === undefined) continue;
-      archived.set(name as Stream, Math.max(archived.get(name as Stream) ?? 0, Number(seq)));
+      newestArchivedSeqs.set(name as Stream, Math.max(newestArchivedSeqs.get(name as Stream) ?? 0, Number(seq)));
     }
   }
   const problems: string[] = [];
-  const streams = [...archived];
+  const streams = [...newestArchivedSeqs];
   for (let offset = 0; offset < streams.length; offset += PARALLEL_STREAMS) {
     const batch = streams.slice(offset, offset + PARALLEL_STREAMS);
-    const newest = await Promise.all(batch.map(([stream]) => deps.ledger.readNewest(stream, 1)));
+    const newestTableRecords = await Promise.all(batch.map(([stream]) => deps.ledger.readNewest(stream, 1)));
     for (const [index, [stream, seq]] of batch.entries()) {
-      const tableSeq = newest[index]?.at(-1)?.event.seq ?? 0;
+      const tableSeq = newestTableRecords[index]?.at(-1)?.event.seq ?? 0;
       if (tableSeq < seq) problems.push(formatTruncation(stream, tableSeq));
     }
   }
@@ -87,12 +90,16 @@ export async function findAllTruncations(deps: ArchiveDependencies, region: stri
 }
 
 async function* listKeys({ s3, bucket }: ArchiveDependencies, Prefix: string): AsyncGenerator<string> {
-  let next: string | undefined;
+  let continuationToken: string | undefined;
   do {
     const page = await s3.send(
-      new ListObjectsV2Command({ Bucket: bucket, Prefix, ...(next === undefined ? {} : { ContinuationToken: next }) }),
+      new ListObjectsV2Command({
+        Bucket: bucket,
+        Prefix,
+        ...(continuationToken === undefined ? {} : { ContinuationToken: continuationToken }),
+      }),
     );
     for (const { Key } of page.Contents ?? []) if (Key !== undefined) yield Key;
-    next = page.NextContinuationToken;
-  } while (next !== undefined);
+    continuationToken = page.NextContinuationToken;
+  } while (continuationToken !== undefined);
 }

@@ -2,28 +2,37 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { ARMED_COOLDOWN_S, type ArmedFacts } from '../../../core/features/armed/decide.ts';
-import { WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
+import { MAX_WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
-import { getLatestReadiness, readLastCheckTime, readReadinessHistory } from '../../engine/readiness-history.ts';
+import { getLatestReadiness, readLastReadinessRunTime, readReadinessHistory } from '../../engine/readiness-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 
-/** Reads the facts from the ledger, so the caller of a function has no say in them. `own` is Muster's own request. */
+/** Reads the facts from the ledger, so the caller of a function has no say in them. `armedOperationId` is Muster's own request. */
 export async function readArmedFacts(
   ledger: Ledger,
   application: string,
   app: ApplicationConfig,
-  own?: string,
+  armedOperationId?: string,
 ): Promise<ArmedFacts> {
-  const isOld = ({ request }: Operation): boolean => secondsSince(request.requestedAt, Date.now()) > ARMED_COOLDOWN_S;
-  const [placements, { recent }, locks, states, readinessCheckedAt] = await Promise.all([
-    readPlacements(ledger, application, WATCH_SAMPLES),
-    loadOperationsBackTo(ledger, application, isOld),
+  const isOlderThanCooldown = ({ request }: Operation): boolean =>
+    secondsSince(request.requestedAt, Date.now()) > ARMED_COOLDOWN_S;
+  const [placements, { recent }, locks, readinessHistory, readinessCheckedAt] = await Promise.all([
+    readPlacements(ledger, application, MAX_WATCH_SAMPLES),
+    loadOperationsBackTo(ledger, application, isOlderThanCooldown),
     loadActiveLocks(ledger, application),
     readReadinessHistory(ledger, application, 1),
-    readLastCheckTime(ledger),
+    readLastReadinessRunTime(ledger),
   ]);
-  const [now, operations] = [new Date().toISOString(), recent.filter(({ id }) => id !== own)];
-  return { app, now, placements, operations, locks, readiness: getLatestReadiness(states), readinessCheckedAt };
+  const [now, operations] = [new Date().toISOString(), recent.filter(({ id }) => id !== armedOperationId)];
+  return {
+    app,
+    now,
+    placements,
+    operations,
+    locks,
+    readiness: getLatestReadiness(readinessHistory),
+    readinessCheckedAt,
+  };
 }

@@ -1,8 +1,8 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { withSlashCommand } from '../../../core/base/slash-command.ts';
 import { hasArmedApplication } from '../../../core/engine/armed.ts';
-import { formatUnattendedPage, listUnattendedWaits } from '../../../core/features/armed/page.ts';
-import { publishPage } from '../../aws/pages.ts';
+import { formatUnattendedPage, listUnattendedWaitKeys } from '../../../core/features/armed/page.ts';
+import { publishPagerMessage } from '../../aws/pages.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
@@ -13,23 +13,23 @@ import { type Ledger, loadOperation } from '../../engine/ledger.ts';
  */
 export async function pageIfUnattended(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
-  ids: readonly string[],
+  operationIds: readonly string[],
 ): Promise<void> {
   const topicArn = config.paging?.topicArn;
   if (topicArn === undefined || !hasArmedApplication(config)) return;
   const results = await Promise.allSettled(
-    ids.map(async (id) => {
+    operationIds.map(async (id) => {
       const operation = await loadOperation(ledger, id);
-      const keys = operation === undefined ? [] : listUnattendedWaits(operation);
-      if (operation === undefined || keys.length === 0) return;
-      const view = await ledger.read(ledger.view(id));
-      const pages = view.flatMap(({ event }) => (event.type === 'armed-paged' ? [event.data] : []));
-      if (pages.some((page) => page.keys.some((key) => keys.includes(key)))) return;
+      const waitKeys = operation === undefined ? [] : listUnattendedWaitKeys(operation);
+      if (operation === undefined || waitKeys.length === 0) return;
+      const viewStreamRecords = await ledger.read(ledger.view(id));
+      const earlierPages = viewStreamRecords.flatMap(({ event }) => (event.type === 'armed-paged' ? [event.data] : []));
+      if (earlierPages.some((page) => page.keys.some((key) => waitKeys.includes(key)))) return;
       // The incident of the announcement is still open, and a page with its name might notify no one.
-      const name = `${id}-waits-${pages.length + 1}`;
+      const name = `${id}-waits-${earlierPages.length + 1}`;
       const page = { name, ...formatUnattendedPage(operation, config, new Date().toISOString()) };
-      await publishPage(topicArn, withSlashCommand(page, config.slack.command));
-      await ledger.append(ledger.view(id), () => ({ type: 'armed-paged', by: 'muster', data: { keys } }));
+      await publishPagerMessage(topicArn, withSlashCommand(page, config.slack.command));
+      await ledger.append(ledger.view(id), () => ({ type: 'armed-paged', by: 'muster', data: { keys: waitKeys } }));
     }),
   );
   for (const result of results)

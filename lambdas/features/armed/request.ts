@@ -1,6 +1,11 @@
 import type { Refusal } from '../../../core/base/refusals.ts';
 import { MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
-import { type ArmedDecision, decideArmed, findHoldBeforePlan, hold } from '../../../core/features/armed/decide.ts';
+import {
+  type ArmedDecision,
+  createArmedHold,
+  decideArmedPromote,
+  findHoldBeforePlan,
+} from '../../../core/features/armed/decide.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { createOperationId } from '../../engine/operation-id.ts';
@@ -8,13 +13,14 @@ import { planOperation, recordDraft } from '../../operations/draft.ts';
 import { requestOperation } from '../../operations/request.ts';
 import { readArmedFacts } from './facts.ts';
 
-const holdFor = ({ sentence }: Refusal): ArmedDecision => hold('needs-people', sentence.replace(/\.$/, ''));
+const toHoldFromRefusal = ({ sentence }: Refusal): ArmedDecision =>
+  createArmedHold('needs-people', sentence.replace(/\.$/, ''));
 
 /** Requests an ordinary promote in Muster's own name, if every condition holds. It writes no vote. */
 export async function requestArmedPromote(deps: Dependencies, application: string): Promise<ArmedDecision> {
   const { config, ledger } = deps;
   const app = config.applications[application];
-  if (app?.armed === undefined) return hold('needs-people', 'it is not armed');
+  if (app?.armed === undefined) return createArmedHold('needs-people', 'it is not armed');
   const earlyHold = findHoldBeforePlan(await readArmedFacts(ledger, application, app));
   if (earlyHold !== undefined) return earlyHold;
   const id = createOperationId(`promote-${application}`, Date.now() / 1000, MUSTER_IDENTITY);
@@ -25,7 +31,7 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
     requester: MUSTER_IDENTITY,
     isLiveDrill: false,
   });
-  if (!planned.ok) return holdFor(planned.failure);
+  if (!planned.ok) return toHoldFromRefusal(planned.failure);
   await recordDraft(deps, id, {
     ...planned.value.draft,
     requester: MUSTER_IDENTITY,
@@ -33,15 +39,17 @@ export async function requestArmedPromote(deps: Dependencies, application: strin
     viewId: null,
   });
   const refusal = await planned.value.recheck(() => Promise.resolve());
-  if (refusal !== undefined) return holdFor(refusal);
+  if (refusal !== undefined) return toHoldFromRefusal(refusal);
   const [operation, facts] = await Promise.all([loadOperation(ledger, id), readArmedFacts(ledger, application, app)]);
-  if (operation === undefined) return hold('needs-people', 'it could make no plan');
-  const decision = decideArmed(facts, operation);
+  if (operation === undefined) return createArmedHold('needs-people', 'it could make no plan');
+  const decision = decideArmedPromote(facts, operation);
   if (decision.does === 'hold') return decision;
   const reason = `${app.home} is silent, and Route 53 sends users to ${app.standby}`;
   const input = { requester: MUSTER_IDENTITY, shownRevision: operation.request.revision, region: app.standby, reason };
   const result = await requestOperation(deps, operation, input, Date.now());
   if (result.kind === 'started') return decision;
-  if (result.kind === 'unread') return hold('locked', 'a person has locked it');
-  return result.holder === undefined ? holdFor(result.refusal) : hold('busy', 'another operation is under way');
+  if (result.kind === 'unread') return createArmedHold('locked', 'a person has locked it');
+  return result.holder === undefined
+    ? toHoldFromRefusal(result.refusal)
+    : createArmedHold('busy', 'another operation is under way');
 }

@@ -16,24 +16,24 @@ const VOTER = { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, click: 'a
  */
 export async function castArmedVote(deps: Dependencies, poll: VetoPoll): Promise<void> {
   const [{ ledger }, id] = [deps, poll.armed];
-  let decided: Awaited<ReturnType<typeof decide>>;
+  let windowResult: Awaited<ReturnType<typeof decideOpenVetoWindow>>;
   await ledger.append(ledger.vote(id), async () => {
-    decided = await decide(deps, poll);
-    if (decided === undefined) return undefined;
-    const { decision, round } = decided;
+    windowResult = await decideOpenVetoWindow(deps, poll);
+    if (windowResult === undefined) return undefined;
+    const { decision, round } = windowResult;
     if (decision.does === 'wait' || decision.does === 'stop') return undefined;
     const verdict =
       decision.does === 'move' ? { accepted: true } : { accepted: false, refusal: decision.why, reason: decision.says };
     const data = { ...VOTER, round: round.round, planHash: round.planHash, choice: 'armed', ...verdict } as const;
     return { type: 'vote', by: MUSTER_IDENTITY, data };
   });
-  if (decided === undefined || decided.decision.does === 'wait') return;
-  const { decision, round } = decided;
+  if (windowResult === undefined || windowResult.decision.does === 'wait') return;
+  const { decision, round } = windowResult;
   if (decision.does === 'stop') {
     await ledger.append(ledger.abort(id), (records) => {
-      const { openNoReturns, isOver, abort } = foldAbort(toEvents(records));
+      const { openNoReturns, isOperationEnding, abort } = foldAbort(toEvents(records));
       const data = { ...VOTER, reason: decision.reason };
-      return openNoReturns.length > 0 || isOver || abort
+      return openNoReturns.length > 0 || isOperationEnding || abort
         ? undefined
         : { type: 'abort-accepted', by: MUSTER_IDENTITY, data };
     });
@@ -42,7 +42,7 @@ export async function castArmedVote(deps: Dependencies, poll: VetoPoll): Promise
 }
 
 /** Returns undefined if the operation has no open veto window, or if it is decided. */
-async function decide({ config, ledger }: Dependencies, { armed: id, ...poll }: VetoPoll) {
+async function decideOpenVetoWindow({ config, ledger }: Dependencies, { armed: id, ...poll }: VetoPoll) {
   const operation = await loadOperation(ledger, id);
   const window = operation && findVetoWindow(operation);
   const app = operation && config.applications[operation.application];

@@ -1,4 +1,4 @@
-import { isDecisive } from '../../../core/engine/intent.ts';
+import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
@@ -11,7 +11,7 @@ import { loadRecentOperations } from '../../engine/recent-operations.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 
 /** So many of the last operations tell how long a move takes. */
-const MAX_MOVES = 10;
+const MAX_SAMPLED_OPERATIONS = 10;
 
 /** Needs only the configured figures and the ledger, so it answers even while regions do not. */
 export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { application }) {
@@ -20,9 +20,9 @@ export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { a
   const costs = await Promise.all(
     names.map(async (name) => {
       const figures = config.applications[name]?.cost;
-      const observed =
+      const costHistory =
         figures === undefined ? { since: undefined, moves_s: [] } : await loadCostHistory(ledger, name, now);
-      return computeApplicationCost(name, figures, observed, now);
+      return computeApplicationCost(name, figures, costHistory, now);
     }),
   );
   yield { data: { at: now, applications: costs }, text: formatCostReport(costs, now) };
@@ -31,10 +31,10 @@ export const queryCost: Query<'cost'> = async function* ({ config, ledger }, { a
 async function loadCostHistory(ledger: QueryContext['ledger'], name: string, now: string) {
   const [records, { recent }] = await Promise.all([
     ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH),
-    loadRecentOperations(ledger, name, MAX_MOVES),
+    loadRecentOperations(ledger, name, MAX_SAMPLED_OPERATIONS),
   ]);
-  const detected = findDetectedOutage(toEvents(records), now);
-  return { since: findCurrentOutageStart(recent, detected?.since), moves_s: recent.flatMap(listMoveDuration_s) };
+  const detectedOutage = findDetectedOutage(toEvents(records), now);
+  return { since: findCurrentOutageStart(recent, detectedOutage?.since), moves_s: recent.flatMap(listMoveDuration_s) };
 }
 
 /**
@@ -43,16 +43,17 @@ async function loadCostHistory(ledger: QueryContext['ledger'], name: string, now
  */
 function findCurrentOutageStart(
   [newest, ...older]: readonly Operation[],
-  detected: string | undefined,
+  detectedSince: string | undefined,
 ): string | undefined {
-  if (newest === undefined) return detected;
+  if (newest === undefined) return detectedSince;
   const isServedAgain = newest.ended === undefined && getStepData(newest, verify)?.writtenAt != null;
   if (isServedAgain) return undefined;
   // An outage that the watch saw before the application was moved ended with the move.
-  const lastMoveAt = [newest, ...older].find(isDecisive)?.ended?.at ?? '';
-  const observed = detected !== undefined && detected > lastMoveAt ? detected : undefined;
-  const operationStart = newest.ended === undefined && newest.plan.forced ? findOutageStart(newest)?.since : undefined;
-  return [observed, operationStart].filter((at) => at !== undefined).toSorted()[0];
+  const lastMoveAt = [newest, ...older].find(hasDecidedPlacement)?.ended?.at ?? '';
+  const startByWatch = detectedSince !== undefined && detectedSince > lastMoveAt ? detectedSince : undefined;
+  const startByOperation =
+    newest.ended === undefined && newest.plan.forced ? findOutageStart(newest)?.since : undefined;
+  return [startByWatch, startByOperation].filter((at) => at !== undefined).toSorted()[0];
 }
 
 /** Returns the time from the request until users were served. */

@@ -43,8 +43,8 @@ async function evaluateDeploy(
   const { ledger } = deps;
   try {
     const override: unknown = ResourceProperties['DeployDuringOperation'];
-    const running = await loadRunningOperations(deps, await listRunningOperations(deps.environment));
-    const decision = decideDeploy(running, typeof override === 'string' ? override : '');
+    const runningOperations = await loadRunningOperations(deps, await listRunningOperations(deps.environment));
+    const decision = decideDeploy(runningOperations, typeof override === 'string' ? override : '');
     if (decision.isAllowed)
       await Promise.all(decision.overridden.map((operation) => recordForcedDeploy(ledger, operation, StackId)));
     return decision;
@@ -81,10 +81,10 @@ async function loadRunningOperations(
 }
 
 /** The people of the operation read it in its thread. */
-async function recordForcedDeploy(ledger: Ledger, { id }: Operation, stack: string): Promise<void> {
+async function recordForcedDeploy(ledger: Ledger, { id }: Operation, stackArn: string): Promise<void> {
   await ledger.append(ledger.op(id), (records) =>
     records.some(({ event }) => event.type === 'operation-ended')
       ? undefined
-      : { type: 'deploy-forced', by: 'muster:deploy-guard', data: { stack } },
+      : { type: 'deploy-forced', by: 'muster:deploy-guard', data: { stack: stackArn } },
   );
 }

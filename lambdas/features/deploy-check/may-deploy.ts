@@ -34,5 +34,5 @@ async function loadDeployState({ ledger }: QueryContext, application: string): P
     loadOperationsBackTo(ledger, application),
     loadActiveLocks(ledger, application),
   ]);
-  return { application, newest: recent[0], fence: findFenceHolder(recent), locks };
+  return { application, newestOperation: recent[0], fenceHolder: findFenceHolder(recent), locks };
 }

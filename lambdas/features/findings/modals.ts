@@ -18,9 +18,9 @@ import { loadOperation } from '../../engine/ledger.ts';
 import {
   checkDay,
   type FeatureModalLookup,
-  fieldError,
   isSubmissionRecorded,
   replaceWithRefusal,
+  toFieldError,
 } from '../../slack/commands/modals.ts';
 import { identifyPerson, type RequestContext } from '../../slack/context.ts';
 import type { PayloadIds, SubmissionPayload } from '../../slack/slack-payloads.ts';
@@ -31,7 +31,7 @@ interface FindingRequest {
 }
 
 /** Returns the person and the operation with the findings. Every listed person may ask. */
-async function authorize(
+async function authorizeFindingRequest(
   context: RequestContext,
   { user, ids }: FindingRequest,
 ): Promise<Result<{ readonly person: Identity; readonly operation: Operation }, Refusal>> {
@@ -63,7 +63,7 @@ export async function openFindingModal(
   now_ms: number,
 ): Promise<ModalView> {
   const { ledger, config } = context;
-  const authorized = await authorize(context, request);
+  const authorized = await authorizeFindingRequest(context, request);
   if (!authorized.ok) return renderRefusalModal(authorized.failure);
   const finding = requireOpenFinding(
     await ledger.read(ledger.drill(authorized.value.operation.application)),
@@ -87,13 +87,13 @@ export async function submitFinding(
 ): Promise<SubmissionResponse> {
   const { ledger, config } = context;
   const { ids, values, viewId } = payload;
-  const authorized = await authorize(context, payload);
+  const authorized = await authorizeFindingRequest(context, payload);
   if (!authorized.ok) return replaceWithRefusal(authorized.failure);
   const { person, operation } = authorized.value;
-  const finding = action === 'add' ? `${operation.id}-${viewId.toLowerCase()}` : (ids?.finding ?? '');
-  const findingRef = { finding, operation: operation.id, click: viewId };
+  const findingId = action === 'add' ? `${operation.id}-${viewId.toLowerCase()}` : (ids?.finding ?? '');
+  const findingRef = { finding: findingId, operation: operation.id, click: viewId };
   const event = toFindingEvent(action, values, findingRef, person.id, config, getToday(config, now_ms));
-  if (!event.ok) return fieldError(event.failure.block, event.failure.refusal);
+  if (!event.ok) return toFieldError(event.failure.block, event.failure.refusal);
   let refusal: Refusal | undefined;
   await ledger.append(ledger.drill(operation.application), (records) => {
     const openFinding = isSubmissionRecorded(records, viewId) ? undefined : requireOpenFinding(records, action, ids);
@@ -129,7 +129,7 @@ function toFindingEvent(
     : ok({ type: 'finding-closed', by, data: { ...findingRef, how: text } });
 }
 
-export const findingModals: FeatureModalLookup = (name) => {
+export const findFindingModal: FeatureModalLookup = (name) => {
   const action = parseFindingAction(name);
   return (
     action && {

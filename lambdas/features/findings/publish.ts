@@ -8,7 +8,7 @@ import { renderFindingsMessage } from '../../../core/features/findings/findings-
 import { findFindingsMessage, foldFindings } from '../../../core/features/findings/fold.ts';
 import { logError, setLogContext } from '../../base/log.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
-import { isMessageGone, SlackRefusal } from '../../slack/notify/refusal.ts';
+import { isMessageUneditable, SlackRefusal } from '../../slack/notify/refusal.ts';
 import { findRootMessage, isReportAttached } from '../../slack/notify/view.ts';
 import type { MessageRef, Slack } from '../../slack/slack.ts';
 
@@ -36,15 +36,19 @@ export const postFindings = (deps: FindingsDependencies, operation: Operation, r
   publishFindings(deps, operation, root);
 
 /** Redraws the findings after people have changed them, once the thread has the end of the operation. */
-export async function redrawFindings(deps: FindingsDependencies, id: string): Promise<void> {
-  setLogContext(id);
-  const operation = await loadOperation(deps.ledger, id);
+export async function redrawFindings(deps: FindingsDependencies, operationId: string): Promise<void> {
+  setLogContext(operationId);
+  const operation = await loadOperation(deps.ledger, operationId);
   if (operation === undefined) return;
-  const view = await deps.ledger.read(deps.ledger.view(id));
-  await publishFindings(deps, operation, isReportAttached(view) ? findRootMessage(view) : undefined);
+  const viewStreamRecords = await deps.ledger.read(deps.ledger.view(operationId));
+  await publishFindings(
+    deps,
+    operation,
+    isReportAttached(viewStreamRecords) ? findRootMessage(viewStreamRecords) : undefined,
+  );
 }
 
-const MAX_ROUNDS = 4;
+const MAX_REDRAWS = 4;
 
 /**
  * Draws the findings, then reads them again. If another invocation drew an older state over a newer one, the next round
@@ -58,7 +62,7 @@ async function publishFindings(
   const { ledger, config } = deps;
   const stream = ledger.drill(operation.application);
   let publishedSeq: number | undefined;
-  for (let round = 1; round <= MAX_ROUNDS; round += 1) {
+  for (let redraw = 1; redraw <= MAX_REDRAWS; redraw += 1) {
     const events = toEvents(await ledger.read(stream));
     const lastSeq = events.findLast(({ data }) => 'finding' in data && data.operation === operation.id)?.seq ?? 0;
     const postedMessage = findFindingsMessage(events, operation.id);
@@ -87,14 +91,14 @@ async function postOrUpdate(
   const destination = postedMessage ?? (root === undefined ? undefined : { channel: root.channel, thread: root.ts });
   if (destination === undefined) return undefined;
   const { channel, thread } = destination;
-  const updated = postedMessage === undefined ? undefined : await slack.update(postedMessage, message);
+  const updateResult = postedMessage === undefined ? undefined : await slack.update(postedMessage, message);
   const result =
-    updated === undefined || (!updated.ok && isMessageGone(updated.failure))
+    updateResult === undefined || (!updateResult.ok && isMessageUneditable(updateResult.failure))
       ? await slack.postMessage(channel, message, {
           thread,
           dedupeKey: `${thread}/findings/${postedMessage?.ts ?? 'first'}`,
         })
-      : updated;
+      : updateResult;
   if (result.ok) return { channel, thread, ts: result.value.ts };
   if (result.failure.kind !== 'rejected') throw new SlackRefusal('show the findings', result.failure);
   // Slack will not accept it later either. The report has the findings, and people are reminded of them.

@@ -7,27 +7,35 @@ import { formatPersonName } from '../../../core/slack/messages/state.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
 import { postToChannel, respondWithData, showRefusal } from '../../slack/commands/respond.ts';
-import { STATUS_OPERATIONS } from '../status/status.ts';
+import { STATUS_OPERATION_COUNT } from '../status/status.ts';
 
 /** `/dr dismiss`: takes an entry off the list of what is left to do. It changes nothing in AWS, and the channel reads it. */
 export const handleDismiss: CommandHandler<'dismiss'> = async (context, { application, entry }, request) => {
   const { config, ledger } = context;
   const { id: by } = requirePerson(request);
-  const command = request.payload.triggerId;
-  const { recent } = await loadOperationsBackTo(ledger, application, undefined, { initialCount: STATUS_OPERATIONS });
+  const triggerId = request.payload.triggerId;
+  const { recent } = await loadOperationsBackTo(ledger, application, undefined, {
+    initialCount: STATUS_OPERATION_COUNT,
+  });
   let openFollowUps: readonly FollowUp[] = [];
   let dismissed: FollowUp | undefined;
-  let isRepeated = false;
+  let isDuplicateDelivery = false;
   await ledger.append(ledger.lock(application), (records) => {
     const events = toEvents(records);
-    isRepeated = events.some((event) => event.type === 'follow-up-dismissed' && event.data.command === command);
+    isDuplicateDelivery = events.some(
+      (event) => event.type === 'follow-up-dismissed' && event.data.command === triggerId,
+    );
     openFollowUps = listFollowUps(recent, events);
     dismissed = openFollowUps.findLast(({ kind }) => kind === normalizeName(entry));
-    if (isRepeated || dismissed === undefined) return undefined;
-    return { type: 'follow-up-dismissed', by, data: { kind: dismissed.kind, operation: dismissed.operation, command } };
+    if (isDuplicateDelivery || dismissed === undefined) return undefined;
+    return {
+      type: 'follow-up-dismissed',
+      by,
+      data: { kind: dismissed.kind, operation: dismissed.operation, command: triggerId },
+    };
   });
   // The command was delivered twice, and the first delivery was answered.
-  if (isRepeated) return;
+  if (isDuplicateDelivery) return;
   if (dismissed === undefined) {
     const [firstFollowUp] = openFollowUps;
     const kinds = openFollowUps.map(({ kind }) => `\`${kind}\``).join(', ');

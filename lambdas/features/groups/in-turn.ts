@@ -1,28 +1,31 @@
-import { startDeadline, withDeadline } from '../../base/deadline.ts';
+import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { logError } from '../../base/log.ts';
 
 /** Four plans a second stay within AWS's rates (core/engine/pace.ts). A throttled check would misjudge home. */
 const START_INTERVAL_MS = 250;
 /** `command` has 60 s. */
-const ALL_WITHIN_MS = 45_000;
+const TOTAL_TIMEOUT_MS = 45_000;
 
 /** Begins to observe one application after the other. One that fails or is late has no result, and holds up no other. */
-export function observeInTurn<Entry, T>(
+export function observeStaggered<Entry, T>(
   entries: readonly Entry[],
   observe: (entry: Entry) => Promise<T>,
 ): Promise<readonly (T | undefined)[]> {
-  const deadline = startDeadline(ALL_WITHIN_MS);
+  const deadline = startWaitBudget(TOTAL_TIMEOUT_MS);
   return Promise.all(
     entries.map(async (entry, index) => {
       await new Promise((resolve) => setTimeout(resolve, index * START_INTERVAL_MS));
       const observed = observe(entry).catch((error: unknown) => void logError(`not planned: ${String(error)}`));
-      return withDeadline(deadline, observed, undefined);
+      return withWaitBudget(deadline, observed, undefined);
     }),
   );
 }
 
 /** Like `Promise.all`, but throws only when all have ended. Lambda would freeze the others half way. */
-export async function finishAll<Entry, T>(entries: readonly Entry[], run: (entry: Entry) => Promise<T>): Promise<T[]> {
+export async function runAllToEnd<Entry, T>(
+  entries: readonly Entry[],
+  run: (entry: Entry) => Promise<T>,
+): Promise<T[]> {
   const runs = entries.map(run);
   await Promise.allSettled(runs);
   return Promise.all(runs);

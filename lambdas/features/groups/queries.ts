@@ -10,11 +10,11 @@ import { isAwaitingDecision } from '../../../core/features/status/operation.ts';
 import { buildPlanData } from '../../../core/features/status/plan.ts';
 import type { WatchData } from '../../../core/features/watch/watch.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
-import { loadMembers, loadNewestOperations } from '../../engine/groups.ts';
+import { loadGroupOperations, loadNewestOperations } from '../../engine/groups.ts';
 import { loadOperations } from '../../engine/ledger.ts';
 import type { Query, QueryContext } from '../../slack/commands/query.ts';
 import { previewPromote } from '../status/plan.ts';
-import { observeInTurn } from './in-turn.ts';
+import { observeStaggered } from './in-turn.ts';
 
 /** Returns a request of a group by its id. By the group's name it is the newest, unless an older one still runs. */
 export async function loadGroupView(
@@ -23,22 +23,22 @@ export async function loadGroupView(
 ): Promise<GroupView | undefined> {
   const name = findGroupName(config, nameOrId);
   const entries = listGroupEntries(config, nameOrId);
-  const words = entries.map((entry) => (name === nameOrId ? entry.application : entry.operation));
-  const found = await (name === nameOrId ? loadNewestOperations : loadOperations)(ledger, words);
-  const requested = found
+  const applicationsOrIds = entries.map((entry) => (name === nameOrId ? entry.application : entry.operation));
+  const operations = await (name === nameOrId ? loadNewestOperations : loadOperations)(ledger, applicationsOrIds);
+  const groupOperations = operations
     .flatMap((operation) => (operation !== undefined && operation.request.group?.name === name ? [operation] : []))
     .toSorted((a, b) => Date.parse(b.request.draftedAt) - Date.parse(a.request.draftedAt));
-  const group = (requested.find(({ ended }) => ended === undefined) ?? requested[0])?.request.group;
-  return group && { group, members: await loadMembers(ledger, group), config, now: new Date().toISOString() };
+  const group = (groupOperations.find(({ ended }) => ended === undefined) ?? groupOperations[0])?.request.group;
+  return group && { group, members: await loadGroupOperations(ledger, group), config, now: new Date().toISOString() };
 }
 
 /** Returns what `/dr promote GROUP` would show now. The data has the whole plan of each application. */
 export const queryGroupPlan: Query<'plan'> = async function* (context, { application: name }) {
   const entries = listGroupEntries(context.config, name);
-  const previews = await observeInTurn(entries, ({ application }) => previewPromote(context, application));
+  const previews = await observeStaggered(entries, ({ application }) => previewPromote(context, application));
   const results = entries.map((entry, index) => {
-    const late = { why: 'it could not be planned in time', application: entry.application };
-    const choices = previews[index] ?? err(refuse('not-started', late));
+    const timeoutDetails = { why: 'it could not be planned in time', application: entry.application };
+    const choices = previews[index] ?? err(refuse('not-started', timeoutDetails));
     const why = choices.ok ? lines.findLeftOutReason(choices.value[0]) : choices.failure.sentence;
     return { ...entry, choices, why, isAwaited: !choices.ok && choices.failure.code.endsWith('-running') };
   });
@@ -78,7 +78,7 @@ export const queryGroupWatch: Query<'watch'> = async function* (context, { opera
   const says = formatGroupText(view);
   const data: WatchData = {
     operation: { id: group.id, application: group.name, kind: 'promote', phase, says, needsPeople, outcome },
-    lines: outcome === null ? [] : lines.formatEndLines(members, config, now),
+    lines: outcome === null ? [] : lines.formatMemberEndLines(members, config, now),
     upTo: '0/0',
   };
   yield { data, text: [escapeEntities(says), ...data.lines].join('\n') };

@@ -1,4 +1,4 @@
-import { findIdentity, requireRole } from '../../../core/base/people.ts';
+import { checkRole, findIdentity } from '../../../core/base/people.ts';
 import { formatRefusal, type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../../core/base/result.ts';
 import { findGroupName, listGroupEntries } from '../../../core/config/groups.ts';
@@ -21,13 +21,17 @@ import { planOperation, recordDraft } from '../../operations/draft.ts';
 import { loadActiveLocks } from '../../operations/person-locks.ts';
 import { checkRequest, requestOperation } from '../../operations/request.ts';
 import { type CommandHandler, requirePerson } from '../../slack/commands/handler.ts';
-import { type FeatureModal, type FeatureModalLookup, fieldError } from '../../slack/commands/modals.ts';
+import { type FeatureModal, type FeatureModalLookup, toFieldError } from '../../slack/commands/modals.ts';
 import { showRefusal } from '../../slack/commands/respond.ts';
 import { checkApproverGroup, identifyPerson, type RequestContext } from '../../slack/context.ts';
-import { finishAll, observeInTurn } from './in-turn.ts';
+import { observeStaggered, runAllToEnd } from './in-turn.ts';
 
 /** `/dr promote GROUP`: drafts an ordinary operation for each application, and shows all in one dialog. */
-export const showGroupPlan: CommandHandler<'promote'> = async (context, { application: name, reason }, request) => {
+export const draftAndShowGroupPlan: CommandHandler<'promote'> = async (
+  context,
+  { application: name, reason },
+  request,
+) => {
   const { config, ledger, slack } = context;
   const { payload, viewId } = request;
   const requester = requirePerson(request).id;
@@ -35,14 +39,14 @@ export const showGroupPlan: CommandHandler<'promote'> = async (context, { applic
   const entries = listGroupEntries(config, id);
   // A second delivery of the command.
   if ((await ledger.read(ledger.op(entries[0]?.operation ?? id))).length > 0) return;
-  const notOpened = refuse('dialog-not-opened', { command: 'promote', application: name });
+  const notOpenedRefusal = refuse('dialog-not-opened', { command: 'promote', application: name });
   const standby = Object.values(config.applications)[0]?.standby ?? '';
   if (
     viewId === undefined ||
     !(await slack.viewsUpdate(viewId, renderGroupCheckingModal(id, name, standby, reason))).ok
   )
-    return showRefusal(context, request, notOpened);
-  await observeInTurn(entries, async ({ application, operation }) => {
+    return showRefusal(context, request, notOpenedRefusal);
+  await observeStaggered(entries, async ({ application, operation }) => {
     const input = { id: operation, kind: 'promote', application, requester, isLiveDrill: false } as const;
     const planned = await planOperation(context, input);
     if (!planned.ok) return;
@@ -51,8 +55,8 @@ export const showGroupPlan: CommandHandler<'promote'> = async (context, { applic
   });
   const draft = await loadGroupDraft(context, id, name);
   if (!draft.ok) return showRefusal(context, request, draft.failure);
-  const shown = await slack.viewsUpdate(viewId, renderGroupModal(draft.value, config, reason));
-  if (!shown.ok) await showRefusal(context, request, notOpened);
+  const updateResult = await slack.viewsUpdate(viewId, renderGroupModal(draft.value, config, reason));
+  if (!updateResult.ok) await showRefusal(context, request, notOpenedRefusal);
 };
 
 /** Reads the drafts of a group. If one of them is requested already, its members stand, so a repetition does the rest. */
@@ -64,40 +68,54 @@ async function loadGroupDraft(
   const entries = listGroupEntries(config, id);
   const ids = entries.map(({ operation }) => operation);
   const drafts = await loadOperations(ledger, ids);
-  const reasons = await Promise.all(
+  const leftOutByEntry = await Promise.all(
     entries.map(async ({ application, wave, operation }, index): Promise<LeftOutMember | undefined> => {
       const draft = drafts[index];
-      const [first] = draft === undefined ? toEvents(await ledger.read(ledger.op(operation))) : [];
-      const refusal = first?.type === 'operation-refused' ? first.data : undefined;
+      const [firstEvent] = draft === undefined ? toEvents(await ledger.read(ledger.op(operation))) : [];
+      const refusal = firstEvent?.type === 'operation-refused' ? firstEvent.data : undefined;
       const why = draft ? findLeftOutReason(draft) : (refusal?.why ?? 'Muster could not plan it in time.');
       const isAwaited = refusal?.code === 'already-running' || refusal?.code === 'drill-running';
       return why === undefined ? undefined : { application, wave, why, ...(isAwaited && { isAwaited }) };
     }),
   );
-  const leftOut = reasons.filter((reason) => reason !== undefined);
-  const planned: GroupRequest = { id, name, members: entries.filter((_, index) => !reasons[index]), leftOut };
-  const group = drafts.find((draft) => draft?.request.group !== undefined)?.request.group ?? planned;
+  const leftOut = leftOutByEntry.filter((reason) => reason !== undefined);
+  const plannedGroup: GroupRequest = {
+    id,
+    name,
+    members: entries.filter((_, index) => !leftOutByEntry[index]),
+    leftOut,
+  };
+  const group = drafts.find((draft) => draft?.request.group !== undefined)?.request.group ?? plannedGroup;
   const members = group.members.flatMap(({ operation }) => drafts.find((draft) => draft?.id === operation) ?? []);
   if (members.length === 0) {
     const why = leftOut.slice(0, 5).map((entry) => `${entry.application}: ${entry.why}`);
     return err(refuse('group-cannot-move', { group: name, why: why.join(' ') }));
   }
   const locks = await Promise.all(members.map(({ application }) => loadActiveLocks(ledger, application)));
-  const shown = members.map((member) => [member.id, member.request.revision, member.request.choices[0]?.planHash]);
-  return ok({ group, members, locks, fingerprint: digest(JSON.stringify([shown, locks])).slice(0, 36) });
+  const shownRevisions = members.map((member) => [
+    member.id,
+    member.request.revision,
+    member.request.choices[0]?.planHash,
+  ]);
+  return ok({
+    group,
+    members,
+    locksByMember: locks,
+    fingerprint: digest(JSON.stringify([shownRevisions, locks])).slice(0, 36),
+  });
 }
 
 /** Requests each operation of the group. All input is checked first, so that a typing error starts none. */
 const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values }, now_ms) => {
   const { config } = context;
   const { region = '', reason = '', [OVERRIDE_FIELD]: overrideReason = '' } = values;
-  const reject = (refusal: Refusal, block = 'region') => fieldError(block, refusal);
+  const reject = (refusal: Refusal, block = 'region') => toFieldError(block, refusal);
   const name = findGroupName(config, ids?.operation);
-  const listed = requireRole(config, 'listed', findIdentity(config, user));
-  if (!listed.ok) return reject(listed.failure);
+  const roleCheck = checkRole(config, 'listed', findIdentity(config, user));
+  if (!roleCheck.ok) return reject(roleCheck.failure);
   if (ids === undefined || name === undefined) return reject(refuse('button-unknown'));
   if (ids.isChecking) return reject(refuse('seen-once'));
-  const [draft, person, notCounted] = await Promise.all([
+  const [draft, person, notCountedRefusal] = await Promise.all([
     loadGroupDraft(context, ids.operation, name),
     identifyPerson(context, user, 'listed'),
     checkApproverGroup(context, user),
@@ -106,24 +124,31 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
   if (!draft.ok) return reject(draft.failure);
   if (draft.value.fingerprint !== ids.nonce)
     return { response_action: 'update', view: renderGroupModal(draft.value, config, reason) };
-  const shared = {
+  const sharedInput = {
     requester: person.value.id,
     region,
     reason,
-    notCounted: notCounted?.sentence,
+    notCounted: notCountedRefusal?.sentence,
     group: draft.value.group,
   };
   const requests = draft.value.members.flatMap((member, index) => {
-    const override = { seq: draft.value.locks[index]?.at(-1)?.seq ?? 0, reason: overrideReason.trim() };
-    return member.ended ? [] : [{ member, input: { ...shared, shownRevision: member.request.revision, override } }];
+    const override = { seq: draft.value.locksByMember[index]?.at(-1)?.seq ?? 0, reason: overrideReason.trim() };
+    return member.ended
+      ? []
+      : [{ member, input: { ...sharedInput, shownRevision: member.request.revision, override } }];
   });
-  const wrong = requests.map(({ member, input }) => checkRequest(config, member, input, now_ms)).find(Boolean);
-  const gone = refuse('draft-gone', { why: 'its plans are too old, or over', command: 'promote', application: name });
-  if (requests.length === 0 || wrong?.refusal.code === 'draft-gone') return reject(gone);
-  if (wrong !== undefined) return reject(wrong.refusal, wrong.field === 'reason' ? 'reason' : 'region');
-  if (draft.value.locks.flat().length > 0 && overrideReason.trim() === '')
+  const requestProblem = requests.map(({ member, input }) => checkRequest(config, member, input, now_ms)).find(Boolean);
+  const draftGoneRefusal = refuse('draft-gone', {
+    why: 'its plans are too old, or over',
+    command: 'promote',
+    application: name,
+  });
+  if (requests.length === 0 || requestProblem?.refusal.code === 'draft-gone') return reject(draftGoneRefusal);
+  if (requestProblem !== undefined)
+    return reject(requestProblem.refusal, requestProblem.field === 'reason' ? 'reason' : 'region');
+  if (draft.value.locksByMember.flat().length > 0 && overrideReason.trim() === '')
     return reject(refuse('reason-missing'), OVERRIDE_FIELD);
-  const refusals = await finishAll(requests, async ({ member, input }) => {
+  const refusals = await runAllToEnd(requests, async ({ member, input }) => {
     const result = await requestOperation(context, member, input, now_ms);
     if (result.kind === 'started') return undefined;
     const why = 'it was locked a moment ago';
@@ -132,7 +157,7 @@ const submitGroup: FeatureModal['submit'] = async (context, { user, ids, values 
     await recordNotStarted(context, member, refusal);
     return refusal;
   });
-  return refusals.includes(undefined) ? null : reject(refusals[0] ?? gone);
+  return refusals.includes(undefined) ? null : reject(refusals[0] ?? draftGoneRefusal);
 };
 
 /** Another person was faster with this application. The group's message says so, and the others go on. */
@@ -145,8 +170,8 @@ async function recordNotStarted({ ledger }: RequestContext, { id, request }: Ope
 }
 
 /** The button of the watch's alert does what the command does. */
-const openGroup: FeatureModal['open'] = (_, { application }) =>
+const toGroupPromoteCommand: FeatureModal['open'] = (_, { application }) =>
   Promise.resolve(application === undefined ? '/dr help promote' : `/dr promote ${application}`);
 
-export const groupModals: FeatureModalLookup = (name) =>
-  name === GROUP_MODAL || name === OPEN_GROUP_ACTION ? { open: openGroup, submit: submitGroup } : undefined;
+export const findGroupModal: FeatureModalLookup = (name) =>
+  name === GROUP_MODAL || name === OPEN_GROUP_ACTION ? { open: toGroupPromoteCommand, submit: submitGroup } : undefined;

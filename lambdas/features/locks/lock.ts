@@ -12,18 +12,18 @@ import type { RequestContext } from '../../slack/context.ts';
 export const handleLock: CommandHandler<'lock'> = async (context, { application, reason }, request) => {
   const { id: by } = requirePerson(request);
   if (reason === '') return showRefusal(context, request, refuse('reason-missing'));
-  const command = request.payload.triggerId;
-  const { records, appended } = await context.ledger.append(context.ledger.lock(application), (existing) =>
-    existing.some(({ event }) => event.type === 'lock-set' && event.data.command === command)
+  const triggerId = request.payload.triggerId;
+  const { records, appended } = await context.ledger.append(context.ledger.lock(application), (lockRecords) =>
+    lockRecords.some(({ event }) => event.type === 'lock-set' && event.data.command === triggerId)
       ? undefined
-      : { type: 'lock-set', by, data: { reason, command } },
+      : { type: 'lock-set', by, data: { reason, command: triggerId } },
   );
   // The command was delivered twice, and the first delivery was answered.
   if (appended === undefined) return;
   const underWay = await loadOperationsUnderWay(context, records);
   for (const { id } of underWay) {
-    await context.ledger.append(context.ledger.op(id), (events) =>
-      events.some(({ event }) => event.type === 'operation-ended')
+    await context.ledger.append(context.ledger.op(id), (operationRecords) =>
+      operationRecords.some(({ event }) => event.type === 'operation-ended')
         ? undefined
         : { type: 'application-locked', by, data: { reason } },
     );
@@ -53,10 +53,10 @@ async function loadOperationsUnderWay(
     ledger,
     recentPasses.map(({ id }) => id),
   );
-  const now_ms = Date.parse(records.at(-1)?.event.at ?? '');
+  const lockedAt_ms = Date.parse(records.at(-1)?.event.at ?? '');
   return loaded.filter((operation, index) => {
     if (operation === undefined || operation.ended !== undefined) return false;
-    const age_ms = now_ms - (recentPasses[index]?.at_ms ?? 0);
+    const age_ms = lockedAt_ms - (recentPasses[index]?.at_ms ?? 0);
     return operation.request.requestedAt !== undefined || age_ms < REQUEST_GRACE_MS;
   }) as readonly Operation[];
 }

@@ -16,32 +16,32 @@ import { postToChannel, respondWithData, showRefusal } from '../../slack/command
  */
 export const handleUnlock: CommandHandler<'unlock'> = async (context, { application, personName }, request) => {
   const { id: by } = requirePerson(request);
-  const command = request.payload.triggerId;
+  const triggerId = request.payload.triggerId;
   let activeLocks: readonly PersonLock[] = [];
-  let removed: PersonLock | undefined;
-  let isRepeated = false;
+  let removedLock: PersonLock | undefined;
+  let isDuplicateDelivery = false;
   await context.ledger.append(context.ledger.lock(application), (records) => {
     const events = toEvents(records);
-    isRepeated = events.some((event) => event.type === 'lock-lifted' && event.data.command === command);
+    isDuplicateDelivery = events.some((event) => event.type === 'lock-lifted' && event.data.command === triggerId);
     activeLocks = listActiveLocks(events);
-    removed = findLockToRemove(activeLocks, by, personName);
-    return isRepeated || removed === undefined
+    removedLock = findLockToRemove(activeLocks, by, personName);
+    return isDuplicateDelivery || removedLock === undefined
       ? undefined
-      : { type: 'lock-lifted', by, data: { of: removed.by, command } };
+      : { type: 'lock-lifted', by, data: { of: removedLock.by, command: triggerId } };
   });
   // The command was delivered twice, and the first delivery was answered.
-  if (isRepeated) return;
-  if (removed === undefined) {
+  if (isDuplicateDelivery) return;
+  if (removedLock === undefined) {
     const refusal =
       activeLocks.length === 0
         ? refuse('not-locked', { application })
         : refuse('lock-of-others', describeOthersLocks(context.config, application, activeLocks, personName));
     return showRefusal(context, request, refusal);
   }
-  const remaining = activeLocks.filter((lock) => lock !== removed);
-  const message = renderUnlockedMessage(context.config, application, removed, by, remaining);
+  const remainingLocks = activeLocks.filter((lock) => lock !== removedLock);
+  const message = renderUnlockedMessage(context.config, application, removedLock, by, remainingLocks);
   await respondWithData(context, request, {
-    data: { ...toLocksData(application, remaining), removedLockOf: removed.by },
-    text: `${await postToChannel(context, message)}${formatUnlockedReply(context.config, application, remaining)}`,
+    data: { ...toLocksData(application, remainingLocks), removedLockOf: removedLock.by },
+    text: `${await postToChannel(context, message)}${formatUnlockedReply(context.config, application, remainingLocks)}`,
   });
 };

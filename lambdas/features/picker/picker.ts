@@ -1,8 +1,8 @@
 import { findIdentity } from '../../../core/base/people.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { renderPickerModal } from '../../../core/features/picker/picker-modal.ts';
-import { isUrgent } from '../../../core/features/watch/notifications.ts';
-import { findCommand, findUnnamedKind } from '../../../core/slack/commands.ts';
+import { isUrgentChange } from '../../../core/features/watch/notifications.ts';
+import { findCommand, findKindWithoutApplication } from '../../../core/slack/commands.ts';
 import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import type { CommandRequest } from '../../slack/commands/handler.ts';
@@ -15,9 +15,12 @@ const READ_LIMIT_MS = 1_500;
 const ACK_DELAY_MS = 500;
 
 /** Asks a listed person in Slack for the application of a command that names none. Returns false if it shows no dialog. */
-export async function showPicker(context: RequestContext, { payload, viewId }: CommandRequest): Promise<boolean> {
+export async function showApplicationPicker(
+  context: RequestContext,
+  { payload, viewId }: CommandRequest,
+): Promise<boolean> {
   const { config, ledger, slack, terminal } = context;
-  const kind = findUnnamedKind(payload.text);
+  const kind = findKindWithoutApplication(payload.text);
   const applicationNames = Object.keys(config.applications);
   if (kind === undefined || applicationNames.length < 2 || viewId === undefined || terminal !== undefined) return false;
   if (findIdentity(config, payload.user) === undefined) return false;
@@ -28,7 +31,7 @@ export async function showPicker(context: RequestContext, { payload, viewId }: C
       ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH),
     );
     const lastChange = result.ok ? listAvailabilityChanges(toEvents(result.value)).at(-1) : undefined;
-    return lastChange !== undefined && isUrgent(lastChange.data);
+    return lastChange !== undefined && isUrgentChange(lastChange.data);
   };
   const downFlags = await Promise.all(applicationNames.map((name) => config.applications[name]?.watch && isDown(name)));
   const downApplications = applicationNames.filter((_, index) => downFlags[index]);
@@ -42,5 +45,5 @@ export async function showPicker(context: RequestContext, { payload, viewId }: C
 export async function awaitPickedCommand({ typed = '', values }: SubmissionPayload): Promise<string> {
   await new Promise<void>((resolve) => setTimeout(resolve, ACK_DELAY_MS));
   const [, ...args] = typed.trim().split(/\s+/);
-  return ['/dr', findUnnamedKind(typed) ?? 'help', values['application'], ...args].join(' ');
+  return ['/dr', findKindWithoutApplication(typed) ?? 'help', values['application'], ...args].join(' ');
 }

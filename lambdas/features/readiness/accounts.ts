@@ -1,7 +1,7 @@
-import { accessStackName } from '../../../core/base/access.ts';
+import { getAccessStackName } from '../../../core/base/access.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { ReadError } from '../../../core/checks/check.ts';
-import { assumeRole, getClientOptions } from '../../base/client-options.ts';
+import { getClientOptions, preloadAccountCredentials } from '../../base/client-options.ts';
 import { createClientConfig, type RetryPolicy } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { type CachedReader, createCachedReader, RateLimiter } from '../../checks/cached-reader.ts';
@@ -15,8 +15,8 @@ export class AccountReaders {
   readonly #until_ms: number;
   readonly #readers = new Map<string | undefined, Promise<CachedReader>>();
 
-  constructor(until_ms: number) {
-    this.#until_ms = until_ms;
+  constructor(deadline_ms: number) {
+    this.#until_ms = deadline_ms;
   }
 
   getReader(app: ApplicationConfig): Promise<CachedReader> {
@@ -31,12 +31,12 @@ export class AccountReaders {
   }
 
   async #open(app: ApplicationConfig): Promise<CachedReader> {
-    const assumed = await tryCall(assumeRole(app));
+    const assumed = await tryCall(preloadAccountCredentials(app));
     if (!assumed.ok) return createDeniedReader(app.account?.id ?? '', assumed.failure.text);
     return createCachedReader({
       send: createSdkReader((region) => createClientConfig(region, getClientOptions(app, READINESS_RETRY))),
       rateLimiter: new RateLimiter(),
-      until_ms: this.#until_ms,
+      deadline_ms: this.#until_ms,
       suggestPermissionFix: () =>
         'npx cdk deploy Muster, whose roles allow it; else a policy of the organisation denies it',
       suggestRetry: () => 'nothing: it is asked again within the hour',
@@ -47,7 +47,7 @@ export class AccountReaders {
 /** Without its role nothing of an account can be seen, and that says nothing of what is there. */
 function createDeniedReader(account: string, why: string): CachedReader {
   console.error(`account ${account}: ${why}`);
-  const fix = `npx cdk deploy ${accessStackName(account)} with credentials of account ${account}`;
+  const fix = `npx cdk deploy ${getAccessStackName(account)} with credentials of account ${account}`;
   const deniedError = new ReadError('denied', account, `Muster may not enter account ${account}`, fix);
   return { read: () => Promise.reject(deniedError), countCalls: () => 0 };
 }

@@ -6,13 +6,13 @@ import type { Readiness } from '../../../core/engine/readiness.ts';
 import {
   findReadinessChanges,
   hasReadinessChanges,
-  markNotified,
+  markChangesNotified,
   type ReadinessChanges,
 } from '../../../core/features/readiness/changes.ts';
 import { sampleHomeInstances } from '../../../core/features/readiness/home-instances.ts';
-import { sampleFleet } from '../../../core/features/readiness/load.ts';
+import { sampleFleetLoad } from '../../../core/features/readiness/load.ts';
 import { renderReadinessChanges } from '../../../core/features/readiness/readiness-message.ts';
-import { applyCheckResults, isSameReadiness, runAllChecks } from '../../../core/features/readiness/ready.ts';
+import { applyCheckResults, isSameReadiness, runReadinessChecks } from '../../../core/features/readiness/ready.ts';
 import { readBotToken } from '../../base/secrets.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import type { Ledger } from '../../engine/ledger.ts';
@@ -38,52 +38,63 @@ const TIME_LIMIT_MS = 12 * 60_000;
  */
 export async function checkFleet(deps: Dependencies, cache: StreamCache): Promise<void> {
   const { config, environment, ledger } = deps;
-  const began_ms = Date.now();
-  const now = new Date(began_ms).toISOString();
-  const readNewest = async (stream: Stream, count: number): Promise<readonly LedgerRecord[]> => {
+  const startedAt_ms = Date.now();
+  const now = new Date(startedAt_ms).toISOString();
+  const readNewestIntoCache = async (stream: Stream, count: number): Promise<readonly LedgerRecord[]> => {
     const records = await ledger.readNewest(stream, count);
     cache.set(stream, records);
     return records;
   };
-  const [last] = await readNewest(ledger.ready(READINESS_RUNS_STREAM), 1);
-  const accounts = new AccountReaders(began_ms + TIME_LIMIT_MS);
-  const lastRun = last?.event.type === 'readiness-looked' ? last.event.data : undefined;
+  const [lastRunRecord] = await readNewestIntoCache(ledger.ready(READINESS_RUNS_STREAM), 1);
+  const accounts = new AccountReaders(startedAt_ms + TIME_LIMIT_MS);
+  const lastRun = lastRunRecord?.event.type === 'readiness-looked' ? lastRunRecord.event.data : undefined;
   const getReader = async (app: ApplicationConfig) => (await accounts.getReader(app)).read;
   const [load, homeInstances] = await Promise.all([
-    sampleFleet(config.applications, lastRun?.load ?? [], getReader, now),
+    sampleFleetLoad(config.applications, lastRun?.load ?? [], getReader, now),
     sampleHomeInstances(config.applications, lastRun?.homeInstances ?? {}, getReader),
   ]);
   const results = await Promise.all(
     Object.entries(config.applications).map(async ([name, app]): Promise<ApplicationReadiness> => {
       const [{ read }, history, { recent }] = await Promise.all([
         accounts.getReader(app),
-        readNewest(ledger.ready(name), READINESS_HISTORY_LENGTH).then(toReadinessSnapshots),
+        readNewestIntoCache(ledger.ready(name), READINESS_HISTORY_LENGTH).then(toReadinessSnapshots),
         loadOperationsBackTo(ledger, name),
       ]);
-      const holder = findIntentHolder(recent);
-      const isAway =
-        holder !== undefined && getIntent(holder).users === app.standby && !holder.home.fenceLifted?.restores;
+      const intentHolder = findIntentHolder(recent);
+      const isInStandby =
+        intentHolder !== undefined &&
+        getIntent(intentHolder).users === app.standby &&
+        !intentHolder.home.fenceLifted?.restores;
       const { applications: fleet, deployment } = config;
-      const result = await runAllChecks({ name, app, fleet, deployment, isAway, load, read, now });
-      const previous = getLatestReadiness(history);
-      const state = applyCheckResults(previous, result, now, last?.event.at ?? now);
-      return { name, before: previous, state, changes: findReadinessChanges(state, history, now) };
+      const result = await runReadinessChecks({
+        name,
+        app,
+        fleet,
+        deployment,
+        isIntendedInStandby: isInStandby,
+        load,
+        read,
+        now,
+      });
+      const previousState = getLatestReadiness(history);
+      const state = applyCheckResults(previousState, result, now, lastRunRecord?.event.at ?? now);
+      return { name, previousState, state, changes: findReadinessChanges(state, history, now) };
     }),
   );
   const isNotified = await notifyChanges(deps, results);
-  for (const { name, before, state, changes } of results) {
-    const next = isNotified ? markNotified(state, changes) : state;
-    if (!isSameReadiness(before, next))
-      await recordEvent(ledger, name, { type: 'readiness-changed', by: ACTOR, data: { state: next } });
+  for (const { name, previousState, state, changes } of results) {
+    const nextState = isNotified ? markChangesNotified(state, changes) : state;
+    if (!isSameReadiness(previousState, nextState))
+      await recordEvent(ledger, name, { type: 'readiness-changed', by: ACTOR, data: { state: nextState } });
   }
-  const tables = await observeTableLags(config.applications, Date.now(), READINESS_RETRY);
+  const tableLags = await observeTableLags(config.applications, Date.now(), READINESS_RETRY);
   const data = {
     applications: results.length,
     calls: await accounts.countCalls(),
-    took_s: Math.round((Date.now() - began_ms) / 1000),
+    took_s: Math.round((Date.now() - startedAt_ms) / 1000),
     ...(load.length === 0 ? {} : { load }),
     ...(Object.keys(homeInstances).length === 0 ? {} : { homeInstances }),
-    ...(tables.length === 0 ? {} : { tables }),
+    ...(tableLags.length === 0 ? {} : { tables: tableLags }),
   };
   await recordEvent(ledger, READINESS_RUNS_STREAM, { type: 'readiness-looked', by: ACTOR, data });
   await requireChannelAccess(createSlack(await readBotToken(environment), config.slack.command), config.slack.channel);
@@ -93,7 +104,7 @@ const ACTOR = 'muster:readiness';
 
 interface ApplicationReadiness {
   readonly name: string;
-  readonly before: Readiness;
+  readonly previousState: Readiness;
   readonly state: Readiness;
   readonly changes: ReadinessChanges;
 }

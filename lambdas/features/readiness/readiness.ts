@@ -1,4 +1,4 @@
-import { countFindings } from '../../../core/engine/readiness.ts';
+import { countFindingsByVerdict } from '../../../core/engine/readiness.ts';
 import {
   type ApplicationReadiness,
   formatReadiness,
@@ -7,7 +7,7 @@ import {
 import {
   getLatestReadiness,
   READINESS_HISTORY_LENGTH,
-  readLastCheckTime,
+  readLastReadinessRunTime,
   readReadinessHistory,
 } from '../../engine/readiness-history.ts';
 import type { Query } from '../../slack/commands/query.ts';
@@ -20,7 +20,7 @@ export const queryReadiness: Query<'readiness'> = async function* ({ config, led
   const names = application === undefined ? Object.keys(config.applications) : [application];
   const now = new Date().toISOString();
   const [checkedAt, ...perApplication] = await Promise.all([
-    readLastCheckTime(ledger),
+    readLastReadinessRunTime(ledger),
     ...names.map(async (name): Promise<readonly ApplicationReadiness[]> => {
       const app = config.applications[name];
       if (app === undefined) return [];
@@ -36,7 +36,7 @@ export const queryReadiness: Query<'readiness'> = async function* ({ config, led
       applications: applications.map(({ name, app, state }) => ({
         application: name,
         answer: formatReadinessVerdict(state),
-        counts: countFindings(state),
+        counts: countFindingsByVerdict(state),
         findings: state.findings,
         passed: state.passed,
         left_out: app.readiness?.leaveOut ?? [],

@@ -6,7 +6,7 @@ import { readSeries } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import type { RetryPolicy } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
-import { tableSeries } from '../../data/dynamodb-table/table.ts';
+import { listTableSeriesSelectors } from '../../data/dynamodb-table/table.ts';
 
 /**
  * Returns the replication latency of every table. DynamoDB publishes it at home only, so after an outage this record is
@@ -21,7 +21,7 @@ export async function observeTableLags(
     Object.entries(applications).map(async ([application, app]): Promise<readonly TableLag[]> => {
       const names = listStoresOfKind(app, 'dynamodb-table').map(({ name }) => name);
       if (names.length === 0) return [];
-      const selectors = names.flatMap((name) => tableSeries(name, { to: app.standby }).slice(0, 1));
+      const selectors = names.flatMap((name) => listTableSeriesSelectors(name, { to: app.standby }).slice(0, 1));
       const answer = await tryCall(
         readSeries(getMetricsClient(app.home, getClientOptions(app, retryPolicy)), selectors, now_ms),
       );

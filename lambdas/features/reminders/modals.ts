@@ -17,30 +17,30 @@ import {
 } from '../../../core/features/reminders/reminder-modals-message.ts';
 import { getRehearsalInterval, getRota } from '../../../core/features/reminders/round.ts';
 import { findTurn, listTurns, pickSuccessor } from '../../../core/features/reminders/turns.ts';
-import { formatCommand } from '../../../core/plan/requests.ts';
+import { formatRequestCommand } from '../../../core/plan/requests.ts';
 import type { ReminderIds, SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import {
   checkDay,
   type FeatureModalLookup,
-  fieldError,
   isSubmissionRecorded,
   replaceWithRefusal,
+  toFieldError,
 } from '../../slack/commands/modals.ts';
 import { identifyPerson, type RequestContext } from '../../slack/context.ts';
 import type { SubmissionPayload } from '../../slack/slack-payloads.ts';
 import { loadRehearsalHistory, type RehearsalHistory } from './rehearsal-history.ts';
 
-interface ReminderState extends ReminderModalState {
+interface ModalStateWithHistory extends ReminderModalState {
   readonly history: RehearsalHistory;
 }
 
 /** The application as it is now, or why its reminder is of no account any more. */
-async function requireReminder(
+async function loadCurrentReminder(
   context: RequestContext,
   ids: ReminderIds,
   now_ms: number,
-): Promise<Result<ReminderState, Refusal>> {
+): Promise<Result<ModalStateWithHistory, Refusal>> {
   const { config } = context;
   const { reminder: application, after } = ids;
   if (config.applications[application] === undefined) {
@@ -74,7 +74,7 @@ async function openReminderModal(
 ): Promise<ModalView | undefined> {
   const [person, reminderState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
-    requireReminder(context, reminder, now_ms),
+    loadCurrentReminder(context, reminder, now_ms),
   ]);
   if (!person.ok) return renderRefusalModal(person.failure);
   if (!reminderState.ok) return renderRefusalModal(reminderState.failure);
@@ -108,7 +108,7 @@ async function submitReminder(
   if (reminder === undefined) return replaceWithRefusal(refuse('button-unknown'));
   const [person, reminderState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
-    requireReminder(context, reminder, now_ms),
+    loadCurrentReminder(context, reminder, now_ms),
   ]);
   if (!person.ok) return replaceWithRefusal(person.failure);
   if (!reminderState.ok) return replaceWithRefusal(reminderState.failure);
@@ -116,7 +116,7 @@ async function submitReminder(
   const choiceResult = toChoiceEvent(action, reminderState.value, values, origin);
   if (!choiceResult.ok) {
     const { block, refusal } = choiceResult.failure;
-    return block === undefined ? replaceWithRefusal(refusal) : fieldError(block, refusal);
+    return block === undefined ? replaceWithRefusal(refusal) : toFieldError(block, refusal);
   }
   const event = { ...choiceResult.value, by: person.value.id } as NewEvent;
   const { appended } = await context.ledger.append(context.ledger.drill(reminder.reminder), (records) =>
@@ -129,7 +129,7 @@ async function submitReminder(
 
 function toChoiceEvent(
   action: ReminderAction,
-  { rehearsal, today, person, nextPerson }: ReminderState,
+  { rehearsal, today, person, nextPerson }: ModalStateWithHistory,
   values: SubmissionPayload['values'],
   origin: { readonly after: string | null; readonly slackUser: string; readonly click: string },
 ): Result<Omit<NewEvent, 'by'>, { readonly refusal: Refusal; readonly block?: string }> {
@@ -162,7 +162,7 @@ function toChoiceEvent(
 
 function formatChoice(
   { config }: RequestContext,
-  { ids, today }: ReminderState,
+  { ids, today }: ModalStateWithHistory,
   { name }: Identity,
   event: NewEvent,
 ): string {
@@ -182,7 +182,7 @@ function formatChoice(
 /** Below the newest reminder of the application. What was chosen counts, whether Slack takes this or not. */
 async function postToThread(
   { config, slack }: RequestContext,
-  { history }: ReminderState,
+  { history }: ModalStateWithHistory,
   text: string,
 ): Promise<void> {
   const message = history.reminders.sent.findLast((reminder) => reminder.message !== undefined)?.message;
@@ -194,14 +194,14 @@ async function postToThread(
   if (!result.ok) console.error(`not told in the thread: ${escapeEntities(JSON.stringify(result.failure))}`);
 }
 
-export const reminderModals: FeatureModalLookup = (name) => {
+export const findReminderModal: FeatureModalLookup = (name) => {
   const action = parseReminderAction(name);
   return (
     action && {
       open: async (context, { user, reminder }, now_ms) => {
         if (reminder === undefined) return renderRefusalModal(refuse('button-unknown'));
         const modal = await openReminderModal(context, action, { user, reminder }, now_ms);
-        return modal ?? formatCommand('drill', reminder.reminder);
+        return modal ?? formatRequestCommand('drill', reminder.reminder);
       },
       submit: (context, payload, now_ms) => submitReminder(context, action, payload, now_ms),
     }

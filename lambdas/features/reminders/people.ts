@@ -9,16 +9,16 @@ import {
 import type { Slack } from '../../slack/slack.ts';
 
 /** Gives each entry to a person of the rota who still is in Slack. Only those whose turn it would be are looked up. */
-export async function assignPeople(
+export async function assignRemindersToPresentPeople(
   { config, slack }: { readonly config: Config; readonly slack: Slack },
-  entries: readonly DueReminder[],
+  dueReminders: readonly DueReminder[],
   allApplications: readonly ApplicationReminders[],
   now: string,
 ): Promise<readonly AssignedReminder[]> {
   const hasLeftByPerson = new Map<string, boolean>();
   for (;;) {
-    const departed = new Set([...hasLeftByPerson].flatMap(([person, hasLeft]) => (hasLeft ? [person] : [])));
-    const assignments = assignReminders(entries, allApplications, getRota(config), departed, now);
+    const peopleWhoLeftSlack = new Set([...hasLeftByPerson].flatMap(([person, hasLeft]) => (hasLeft ? [person] : [])));
+    const assignments = assignReminders(dueReminders, allApplications, getRota(config), peopleWhoLeftSlack, now);
     const uncheckedPeople = new Set(
       assignments.flatMap(({ person }) => (person === null || hasLeftByPerson.has(person) ? [] : [person])),
     );

@@ -1,6 +1,6 @@
 import type { Day } from '../../../core/base/calendar.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { isDecisive } from '../../../core/engine/intent.ts';
+import { hasDecidedPlacement } from '../../../core/engine/intent.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { filterOpenFindings, foldFindings } from '../../../core/features/findings/fold.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
@@ -19,8 +19,8 @@ import { loadActiveLocks } from '../../operations/person-locks.ts';
 
 /** An application, with what a reminder says of it beside what is due. */
 export interface RehearsalHistory extends ApplicationReminders {
-  readonly lastRecovery: string | undefined;
-  readonly openFindings: number;
+  readonly lastRecoveryText: string | undefined;
+  readonly openFindingCount: number;
 }
 
 /** Reads the ledger's records of an application's rehearsals, however old they are. */
@@ -37,7 +37,7 @@ export async function loadRehearsalHistory(
     loadOperationsBackTo(ledger, application, (operation) => isPassedDrill(operation, config), {
       isRelevant: () => true,
     }),
-    loadOperationsBackTo(ledger, application, isDecisive),
+    loadOperationsBackTo(ledger, application, hasDecidedPlacement),
   ]);
   const events = toEvents(records);
   const awayIssue =
@@ -52,8 +52,8 @@ export async function loadRehearsalHistory(
       ...listFindingIssues(config, events, today),
     ],
     // Muster asks for no rehearsal while an operation runs, or while the application is away and has no standby.
-    isOnHold: awayIssue !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
-    lastRecovery: formatLastRecovery(moveHistory.recent, app, timeZone, today),
-    openFindings: filterOpenFindings(foldFindings(events)).length,
+    isRehearsalOnHold: awayIssue !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
+    lastRecoveryText: formatLastRecovery(moveHistory.recent, app, timeZone, today),
+    openFindingCount: filterOpenFindings(foldFindings(events)).length,
   };
 }

@@ -50,32 +50,33 @@ export async function reserveReminder(
  */
 export async function sendReminders(
   deps: ReminderDependencies,
-  reserved: readonly ReservedReminder[],
+  reservedReminders: readonly ReservedReminder[],
   omittedCount: number,
 ): Promise<void> {
   const { config, slack, today } = deps;
   const message = renderReminderMessage(
     config,
-    reserved.map(({ content }) => content),
+    reservedReminders.map(({ content }) => content),
     omittedCount,
     today,
   );
   const firstResult = await slack.postMessage(config.slack.channel, message);
-  const posted = isContentError(firstResult)
+  const postResult = isContentError(firstResult)
     ? await slack.postMessage(config.slack.channel, toPlainMessage(message))
     : firstResult;
-  if (isContentError(posted) && reserved.length > 1) {
-    const half = Math.ceil(reserved.length / 2);
+  if (isContentError(postResult) && reservedReminders.length > 1) {
+    const half = Math.ceil(reservedReminders.length / 2);
     const halves = [
-      sendReminders(deps, reserved.slice(0, half), 0),
-      sendReminders(deps, reserved.slice(half), omittedCount),
+      sendReminders(deps, reservedReminders.slice(0, half), 0),
+      sendReminders(deps, reservedReminders.slice(half), omittedCount),
     ];
-    const failed = (await Promise.allSettled(halves)).find((result) => result.status === 'rejected');
-    if (failed !== undefined) throw failed.reason;
+    const firstRejection = (await Promise.allSettled(halves)).find((result) => result.status === 'rejected');
+    if (firstRejection !== undefined) throw firstRejection.reason;
     return;
   }
-  if (posted.ok || hadNoEffect(posted.failure)) await recordDelivery(deps.ledger, reserved, posted);
-  if (!posted.ok) throw new SlackRefusal('take the reminders', posted.failure);
+  if (postResult.ok || hadNoEffect(postResult.failure))
+    await recordDelivery(deps.ledger, reservedReminders, postResult);
+  if (!postResult.ok) throw new SlackRefusal('take the reminders', postResult.failure);
 }
 
 /** https://docs.slack.dev/reference/methods/chat.postMessage#errors */
@@ -88,16 +89,16 @@ const hadNoEffect = (failure: SlackFailure): boolean => failure.kind !== 'slack-
 
 async function recordDelivery(
   ledger: Ledger,
-  reserved: readonly ReservedReminder[],
-  posted: SlackResult<MessageRef>,
+  reservedReminders: readonly ReservedReminder[],
+  postResult: SlackResult<MessageRef>,
 ): Promise<void> {
-  const appends = reserved.map(({ content, id: reminder }) =>
+  const appends = reservedReminders.map(({ content, id: reminder }) =>
     ledger.append(ledger.drill(content.application), () =>
-      posted.ok
-        ? { type: 'reminder-posted', by: 'muster', data: { reminder, ...posted.value } }
-        : { type: 'reminder-refused', by: 'muster', data: { reminder, why: posted.failure.kind } },
+      postResult.ok
+        ? { type: 'reminder-posted', by: 'muster', data: { reminder, ...postResult.value } }
+        : { type: 'reminder-refused', by: 'muster', data: { reminder, why: postResult.failure.kind } },
     ),
   );
-  const failed = (await Promise.allSettled(appends)).find((result) => result.status === 'rejected');
-  if (failed !== undefined) throw failed.reason;
+  const firstRejection = (await Promise.allSettled(appends)).find((result) => result.status === 'rejected');
+  if (firstRejection !== undefined) throw firstRejection.reason;
 }

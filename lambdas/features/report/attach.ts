@@ -20,7 +20,7 @@ export async function attachReport(
     config,
   }: { readonly ledger: Ledger; readonly slack: Pick<Slack, 'attach'>; readonly config: Config },
   operation: Operation,
-  root: MessageRef,
+  threadRoot: MessageRef,
 ): Promise<void> {
   const { id } = operation;
   const report = await loadReport(ledger, config, id);
@@ -29,8 +29,8 @@ export async function attachReport(
     { name: `${id}.html`, title: `${report.title} (open in a browser)`, text: renderReportHtml(report) },
     { name: `${id}.md`, title: `${report.title} (Markdown)`, text: renderReportMarkdown(report) },
   ];
-  const attached = await slack.attach(root, files);
-  const failure = attached.ok ? undefined : attached.failure;
+  const uploadResult = await slack.attach(threadRoot, files);
+  const failure = uploadResult.ok ? undefined : uploadResult.failure;
   if (failure !== undefined && failure.kind !== 'rejected') throw new SlackRefusal('take the report', failure);
   const refusalReason = failure?.why;
   if (refusalReason !== undefined) logError(`the report of ${id} is not in its thread: ${refusalReason}`);

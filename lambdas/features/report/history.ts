@@ -1,5 +1,5 @@
 import type { Config } from '../../../core/base/config/schema.ts';
-import { byTime } from '../../../core/base/order.ts';
+import { compareByTime } from '../../../core/base/order.ts';
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
 import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
 import { findNewerVersionProblem } from '../../../core/engine/newer-version.ts';
@@ -32,7 +32,11 @@ export const queryHistory: Query<'history'> = async function* (context, { applic
 };
 
 /** After a rollback, the ledger may hold events of a newer Muster. They hide only their own operation. */
-const readStarts = (ledger: Ledger, application: string, beforeSeq?: number): Promise<readonly LedgerRecord[]> =>
+const readOperationStarts = (
+  ledger: Ledger,
+  application: string,
+  beforeSeq?: number,
+): Promise<readonly LedgerRecord[]> =>
   ledger.readNewest(ledger.app(application), HISTORY_PAGE_SIZE, beforeSeq, 'newer-too');
 
 async function loadApplicationHistory(
@@ -40,24 +44,24 @@ async function loadApplicationHistory(
   application: string,
   page: number,
 ): Promise<HistoryData> {
-  const newest = await readStarts(ledger, application);
-  const total = newest.at(-1)?.event.seq ?? 0;
+  const newestStarts = await readOperationStarts(ledger, application);
+  const total = newestStarts.at(-1)?.event.seq ?? 0;
   const pages = Math.max(1, Math.ceil(total / HISTORY_PAGE_SIZE));
   const pageTopSeq = total - HISTORY_PAGE_SIZE * (page - 1);
   const startRecords =
-    page === 1 ? newest : pageTopSeq < 1 ? [] : await readStarts(ledger, application, pageTopSeq + 1);
+    page === 1 ? newestStarts : pageTopSeq < 1 ? [] : await readOperationStarts(ledger, application, pageTopSeq + 1);
   return { application, page, pages, total, ...(await loadPastOperations(ledger, config, startRecords.toReversed())) };
 }
 
 /** Returns the newest operations of all applications. For older ones, the caller names an application. */
 async function loadFleetHistory({ config, ledger }: QueryContext): Promise<HistoryData> {
   const startsByApplication = await Promise.all(
-    Object.keys(config.applications).map((name) => readStarts(ledger, name)),
+    Object.keys(config.applications).map((name) => readOperationStarts(ledger, name)),
   );
   const total = startsByApplication.reduce((sum, records) => sum + (records.at(-1)?.event.seq ?? 0), 0);
   const startRecords = startsByApplication
     .flat()
-    .toSorted((a, b) => byTime(b.event, a.event))
+    .toSorted((a, b) => compareByTime(b.event, a.event))
     .slice(0, HISTORY_PAGE_SIZE);
   return { application: null, page: 1, pages: 1, total, ...(await loadPastOperations(ledger, config, startRecords)) };
 }

@@ -6,28 +6,28 @@ import { foldFindings } from '../../../core/features/findings/fold.ts';
 import { toPastRun } from '../../../core/features/report/criteria.ts';
 import { buildReport, type OperationReport } from '../../../core/features/report/report.ts';
 import { digest } from '../../base/digest.ts';
-import { type Ledger, loadHistory, tryLoadOperations } from '../../engine/ledger.ts';
+import { type Ledger, loadOperationWithHistory, tryLoadOperations } from '../../engine/ledger.ts';
 
 /** The report reads so many operations to find the durations of earlier runs. */
 const MAX_PAST_RUNS = 12;
 
 /** Returns the report of an operation from the present ledger, or undefined for an unknown id. */
 export async function loadReport(ledger: Ledger, config: Config, id: string): Promise<OperationReport | undefined> {
-  const loadedHistory = await loadHistory(ledger, id);
+  const loadedHistory = await loadOperationWithHistory(ledger, id);
   if (loadedHistory === undefined) return undefined;
   const { operation, history } = loadedHistory;
   const { application } = operation;
   const { draftedAt } = operation.request;
-  const [recent, drills] = await Promise.all([
+  const [recentOperations, drillRecords] = await Promise.all([
     loadReadableOperations(ledger, application),
     ledger.read(ledger.drill(application)),
   ]);
   // Later operations are left out, so that the report is the same at any time.
-  const pastRuns = recent
+  const pastRuns = recentOperations
     .filter((loaded) => loaded.request.draftedAt <= draftedAt)
     .flatMap((loaded) => toPastRun(loaded, getApprovedApp(loaded)) ?? []);
-  const findings = foldFindings(toEvents(drills)).filter((finding) => finding.operation === id);
-  return buildReport(operation, history, config, { findings, past: pastRuns }, digest);
+  const findings = foldFindings(toEvents(drillRecords)).filter((finding) => finding.operation === id);
+  return buildReport(operation, history, config, { findings, pastRuns }, digest);
 }
 
 /** Returns the newest operations, oldest first. One of a newer Muster must not hide the reports of the others. */

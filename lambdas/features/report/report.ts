@@ -1,5 +1,5 @@
 import { formatRefusal, refuse } from '../../../core/base/refusals.ts';
-import { messageUrl } from '../../../core/engine/format/link.ts';
+import { formatMessageUrl } from '../../../core/engine/format/link.ts';
 import { formatReportSummary } from '../../../core/features/report/summary-message.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
@@ -28,8 +28,10 @@ export const queryReport: Query<'report'> = async function* ({ config, ledger },
 
 /** Returns the address of the thread that has the report as files, or undefined if Slack has none. */
 async function findReportThreadUrl(ledger: Ledger, id: string): Promise<string | undefined> {
-  const view = await ledger.read(ledger.view(id));
-  const root = findRootMessage(view);
-  const hasFiles = view.some(({ event }) => event.type === 'report-attached' && event.data.refused === undefined);
-  return root !== undefined && hasFiles ? messageUrl(root) : undefined;
+  const viewStreamRecords = await ledger.read(ledger.view(id));
+  const root = findRootMessage(viewStreamRecords);
+  const hasFiles = viewStreamRecords.some(
+    ({ event }) => event.type === 'report-attached' && event.data.refused === undefined,
+  );
+  return root !== undefined && hasFiles ? formatMessageUrl(root) : undefined;
 }

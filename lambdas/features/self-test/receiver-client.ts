@@ -13,7 +13,7 @@ const TIMEOUT_MS = 5_000;
 /** The receiver's function URL, with the self-test's key that signs requests to it. */
 export interface ReceiverEndpoint {
   readonly url: string;
-  readonly key: string;
+  readonly signingKey: string;
   readonly slack: Config['slack'];
 }
 
@@ -37,7 +37,7 @@ export function sendSelfTestCommand(
  * The confirmation of an approval. A button alone counts nothing, and no dialog can be opened for an actor whom Slack does
  * not know.
  */
-export function submitApproval(
+export function submitSelfTestApproval(
   receiver: ReceiverEndpoint,
   at_s: number,
   {
@@ -46,8 +46,8 @@ export function submitApproval(
   }: { readonly operation: string; readonly round: number; readonly nonce: string; readonly viewId: string },
 ) {
   const metadata = JSON.stringify({ ...vote, kind: 'approve' });
-  const submitted = { viewId, callbackId: CONFIRM_MODAL, metadata, values: {} };
-  return postSigned(receiver, encodeSubmissionForm(submitted, toSender(receiver)), at_s);
+  const submission = { viewId, callbackId: CONFIRM_MODAL, metadata, values: {} };
+  return postSigned(receiver, encodeSubmissionForm(submission, toSender(receiver)), at_s);
 }
 
 /** Returns why the receiver refused the request, or undefined if it accepted it. */
@@ -56,20 +56,20 @@ async function postSigned(receiver: ReceiverEndpoint, body: string, at_s: number
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), TIMEOUT_MS);
   try {
-    const answer = await fetchAndClose(receiver.url, {
+    const response = await fetchAndClose(receiver.url, {
       method: 'POST',
       headers: {
         'content-type': 'application/x-www-form-urlencoded',
         'x-slack-request-timestamp': timestamp,
-        'x-slack-signature': `v0=${createHmac('sha256', receiver.key).update(`v0:${timestamp}:${body}`).digest('hex')}`,
+        'x-slack-signature': `v0=${createHmac('sha256', receiver.signingKey).update(`v0:${timestamp}:${body}`).digest('hex')}`,
         'x-muster-self-test': 'yes',
       },
       body,
       signal: controller.signal,
     });
-    const responseText = (await answer.text()).slice(0, 300);
+    const responseText = (await response.text()).slice(0, 300);
     // A refusal in words has status 200 too, because Slack shows it to the person.
-    return answer.ok && responseText === '' ? undefined : `the receiver answered ${answer.status}: ${responseText}`;
+    return response.ok && responseText === '' ? undefined : `the receiver answered ${response.status}: ${responseText}`;
   } catch (error) {
     return controller.signal.aborted
       ? `the receiver did not answer within ${formatMilliseconds(TIMEOUT_MS)}`

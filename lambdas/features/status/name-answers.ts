@@ -1,7 +1,7 @@
 import type { Resolver } from 'node:dns/promises';
 import type { DnsAnswer } from '../../../core/features/status/data.ts';
 import { queryDns } from '../../aws/web.ts';
-import { startDeadline } from '../../base/deadline.ts';
+import { startWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer } from '../../base/errors.ts';
 
 /** Returns a server's present answer for a name, and how long it is cached. Never rejects. */
@@ -35,7 +35,7 @@ export async function observeDnsAnswers(
   resolvers: readonly string[],
   timeout_ms: number,
 ): Promise<readonly DnsAnswer[]> {
-  const deadline = startDeadline(timeout_ms);
+  const deadline = startWaitBudget(timeout_ms);
   const resolverAnswers = resolvers.map((address) =>
     queryServer({ kind: 'resolver', name: address, address }, name, timeout_ms),
   );
@@ -55,10 +55,10 @@ async function findNameServers(
     Promise.any(resolvers.map((address) => queryDns(address, limit_ms, query))).catch(() => []);
   const labels = name.replace(/\.$/, '').split('.');
   const zones = labels.slice(0, -1).map((_, index) => labels.slice(index).join('.'));
-  const records = await Promise.all(zones.map((zone) => queryAnyResolver((dns) => dns.resolveNs(zone))));
-  const names = records.find((servers) => servers.length > 0) ?? [];
+  const nameServersByZone = await Promise.all(zones.map((zone) => queryAnyResolver((dns) => dns.resolveNs(zone))));
+  const serverNames = nameServersByZone.find((servers) => servers.length > 0) ?? [];
   const servers = await Promise.all(
-    names.toSorted().map(async (server): Promise<readonly DnsServer[]> => {
+    serverNames.toSorted().map(async (server): Promise<readonly DnsServer[]> => {
       const [address] = await queryAnyResolver((dns) => dns.resolve4(server));
       return address === undefined ? [] : [{ kind: 'name-server', name: server, address }];
     }),

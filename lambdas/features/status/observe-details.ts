@@ -1,11 +1,11 @@
-import { getHost } from '../../../core/aws/alias.ts';
+import { getHostToResolve } from '../../../core/aws/alias.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { DetailedObservation } from '../../../core/features/status/application.ts';
 import type { HealthCheckStatus } from '../../../core/features/status/data.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort } from '../../base/clients.ts';
-import { startDeadline, withDeadline } from '../../base/deadline.ts';
+import { bestEffortRetry } from '../../base/clients.ts';
+import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
 import type { ObservationLimits } from '../../plan/limits.ts';
@@ -21,32 +21,32 @@ export async function observeStatusDetails(
   app: ApplicationConfig,
   { all_ms, home_ms }: ObservationLimits,
 ): Promise<DetailedObservation> {
-  const deadline = startDeadline(all_ms);
+  const deadline = startWaitBudget(all_ms);
   const timeoutText = formatNoAnswer(all_ms);
-  const homeClient = createCapacityClient(app.home, 'home', getClientOptions(app, bestEffort(home_ms)));
-  const timedOut = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
-  const check = getTrafficReader(app).healthCheck;
+  const homeClient = createCapacityClient(app.home, 'home', getClientOptions(app, bestEffortRetry(home_ms)));
+  const timeoutFailure = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
+  const healthCheckReader = getTrafficReader(app).healthCheck;
   const timedOutStatus = { isPinned: null, seesFlag: null, checkers: null, why: timeoutText };
-  const [answers, healthCheck, schedules] = await Promise.all([
-    withDeadline(deadline, observeDnsAnswers(getHost(app), app.verify.resolvers, home_ms), []),
-    check && withDeadline(deadline, readHealthCheck(check, home_ms), timedOutStatus),
-    withDeadline(
+  const [dnsAnswers, healthCheck, schedules] = await Promise.all([
+    withWaitBudget(deadline, observeDnsAnswers(getHostToResolve(app), app.verify.resolvers, home_ms), []),
+    healthCheckReader && withWaitBudget(deadline, readHealthCheck(healthCheckReader, home_ms), timedOutStatus),
+    withWaitBudget(
       deadline,
       tryCall(Promise.all(app.services.map((service) => homeClient.listSchedules(service)))),
-      timedOut,
+      timeoutFailure,
     ),
   ]);
   const homeSchedules = schedules.ok ? known(schedules.value.flat()) : unknown(schedules.failure.text);
-  return { answers, healthCheck, homeSchedules };
+  return { dnsAnswers, healthCheck, homeSchedules };
 }
 
 async function readHealthCheck(
-  check: NonNullable<TrafficReader['healthCheck']>,
+  healthCheckReader: NonNullable<TrafficReader['healthCheck']>,
   limit_ms: number,
 ): Promise<HealthCheckStatus> {
   const [mode, checkerCounts] = await Promise.all([
-    tryCall(check.readMode(limit_ms)),
-    tryCall(check.countCheckers(limit_ms)),
+    tryCall(healthCheckReader.readMode(limit_ms)),
+    tryCall(healthCheckReader.countCheckers(limit_ms)),
   ]);
   const { seesFlag, checkers } = checkerCounts.ok ? checkerCounts.value : { seesFlag: null, checkers: null };
   if (!mode.ok) return { isPinned: null, seesFlag, checkers, why: mode.failure.text };

@@ -6,13 +6,13 @@ import { err, type Result } from '../../../core/base/result.ts';
 import { fingerprintChoices } from '../../../core/engine/drafts.ts';
 import { createTerms, type Terms } from '../../../core/engine/terms.ts';
 import { buildPlanData, type PlanData } from '../../../core/features/status/plan.ts';
-import { formatNoAnswerYet, isUnconfirmed } from '../../../core/plan/home.ts';
+import { formatNoAnswerYet, isHomeVerdictUnconfirmed } from '../../../core/plan/home.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { formatPlan, formatPlanRefusal } from '../../../core/slack/messages/plan.ts';
 import type { QueryResult } from '../../../core/slack/query-result.ts';
 import { type PlanChoices, planChoices } from '../../operations/choices.ts';
-import { readHistory } from '../../operations/history.ts';
-import { findLockHolder, refuseAlreadyRunning, yieldsLock } from '../../operations/operation-lock.ts';
+import { readPlanningHistory } from '../../operations/history.ts';
+import { findLockHolder, refuseAlreadyRunning, shouldYieldLock } from '../../operations/operation-lock.ts';
 import { STATUS_LIMITS } from '../../plan/limits.ts';
 import { resampleHome } from '../../plan/observe.ts';
 import { observeFailback } from '../../plan/observe-failback.ts';
@@ -27,13 +27,13 @@ import type { Query, QueryContext } from '../../slack/commands/query.ts';
 export const queryPlan: Query<'plan'> = async function* (context, { application }) {
   const app = context.config.applications[application];
   if (app === undefined) throw new Error(`there is no application ${application}`);
-  const [holder, observedTopology, history] = await Promise.all([
+  const [lockHolder, observedTopology, history] = await Promise.all([
     findLockHolder(context, application),
     observeFailback(application, app, { ...STATUS_LIMITS, records: 'every' }),
-    readHistory(context.ledger, application, app, 'failback'),
+    readPlanningHistory(context.ledger, application, app, 'failback'),
   ]);
-  if (holder !== undefined && !yieldsLock(holder, 'promote')) {
-    const refusal = refuseAlreadyRunning(context, holder);
+  if (lockHolder !== undefined && !shouldYieldLock(lockHolder, 'promote')) {
+    const refusal = refuseAlreadyRunning(context, lockHolder);
     yield {
       data: buildPlanData(application, app, { at: observedTopology.at, kind: null, choices: err(refusal) }),
       text: formatPlanRefusal(application, refusal),
@@ -43,23 +43,29 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   const previewFrom = (topology: Topology): PlanPreview =>
     createPreview(context, application, app, { ...topology, ...history });
   const firstPreview = previewFrom(observedTopology);
-  const isWaiting = isUnconfirmed(observedTopology.home) && KIND_TRAITS[firstPreview.kind].moves.from === 'home';
+  const isAwaitingHomeRecheck =
+    isHomeVerdictUnconfirmed(observedTopology.home) && KIND_TRAITS[firstPreview.kind].moves.from === 'home';
   const waitingText = `*${formatNoAnswerYet(app.home)}.* The plan follows in a few seconds.`;
-  yield { ...toQueryResult(application, app, firstPreview), ...(isWaiting ? { text: waitingText } : {}) };
+  yield { ...toQueryResult(application, app, firstPreview), ...(isAwaitingHomeRecheck ? { text: waitingText } : {}) };
   if (observedTopology.home.verdict === 'healthy' && firstPreview.choices.ok) return;
-  const later = previewFrom(await observeFully(application, app, firstPreview));
-  if (isWaiting || fingerprint(later) !== fingerprint(firstPreview)) yield toQueryResult(application, app, later);
+  const secondPreview = previewFrom(await observeFully(application, app, firstPreview));
+  if (isAwaitingHomeRecheck || fingerprintPreview(secondPreview) !== fingerprintPreview(firstPreview))
+    yield toQueryResult(application, app, secondPreview);
 };
 
 /** Returns the plans that `/dr promote` would draft now, and records nothing. */
 export async function previewPromote(context: QueryContext, name: string): Promise<Result<PlanChoices, Refusal>> {
   const app = context.config.applications[name];
   if (app === undefined) throw new Error(`there is no application ${name}`);
-  const holder = await findLockHolder(context, name);
-  if (holder !== undefined && !yieldsLock(holder, 'promote')) return err(refuseAlreadyRunning(context, holder));
+  const lockHolder = await findLockHolder(context, name);
+  if (lockHolder !== undefined && !shouldYieldLock(lockHolder, 'promote'))
+    return err(refuseAlreadyRunning(context, lockHolder));
   const { observe } = getPlanner('promote');
-  let [topology, history] = await Promise.all([observe(name, app), readHistory(context.ledger, name, app, 'promote')]);
-  for await (const later of resampleHome(name, app, topology, observe)) topology = later;
+  let [topology, history] = await Promise.all([
+    observe(name, app),
+    readPlanningHistory(context.ledger, name, app, 'promote'),
+  ]);
+  for await (const resampledTopology of resampleHome(name, app, topology, observe)) topology = resampledTopology;
   return planChoices('promote', name, app, { ...topology, ...history }, createTerms(context.config, 'promote', name));
 }
 
@@ -80,9 +86,9 @@ function createPreview(
     const terms = createTerms(config, kind, name);
     return { topology, kind, terms, choices: planChoices(kind, name, app, topology, terms) };
   };
-  const promote = previewFor('promote');
-  const isAway = !promote.choices.ok && promote.choices.failure.code === 'already-promoted';
-  return isAway ? previewFor('failback') : promote;
+  const promotePreview = previewFor('promote');
+  const isAway = !promotePreview.choices.ok && promotePreview.choices.failure.code === 'already-promoted';
+  return isAway ? previewFor('failback') : promotePreview;
 }
 
 /** Observes as the command itself does, with more time. */
@@ -90,12 +96,13 @@ async function observeFully(name: string, app: ApplicationConfig, { kind, topolo
   const { observe } = getPlanner(kind);
   if (topology.home.verdict === 'healthy') return observe(name, app);
   let observedTopology = topology;
-  for await (const later of resampleHome(name, app, topology, observe)) observedTopology = later;
+  for await (const resampledTopology of resampleHome(name, app, topology, observe))
+    observedTopology = resampledTopology;
   return observedTopology;
 }
 
 /** Returns what people read of the plan, for comparison. */
-const fingerprint = ({ choices, kind }: PlanPreview): string =>
+const fingerprintPreview = ({ choices, kind }: PlanPreview): string =>
   `${kind} ${!choices.ok ? `${choices.failure.code} ${choices.failure.sentence}` : fingerprintChoices(choices.value)}`;
 
 function toQueryResult(

@@ -5,47 +5,47 @@ import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import { isPassedDrill, isPipelineRehearsal } from '../../../core/features/reminders/open-issues.ts';
 import type { ApplicationRecords } from '../../../core/features/status/recorded.ts';
 import { type Ledger, loadOperation } from '../../engine/ledger.ts';
-import { getLatestReadiness, readLastCheckTime, readReadinessHistory } from '../../engine/readiness-history.ts';
+import { getLatestReadiness, readLastReadinessRunTime, readReadinessHistory } from '../../engine/readiness-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 
 /** Reads the ledger's other records of an application. The newest operations are enough, however many there are. */
 export async function loadStatusRecords(
   { config, ledger }: { readonly config: Config; readonly ledger: Ledger },
   application: string,
-  pendingRecent: Promise<readonly Operation[]>,
+  recentOperationsPromise: Promise<readonly Operation[]>,
 ): Promise<ApplicationRecords> {
-  const [drill, states, readinessCheckedAt, watchRecords, recent] = await Promise.all([
+  const [drillRecords, readinessHistory, readinessCheckedAt, watchRecords, recentOperations] = await Promise.all([
     ledger.read(ledger.drill(application)),
     readReadinessHistory(ledger, application, 1),
-    readLastCheckTime(ledger),
+    readLastReadinessRunTime(ledger),
     // Each change is followed by an event that says where people were told of it.
     ledger.readNewest(ledger.watch(application), 2),
-    pendingRecent,
+    recentOperationsPromise,
   ]);
-  const drills = toEvents(drill);
+  const drillEvents = toEvents(drillRecords);
   const change = toEvents(watchRecords).findLast((event) => event.type === 'service-changed');
   const isPassed = (operation: Operation): boolean => isPassedDrill(operation, config);
   // A pipeline's rehearsals push people's own out of the newest operations, long before a reminder names it.
-  const older = recent.some((operation) => isPipelineRehearsal(operation, config))
+  const olderOperations = recentOperations.some((operation) => isPipelineRehearsal(operation, config))
     ? (await loadOperationsBackTo(ledger, application, isPassed, { isRelevant: () => true })).recent
-    : await loadLastPassedDrill(ledger, drills, recent);
+    : await loadLastPassedDrill(ledger, drillEvents, recentOperations);
   return {
-    drills,
-    operations: [...recent, ...older],
-    readiness: getLatestReadiness(states),
+    drillEvents,
+    operations: [...recentOperations, ...olderOperations],
+    readiness: getLatestReadiness(readinessHistory),
     readinessCheckedAt,
-    watch: change?.type === 'service-changed' ? change.data : undefined,
+    lastAvailabilityChange: change?.type === 'service-changed' ? change.data : undefined,
   };
 }
 
 /** Reminders name the drill that last passed, however many operations came since. */
 async function loadLastPassedDrill(
   ledger: Ledger,
-  drills: ApplicationRecords['drills'],
-  recent: readonly Operation[],
+  drillEvents: ApplicationRecords['drillEvents'],
+  recentOperations: readonly Operation[],
 ): Promise<readonly Operation[]> {
-  const passedDrillId = foldReminders(drills).turns.at(-1)?.after;
-  if (passedDrillId == null || recent.some(({ id }) => id === passedDrillId)) return [];
+  const passedDrillId = foldReminders(drillEvents).turns.at(-1)?.after;
+  if (passedDrillId == null || recentOperations.some(({ id }) => id === passedDrillId)) return [];
   const drillOperation = await loadOperation(ledger, passedDrillId);
   return drillOperation === undefined ? [] : [drillOperation];
 }

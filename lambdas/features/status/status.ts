@@ -1,23 +1,23 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { SELF_TEST } from '../../../core/base/kinds.ts';
 import { findWaves } from '../../../core/config/groups.ts';
-import { messageUrl } from '../../../core/engine/format/link.ts';
+import { formatMessageUrl } from '../../../core/engine/format/link.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listActiveLocks } from '../../../core/engine/person-locks.ts';
 import { formatSelfTestLine } from '../../../core/features/self-test/self-test-message.ts';
 import { buildApplicationStatus, type StatusInput } from '../../../core/features/status/application.ts';
 import { APPLICATION_STATES, type ApplicationStatus, type StatusData } from '../../../core/features/status/data.ts';
-import { buildSelfTestStatus, unknownSelfTest } from '../../../core/features/status/self-test.ts';
-import { isAway } from '../../../core/features/status/sentence.ts';
+import { buildSelfTestStatus, buildUnknownSelfTestStatus } from '../../../core/features/status/self-test.ts';
+import { isAwayFromHome } from '../../../core/features/status/sentence.ts';
 import { formatStatusList } from '../../../core/features/status/status-list-message.ts';
 import { formatRecheckedDetails, formatStatusDetails } from '../../../core/features/status/status-message.ts';
 import { formatRecheckedStatus, formatShortStatus } from '../../../core/features/status/status-short-message.ts';
 import { listFollowUps } from '../../../core/operations/follow-ups.ts';
 import { formatLockLines } from '../../../core/slack/messages/locks.ts';
-import { startDeadline, withDeadline } from '../../base/deadline.ts';
+import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
-import { readKnownFaults } from '../../engine/known-faults.ts';
+import { readBucketCopyFaults } from '../../engine/known-faults.ts';
 import type { Ledger } from '../../engine/ledger.ts';
 import { readOutageStart } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo, loadRecentOperations } from '../../engine/recent-operations.ts';
@@ -35,23 +35,23 @@ import { loadStatusRecords } from './status-records.ts';
  * caller need not ask twice to rule out a short failure.
  */
 export const queryStatus: Query<'status'> = async function* (context, { application, details, page }) {
-  const members = findWaves(context.config, application ?? '')?.flat();
-  const group = members && application;
-  const names = members ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
-  const isSingle = names.length === 1;
-  const limits = isSingle ? STATUS_LIMITS : createFleetLimits();
+  const groupMembers = findWaves(context.config, application ?? '')?.flat();
+  const group = groupMembers && application;
+  const names = groupMembers ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
+  const isSingleApplication = names.length === 1;
+  const limits = isSingleApplication ? STATUS_LIMITS : createFleetLimits();
   const [selfTestsResult, commandAt, ...statuses] = await Promise.all([
     tryWithinLimit(limits, loadRecentOperations(context.ledger, SELF_TEST)),
     tryWithinLimit(limits, readLastCommandTime(context.ledger)),
     ...names.map((name) => observeStatus(context, name, limits)),
   ]);
-  const observed = statuses.filter((status) => status !== undefined).toSorted(compareWorstFirst);
+  const observedStatuses = statuses.filter((status) => status !== undefined).toSorted(compareWorstFirst);
   const now = new Date().toISOString();
   const selfTest = selfTestsResult.ok
     ? buildSelfTestStatus(selfTestsResult.value.recent, now, commandAt.ok ? commandAt.value : null)
-    : unknownSelfTest(selfTestsResult.failure.text);
-  const data: StatusData = { at: now, applications: observed.map((status) => status.status), selfTest };
-  const singleStatus = isSingle ? observed[0] : undefined;
+    : buildUnknownSelfTestStatus(selfTestsResult.failure.text);
+  const data: StatusData = { at: now, applications: observedStatuses.map((status) => status.status), selfTest };
+  const singleStatus = isSingleApplication ? observedStatuses[0] : undefined;
   const isShort = singleStatus !== undefined && details !== true;
   yield {
     data,
@@ -59,28 +59,37 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
       ? formatShortStatus(singleStatus.status, context.config, selfTest)
       : formatFullStatus(context, data, singleStatus, page, group),
   };
-  const recheck = isSingle ? RECHECK_LIMITS : { ...createFleetLimits(), ...RECHECK_LIMITS, records: 'none' as const };
-  const rechecked = await Promise.all(
-    observed.map((status) => (needsRecheck(status, isSingle) ? recheckStatus(context, status, recheck) : status)),
+  const recheckLimits = isSingleApplication
+    ? RECHECK_LIMITS
+    : { ...createFleetLimits(), ...RECHECK_LIMITS, records: 'none' as const };
+  const recheckedStatuses = await Promise.all(
+    observedStatuses.map((status) =>
+      needsRecheck(status, isSingleApplication) ? recheckStatus(context, status, recheckLimits) : status,
+    ),
   );
-  if (rechecked.every((status, index) => status === observed[index])) return;
-  const updated = { ...data, applications: rechecked.toSorted(compareWorstFirst).map((status) => status.status) };
-  const [first] = updated.applications;
+  if (recheckedStatuses.every((status, index) => status === observedStatuses[index])) return;
+  const recheckedData = {
+    ...data,
+    applications: recheckedStatuses.toSorted(compareWorstFirst).map((status) => status.status),
+  };
+  const [first] = recheckedData.applications;
   const format = isShort ? formatRecheckedStatus : formatRecheckedDetails;
   yield {
-    data: updated,
+    data: recheckedData,
     text:
-      isSingle && first !== undefined
+      isSingleApplication && first !== undefined
         ? format(first)
-        : `Checked again. ${formatStatusList(updated.applications, page, group)}`,
+        : `Checked again. ${formatStatusList(recheckedData.applications, page, group)}`,
   };
 };
 
 /** A list is sent again only for a time-out. A home that the application has left need not answer. */
-function needsRecheck({ observation, status }: ObservedStatus, isSingle: boolean): boolean {
+function needsRecheck({ observation, status }: ObservedStatus, isSingleApplication: boolean): boolean {
   if (observation.topology.accessError !== undefined) return false;
   if (status.users.isUnconfirmed) return true;
-  return isSingle ? status.home.verdict !== 'healthy' : status.home.isUnconfirmed === true && !isAway(status);
+  return isSingleApplication
+    ? status.home.verdict !== 'healthy'
+    : status.home.isUnconfirmed === true && !isAwayFromHome(status);
 }
 
 const formatFullStatus = (
@@ -103,13 +112,13 @@ const formatFullStatus = (
  * shown.
  */
 const tryWithinLimit = <T>({ all_ms }: ObservationLimits, promise: Promise<T>): ReturnType<typeof tryCall<T>> =>
-  withDeadline(startDeadline(all_ms), tryCall(promise), {
+  withWaitBudget(startWaitBudget(all_ms), tryCall(promise), {
     ok: false,
     failure: { kind: 'silent', text: formatNoAnswer(all_ms) },
   });
 
 /** The duration of a move, and what is left to do, come from this many operations and the last move. */
-export const STATUS_OPERATIONS = 10;
+export const STATUS_OPERATION_COUNT = 10;
 
 interface ObservedStatus {
   readonly app: ApplicationConfig;
@@ -128,60 +137,61 @@ async function observeStatus(
 ): Promise<ObservedStatus | undefined> {
   const app = config.applications[name];
   if (app === undefined) return undefined;
-  const isSingle = limits.clients === undefined;
-  const operations = loadStatusOperations(ledger, name, isSingle ? STATUS_OPERATIONS : 1);
-  const [topology, flag, ledgerResult, recorded, detailedObservation, since, faults] = await Promise.all([
-    observeTopology(name, app, limits),
-    observeFlag(app),
-    tryWithinLimit(limits, Promise.all([operations, ledger.read(ledger.lock(name)).then(toEvents)])),
-    isSingle
-      ? tryWithinLimit(
-          limits,
-          loadStatusRecords(
-            { config, ledger },
-            name,
-            operations.then(({ recent }) => recent),
-          ),
-        )
-      : undefined,
-    isSingle ? observeStatusDetails(app, limits) : undefined,
-    isSingle ? tryWithinLimit(limits, readOutageStart(ledger, name, app.home)) : undefined,
-    tryWithinLimit(limits, readKnownFaults(ledger, name, app)),
-  ]);
+  const isSingleApplication = limits.clients === undefined;
+  const operations = loadStatusOperations(ledger, name, isSingleApplication ? STATUS_OPERATION_COUNT : 1);
+  const [topology, flag, ledgerResult, recordsResult, detailedObservation, outageStartResult, faults] =
+    await Promise.all([
+      observeTopology(name, app, limits),
+      observeFlag(app),
+      tryWithinLimit(limits, Promise.all([operations, ledger.read(ledger.lock(name)).then(toEvents)])),
+      isSingleApplication
+        ? tryWithinLimit(
+            limits,
+            loadStatusRecords(
+              { config, ledger },
+              name,
+              operations.then(({ recent }) => recent),
+            ),
+          )
+        : undefined,
+      isSingleApplication ? observeStatusDetails(app, limits) : undefined,
+      isSingleApplication ? tryWithinLimit(limits, readOutageStart(ledger, name, app.home)) : undefined,
+      tryWithinLimit(limits, readBucketCopyFaults(ledger, name, app)),
+    ]);
   const [{ recent, url }, lockEvents] = ledgerResult.ok
     ? ledgerResult.value
     : ([{ recent: [], url: undefined }, []] as const);
-  const observed: StatusInput = {
+  const observation: StatusInput = {
     topology: {
       ...topology,
       flag,
-      since: since?.ok === true ? since.value : undefined,
+      since: outageStartResult?.ok === true ? outageStartResult.value : undefined,
       knownFaults: faults.ok ? faults.value : undefined,
     },
-    recent,
-    url,
+    recentOperations: recent,
+    messageUrl: url,
     locks: listActiveLocks(lockEvents),
     followUps: listFollowUps(recent, lockEvents),
     ledgerError: ledgerResult.ok ? undefined : ledgerResult.failure.text,
-    records: recorded?.ok === true ? recorded.value : undefined,
+    records: recordsResult?.ok === true ? recordsResult.value : undefined,
     details: detailedObservation,
     now: new Date().toISOString(),
   };
-  return { app, observation: observed, status: buildApplicationStatus(app, config, observed) };
+  return { app, observation, status: buildApplicationStatus(app, config, observation) };
 }
 
 /** The newest operations, and where the message is of the one that is under way. */
 async function loadStatusOperations(
   ledger: Ledger,
   name: string,
-  max: number,
+  initialCount: number,
 ): Promise<{ readonly recent: readonly Operation[]; readonly url: string | undefined }> {
-  const { recent } = await loadOperationsBackTo(ledger, name, undefined, { initialCount: max });
+  const { recent } = await loadOperationsBackTo(ledger, name, undefined, { initialCount });
   const [newest] = recent;
   if (newest === undefined || newest.ended !== undefined) return { recent, url: undefined };
-  const view = toEvents(await ledger.read(ledger.view(newest.id)));
-  const posted = view.findLast((event) => event.type === 'message-posted');
-  return { recent, url: posted === undefined ? undefined : messageUrl(posted.data) };
+  const viewStreamEvents = toEvents(await ledger.read(ledger.view(newest.id)));
+  const lastPostEvent = viewStreamEvents.findLast((event) => event.type === 'message-posted');
+  return { recent, url: lastPostEvent === undefined ? undefined : formatMessageUrl(lastPostEvent.data) };
 }
 
 async function recheckStatus(
@@ -190,10 +200,10 @@ async function recheckStatus(
   limits: ObservationLimits,
 ): Promise<ObservedStatus> {
   const { topology } = observation;
-  let rechecked = topology;
-  for await (const recheck of resampleHome(topology.application, app, topology, observeTopology, limits))
-    rechecked = recheck;
-  rechecked = { ...rechecked, flag: topology.flag, since: topology.since };
-  const updated = { ...observation, topology: rechecked, now: new Date().toISOString() };
-  return { app, observation: updated, status: buildApplicationStatus(app, config, updated) };
+  let recheckedTopology = topology;
+  for await (const resampledTopology of resampleHome(topology.application, app, topology, observeTopology, limits))
+    recheckedTopology = resampledTopology;
+  recheckedTopology = { ...recheckedTopology, flag: topology.flag, since: topology.since };
+  const updatedObservation = { ...observation, topology: recheckedTopology, now: new Date().toISOString() };
+  return { app, observation: updatedObservation, status: buildApplicationStatus(app, config, updatedObservation) };
 }

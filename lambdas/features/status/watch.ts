@@ -6,12 +6,12 @@ import type { WatchData } from '../../../core/features/watch/watch.ts';
 import { formatPlainSummary } from '../../../core/slack/messages/root.ts';
 import { getPhase } from '../../../core/slack/messages/state.ts';
 import { buildThreadUpdate, packThreadLines, type ThreadCursor } from '../../../core/slack/messages/thread.ts';
-import { type Ledger, loadHistory } from '../../engine/ledger.ts';
+import { type Ledger, loadOperationWithHistory } from '../../engine/ledger.ts';
 import { loadRecentOperations } from '../../engine/recent-operations.ts';
 import type { Query } from '../../slack/commands/query.ts';
 
 /** Slack accepts 40,000 characters in one answer. The thread has the rest. */
-const MAX_TEXTS = 8;
+const MAX_THREAD_MESSAGES = 8;
 
 /** Returns what an operation does now and what has happened, as its message and thread show it, but without Slack. */
 export const queryWatch: Query<'watch'> = async function* ({ config, ledger }, { operation, newestOf = '', upTo }) {
@@ -39,7 +39,7 @@ async function loadProgress(
   config: Config,
   cursor: ThreadCursor,
 ): Promise<{ readonly data: WatchData; readonly text: string } | undefined> {
-  const loaded = await loadHistory(ledger, id);
+  const loaded = await loadOperationWithHistory(ledger, id);
   if (loaded?.operation.request.requestedAt === undefined) return undefined;
   const { operation, history } = loaded;
   const now = new Date().toISOString();
@@ -62,6 +62,9 @@ async function loadProgress(
   };
   return {
     data,
-    text: [`*${escapeEntities(summary)}*`, ...packThreadLines(update.lines, operation).slice(-MAX_TEXTS)].join('\n'),
+    text: [
+      `*${escapeEntities(summary)}*`,
+      ...packThreadLines(update.lines, operation).slice(-MAX_THREAD_MESSAGES),
+    ].join('\n'),
   };
 }

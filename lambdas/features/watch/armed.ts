@@ -1,11 +1,11 @@
-import { canonicalJson } from '../../../core/base/canonical.ts';
-import { formatHold, isArmedRequest } from '../../../core/engine/armed.ts';
+import { toCanonicalJson } from '../../../core/base/canonical.ts';
+import { formatArmedHold, isArmedRequest } from '../../../core/engine/armed.ts';
 import { quoteText } from '../../../core/engine/format/block-kit.ts';
-import { secondsBetween } from '../../../core/engine/format/text.ts';
+import { getElapsed_s } from '../../../core/engine/format/text.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { RecordedPlacement } from '../../../core/engine/placement-history.ts';
-import { type ArmedDecision, findWitnessHold, hold } from '../../../core/features/armed/decide.ts';
-import { WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
+import { type ArmedDecision, createArmedHold, findUnprovenLossHold } from '../../../core/features/armed/decide.ts';
+import { MAX_WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import { findWorstChange } from '../../../core/features/watch/notifications.ts';
 import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
 import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
@@ -19,9 +19,9 @@ import { createSlack } from '../../slack/slack.ts';
 import { loadWatchContext, type WatchTarget } from './watch-target.ts';
 
 /** The watch has a minute. A plan takes about 10 s, and `command` goes on if the watch stops waiting. */
-const WAIT_UNTIL_MS = 56_000;
+const MAX_DECISION_WAIT_MS = 56_000;
 /** After so long a silence one check a run is enough. Long runs delay the next one, and with it other applications. */
-const CHECK_OFTEN_FOR_S = 900;
+const MAX_RESAMPLED_SILENCE_S = 900;
 
 /**
  * Keeps checking while home is silent, also during the veto window. Once both witnesses agree, `command` decides about
@@ -32,59 +32,68 @@ export async function checkArmed(
   getSample: (index: number) => Promise<RecordedPlacement>,
 ): Promise<ArmedDecision | undefined> {
   const { ledger, name, app } = target;
-  const until_ms = Date.now() + WAIT_UNTIL_MS;
-  let requested: Promise<ArmedDecision | undefined> | undefined;
+  const deadline_ms = Date.now() + MAX_DECISION_WAIT_MS;
+  let pendingDecision: Promise<ArmedDecision | undefined> | undefined;
   let witnessHold: ArmedDecision | undefined;
-  for (let index = 0; index < WATCH_SAMPLES; index += 1) {
+  for (let index = 0; index < MAX_WATCH_SAMPLES; index += 1) {
     const { placement, lostSince } = await getSample(index);
     const silentSince = lostSince[app.home];
     if (silentSince === undefined)
-      return requested ?? hold('home-answers', `a part of ${app.home} answers, or could not be checked`);
-    if (index === 0 && (await loadWatchContext(target)).region !== app.home) return undefined;
-    if (requested !== undefined) continue;
-    const placements = await readPlacements(ledger, name, WATCH_SAMPLES);
-    witnessHold = findWitnessHold({ app, placements, now: new Date().toISOString() });
-    if (witnessHold === undefined) requested = askCommand(target, Math.max(1_000, until_ms - Date.now()));
-    if (secondsBetween(silentSince, placement.at) > CHECK_OFTEN_FOR_S) break;
+      return (
+        pendingDecision ?? createArmedHold('home-answers', `a part of ${app.home} answers, or could not be checked`)
+      );
+    if (index === 0 && (await loadWatchContext(target)).intendedRegion !== app.home) return undefined;
+    if (pendingDecision !== undefined) continue;
+    const placements = await readPlacements(ledger, name, MAX_WATCH_SAMPLES);
+    witnessHold = findUnprovenLossHold({ app, placements, now: new Date().toISOString() });
+    if (witnessHold === undefined)
+      pendingDecision = requestArmedDecision(target, Math.max(1_000, deadline_ms - Date.now()));
+    if (getElapsed_s(silentSince, placement.at) > MAX_RESAMPLED_SILENCE_S) break;
   }
-  return requested ?? witnessHold;
+  return pendingDecision ?? witnessHold;
 }
 
-async function askCommand({ environment, name }: WatchTarget, timeout_ms: number): Promise<ArmedDecision | undefined> {
-  const once = { timeout_ms, attempts: 1, bestEffort: false };
+async function requestArmedDecision(
+  { environment, name }: WatchTarget,
+  timeout_ms: number,
+): Promise<ArmedDecision | undefined> {
+  const singleAttempt = { timeout_ms, attempts: 1, bestEffort: false };
   const answer = await tryCall(
-    invokeFunction<ArmedDecision>(environment, 'command', { armed: name }, 'RequestResponse', once),
+    invokeFunction<ArmedDecision>(environment, 'command', { armed: name }, 'RequestResponse', singleAttempt),
   );
   if (!answer.ok) logError('command gave no decision about a promote', { application: name, failure: answer.failure });
   return answer.ok ? answer.value : undefined;
 }
 
 /** Adds a line to the open alert that says what Muster does, and records that. */
-export async function showArmedDecision(target: WatchTarget, found: ArmedDecision): Promise<void> {
+export async function showArmedDecision(target: WatchTarget, checkedDecision: ArmedDecision): Promise<void> {
   const { config, environment, ledger, name, app } = target;
   const history = toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH));
   const change = listAvailabilityChanges(history).at(-1);
   if (change === undefined || change.data.service === 'served') return;
   const stream = ledger.watch(`${name}/armed`);
-  const [holder, { region }, [last]] = await Promise.all([
+  const [lockHolder, { intendedRegion }, [lastDecisionRecord]] = await Promise.all([
     findLockHolder(target, name),
     loadWatchContext(target),
     ledger.readNewest(stream, 1),
   ]);
-  if (region !== app.home) return;
-  const decision: ArmedDecision = holder !== undefined && isArmedRequest(holder) ? { does: 'move' } : found;
-  const told = history.findLast((event) => event.type === 'watch-told');
-  const alert = told !== undefined && told.at >= change.at ? told : undefined;
+  if (intendedRegion !== app.home) return;
+  const decision: ArmedDecision =
+    lockHolder !== undefined && isArmedRequest(lockHolder) ? { does: 'move' } : checkedDecision;
+  const lastPostEvent = history.findLast((event) => event.type === 'watch-told');
+  const openAlertPost = lastPostEvent !== undefined && lastPostEvent.at >= change.at ? lastPostEvent : undefined;
   const isRecorded = (alertSeq: number | null): boolean =>
-    last !== undefined && canonicalJson(last.event.data) === canonicalJson({ decision, alertSeq });
-  if (isRecorded(alert?.seq ?? null)) return;
+    lastDecisionRecord !== undefined &&
+    toCanonicalJson(lastDecisionRecord.event.data) === toCanonicalJson({ decision, alertSeq });
+  if (isRecorded(openAlertPost?.seq ?? null)) return;
   const line =
     decision.does === 'move'
       ? 'Muster has requested the promote. The message of that request says what happens next.'
-      : `${formatHold(quoteText(decision.says, 200))}.`;
+      : `${formatArmedHold(quoteText(decision.says, 200))}.`;
   const message = renderWatchMessage(config, name, app, change.data, findWorstChange(history), line);
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
-  const alertSeq = alert !== undefined && (await slack.update(alert.data, message)).ok ? alert.seq : null;
+  const alertSeq =
+    openAlertPost !== undefined && (await slack.update(openAlertPost.data, message)).ok ? openAlertPost.seq : null;
   if (isRecorded(alertSeq)) return;
   const event = { type: 'armed-decided', by: 'muster', data: { decision, alertSeq } } as const;
   await ledger.append(stream, () => event, 'newest-only');

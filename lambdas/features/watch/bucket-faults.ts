@@ -1,28 +1,28 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
-import { formatJobCommand } from '../../../core/data/s3-bucket/commands.ts';
+import { formatBatchJobCommand } from '../../../core/data/s3-bucket/commands.ts';
 import { listCopyFaults } from '../../../core/data/s3-bucket/coverage.ts';
 import { findKnownFaults, type KnownFaults } from '../../../core/data/store.ts';
 import { listStoresOfKind } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
-import { getFaultsStreamName } from '../../../core/engine/known-faults.ts';
+import { getCopyFaultsStreamName } from '../../../core/engine/known-faults.ts';
 import type { LaggingReplica } from '../../../core/features/watch/replication.ts';
 import { getMetricsClient } from '../../aws/metric-data.ts';
 import { readSeriesGroups } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort } from '../../base/clients.ts';
+import { bestEffortRetry } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 import { getBucketCopy, observeSourceBucket } from '../../data/s3-bucket/bucket.ts';
-import { countFailedCopies, failureSeries } from '../../data/s3-bucket/failed-copies.ts';
+import { countFailedCopies, createFailedCopiesSelector } from '../../data/s3-bucket/failed-copies.ts';
 import { getAccountId } from '../../data/s3-bucket/jobs.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
-import { readKnownFaults } from '../../engine/known-faults.ts';
+import { readBucketCopyFaults } from '../../engine/known-faults.ts';
 
 /** The applications whose failed copies this execution environment could not read last time. */
-const unread = new Set<string>();
+const applicationsWithUnreadFaults = new Set<string>();
 
 /** Only home knows of failed copies, and it may be lost before the next regular check. So a missed one is repeated soon. */
-export const hasMissedCopyFaults = (application: string): boolean => unread.has(application);
+export const hasUnreadCopyFaults = (application: string): boolean => applicationsWithUnreadFaults.has(application);
 
 /**
  * Records the faults of the copies out of home's buckets, and returns those that failed. Readiness tells people of
@@ -33,13 +33,13 @@ export async function recordCopyFaults(
   application: string,
   app: ApplicationConfig,
 ): Promise<readonly LaggingReplica[]> {
-  const knownFaults = await readKnownFaults(ledger, application, app);
+  const knownFaults = await readBucketCopyFaults(ledger, application, app);
   const { stores, isRead } = await observeFaults(app, knownFaults, Date.now());
-  if (isRead) unread.delete(application);
-  else unread.add(application);
+  if (isRead) applicationsWithUnreadFaults.delete(application);
+  else applicationsWithUnreadFaults.add(application);
   if (fingerprintFaults(stores) !== fingerprintFaults(knownFaults)) {
     const event = { type: 'copy-faults-observed', by: 'muster', data: { stores } } as const;
-    await ledger.append(ledger.watch(getFaultsStreamName(application)), () => event, 'newest-only');
+    await ledger.append(ledger.watch(getCopyFaultsStreamName(application)), () => event, 'newest-only');
   }
   const job = { region: app.home, account: getAccountId(app, environment), owner: 'muster' };
   return stores.flatMap((store) =>
@@ -49,7 +49,7 @@ export async function recordCopyFaults(
         what: `failed copies of ${formatStoreName(store)}`,
         says: `${says}, and does not try again`,
         fix: 'check the replication role, the bucket policy and the KMS keys. Then run the job below',
-        command: formatJobCommand(store.name, job),
+        command: formatBatchJobCommand(store.name, job),
       })),
   );
 }
@@ -63,9 +63,9 @@ async function observeFaults(
   knownFaults: readonly KnownFaults[],
   now_ms: number,
 ): Promise<{ readonly stores: readonly KnownFaults[]; readonly isRead: boolean }> {
-  const clientOptions = getClientOptions(app, bestEffort(5_000));
+  const clientOptions = getClientOptions(app, bestEffortRetry(5_000));
   const copies = listStoresOfKind(app, 's3-bucket').map((store) => getBucketCopy(store, app, app.home));
-  const selectors = copies.map((copy) => [failureSeries(copy, now_ms)]);
+  const selectors = copies.map((copy) => [createFailedCopiesSelector(copy, now_ms)]);
   const series = tryCall(readSeriesGroups(getMetricsClient(app.home, clientOptions), selectors, now_ms));
   const stores = await Promise.all(
     copies.map(async (copy, index) => {
@@ -76,15 +76,18 @@ async function observeFaults(
         region: app.home,
         clientOptions,
         now_ms,
-        hadFailed: earlierFaults.some(({ kind }) => kind === 'failed'),
+        hadFailedCopies: earlierFaults.some(({ kind }) => kind === 'failed'),
       };
-      const failed = series.then((result) => {
+      const failedCopyCount = series.then((result) => {
         const observedSeries = result.ok ? known(result.value[index] ?? []) : toObserved<never>(result);
-        return countFailedCopies(copy.source, failureSeries(copy, now_ms), observedSeries, source);
+        return countFailedCopies(copy.source, createFailedCopiesSelector(copy, now_ms), observedSeries, source);
       });
       return {
         ...store,
-        faults: listCopyFaults(await observeSourceBucket(copy, app.home, clientOptions, failed), earlierFaults),
+        faults: listCopyFaults(
+          await observeSourceBucket(copy, app.home, clientOptions, failedCopyCount),
+          earlierFaults,
+        ),
       };
     }),
   );

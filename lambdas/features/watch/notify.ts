@@ -2,7 +2,7 @@ import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import {
   type AvailabilityChange,
-  chooseDestination,
+  chooseAlertDestination,
   findWorstChange,
   getReportedAvailability,
   type ReceivedAlert,
@@ -16,7 +16,7 @@ import { createSlack, type MessageRef, type Slack, type SlackResult } from '../.
 import type { WatchTarget } from './watch-target.ts';
 
 /** Posts what the ledger already has. If Slack does not accept it, the next run posts it. */
-export async function notifySlack(
+export async function postWatchMessage(
   target: WatchTarget,
   change: AvailabilityChange | ReceivedAlert,
   history: readonly LedgerEvent[],
@@ -24,38 +24,40 @@ export async function notifySlack(
   const { config, environment, ledger, name, app } = target;
   const message = renderWatchMessage(config, name, app, change, findWorstChange(history));
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
-  const alert = history.findLast((event) => event.type === 'watch-told')?.data;
-  const isMoved = 'movedTo' in change;
-  const destination = isMoved ? alert : chooseDestination(change, history, Date.now());
+  const lastAlertMessage = history.findLast((event) => event.type === 'watch-told')?.data;
+  const isEndedByMove = 'movedTo' in change;
+  const destination = isEndedByMove ? lastAlertMessage : chooseAlertDestination(change, history, Date.now());
   if (destination === undefined) return;
   // The operation's own message has told of the move. People who read the alert later must not promote once more.
-  const posted =
+  const postResult =
     destination === 'channel'
       ? await postAlert(target, slack, message)
-      : isMoved
+      : isEndedByMove
         ? await slack.update(destination, message)
         : await slack.postMessage(destination.channel, { text: message.text, blocks: [] }, { thread: destination.ts });
-  if (!posted.ok) {
-    logError('Slack did not take the watch’s message', { application: name, failure: posted.failure });
+  if (!postResult.ok) {
+    logError('Slack did not take the watch’s message', { application: name, failure: postResult.failure });
     return;
   }
-  const { channel, ts } = destination === 'channel' ? posted.value : destination;
+  const { channel, ts } = destination === 'channel' ? postResult.value : destination;
   // The alert of a long outage is far up in the channel, and still offers a promote.
   const isRecovered = 'service' in change && change.service === 'served';
-  const messageToEdit = destination !== 'channel' ? destination : isRecovered ? alert : undefined;
-  if (messageToEdit !== undefined && !isMoved) await slack.update(messageToEdit, message);
+  const messageToEdit = destination !== 'channel' ? destination : isRecovered ? lastAlertMessage : undefined;
+  if (messageToEdit !== undefined && !isEndedByMove) await slack.update(messageToEdit, message);
   const data = { channel, ts, service: 'service' in change ? change.service : getReportedAvailability(history) };
   await ledger.append(ledger.watch(name), () => ({ type: 'watch-told', by: 'muster', data }));
 }
 
 /** Writes to each approver if the channel accepts nothing. */
 async function postAlert({ config }: WatchTarget, slack: Slack, message: Message): Promise<SlackResult<MessageRef>> {
-  const posted = await slack.postMessage(config.slack.channel, message);
-  const why = posted.ok ? undefined : findChannelProblem(posted.failure);
-  if (why === undefined) return posted;
-  const accounts = Object.values(config.people).flatMap((person) => (person.approver ? person.slack.slice(0, 1) : []));
-  const directMessages = await Promise.all(
-    accounts.map((account) => slack.postMessage(account, withChannelWarning(message, config, why))),
+  const postResult = await slack.postMessage(config.slack.channel, message);
+  const channelProblem = postResult.ok ? undefined : findChannelProblem(postResult.failure);
+  if (channelProblem === undefined) return postResult;
+  const approverSlackIds = Object.values(config.people).flatMap((person) =>
+    person.approver ? person.slack.slice(0, 1) : [],
   );
-  return directMessages.find(({ ok }) => ok) ?? posted;
+  const directMessages = await Promise.all(
+    approverSlackIds.map((account) => slack.postMessage(account, withChannelWarning(message, config, channelProblem))),
+  );
+  return directMessages.find(({ ok }) => ok) ?? postResult;
 }

@@ -1,10 +1,10 @@
 import type { MetricPoint } from '../../../core/aws/stores.ts';
 import type { StoreConfig } from '../../../core/base/config/data.ts';
-import { storeName } from '../../../core/base/config/data-rules.ts';
+import { getStoreName } from '../../../core/base/config/data-rules.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
 import { evaluateStoreReplication } from '../../../core/data/evaluate.ts';
-import { evaluateReplicationLag } from '../../../core/data/s3-bucket/bucket.ts';
+import { evaluateBucketLag } from '../../../core/data/s3-bucket/bucket.ts';
 import type { ReplicationVerdict } from '../../../core/data/store.ts';
 import { listStores } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
@@ -12,13 +12,13 @@ import type { LaggingReplica } from '../../../core/features/watch/replication.ts
 import { getMetricsClient } from '../../aws/metric-data.ts';
 import { readSeriesGroups, type Series, type SeriesSelector } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort } from '../../base/clients.ts';
+import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
-import { describeTable, tableSeries } from '../../data/dynamodb-table/table.ts';
+import { describeTable, listTableSeriesSelectors } from '../../data/dynamodb-table/table.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import { getBucketCopy, groupByRule, replicationSeries } from '../../data/s3-bucket/bucket.ts';
+import { getBucketCopy, groupMetricsByRule, listBucketSeriesSelectors } from '../../data/s3-bucket/bucket.ts';
 
-const WATCH_RETRY = bestEffort(5_000);
+const WATCH_RETRY = bestEffortRetry(5_000);
 /** DynamoDB normally takes a second. Some minutes are a fault, and no peak. */
 const MAX_TABLE_LAG_MS = 180_000;
 
@@ -26,7 +26,7 @@ const MAX_TABLE_LAG_MS = 180_000;
 type LagVerdict = LaggingReplica | 'unread' | undefined;
 
 interface LagCheck {
-  readonly what: string;
+  readonly replicaName: string;
   readonly region: string;
   readonly series: readonly SeriesSelector[];
   readonly evaluate: (found: readonly Series[]) => LagVerdict | Promise<LagVerdict>;
@@ -35,28 +35,28 @@ interface LagCheck {
 /**
  * Returns the copies in the standby that do not follow. All metrics of a region are one call. Readiness checks rules and
  * replicas every hour, so the watch reads only lags, and whether the standby's database is connected. A copy that cannot be
- * read stays behind if it is among the `reported` ones.
+ * read stays behind if it is among the `reportedReplicas` ones.
  */
 export async function findLaggingReplicas(
   app: ApplicationConfig,
   now_ms: number,
-  reported: readonly LaggingReplica[] = [],
+  reportedReplicas: readonly LaggingReplica[] = [],
 ): Promise<readonly LaggingReplica[]> {
   const checks = [...listDatabaseLagChecks(app), ...listStores(app).map((store) => createStoreLagCheck(store, app))];
   const regions = [...new Set(checks.map(({ region }) => region))];
-  const found = await Promise.all([
-    findDisconnection(app, reported),
+  const laggingBySource = await Promise.all([
+    findDisconnection(app, reportedReplicas),
     ...regions.map((region) =>
       runLagChecks(
         region,
         checks.filter((check) => check.region === region),
         app,
         now_ms,
-        reported,
+        reportedReplicas,
       ),
     ),
   ]);
-  const lagging = found.flat();
+  const lagging = laggingBySource.flat();
   return lagging.filter(({ what }, index) => lagging.findIndex((replica) => replica.what === what) === index);
 }
 
@@ -65,36 +65,40 @@ async function runLagChecks(
   checks: readonly LagCheck[],
   app: ApplicationConfig,
   now_ms: number,
-  reported: readonly LaggingReplica[],
+  reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
   const metrics = getMetricsClient(region, getClientOptions(app, WATCH_RETRY));
   const series = checks.map((check) => check.series);
-  const answer = await tryCall(readSeriesGroups(metrics, series, now_ms));
-  const found = await Promise.all(
-    checks.map(async ({ what, evaluate }, checkIndex) => {
-      const verdict = answer.ok ? await evaluate(answer.value[checkIndex] ?? []) : 'unread';
-      return verdict === 'unread' ? reported.filter((replica) => replica.what === what) : (verdict ?? []);
+  const seriesResult = await tryCall(readSeriesGroups(metrics, series, now_ms));
+  const laggingByCheck = await Promise.all(
+    checks.map(async ({ replicaName, evaluate }, checkIndex) => {
+      const verdict = seriesResult.ok ? await evaluate(seriesResult.value[checkIndex] ?? []) : 'unread';
+      return verdict === 'unread'
+        ? reportedReplicas.filter((replica) => replica.what === replicaName)
+        : (verdict ?? []);
     }),
   );
-  return found.flat();
+  return laggingByCheck.flat();
 }
 
 async function findDisconnection(
   app: ApplicationConfig,
-  reported: readonly LaggingReplica[],
+  reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
-  const found = await tryCall(getDatabaseClient(app).findDisconnection(getClientOptions(app, WATCH_RETRY)));
-  if (!found.ok) return reported.filter(({ what }) => what === 'database');
-  return found.value === undefined ? [] : [{ what: 'database', ...found.value }];
+  const disconnectionResult = await tryCall(
+    getDatabaseClient(app).findDisconnection(getClientOptions(app, WATCH_RETRY)),
+  );
+  if (!disconnectionResult.ok) return reportedReplicas.filter(({ what }) => what === 'database');
+  return disconnectionResult.value === undefined ? [] : [{ what: 'database', ...disconnectionResult.value }];
 }
 
 const listDatabaseLagChecks = (app: ApplicationConfig): readonly LagCheck[] =>
   getDatabaseClient(app).lagMetrics.map(({ series, evaluate }) => ({
-    what: 'database',
+    replicaName: 'database',
     region: app.standby,
     series,
-    evaluate: async (found) => {
-      const finding = await evaluate(found, getClientOptions(app, WATCH_RETRY));
+    evaluate: async (observedSeries) => {
+      const finding = await evaluate(observedSeries, getClientOptions(app, WATCH_RETRY));
       return finding && { what: 'database', ...finding };
     },
   }));
@@ -103,24 +107,24 @@ const listDatabaseLagChecks = (app: ApplicationConfig): readonly LagCheck[] =>
 function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagCheck {
   const { home, standby } = app;
   const direction = { from: home, to: standby };
-  const what = formatStoreName({ kind: store.kind, name: storeName(store) });
+  const replicaName = formatStoreName({ kind: store.kind, name: getStoreName(store) });
   const toVerdict = (found: ReplicationVerdict): LagVerdict =>
-    found.follows === 'no' ? { what, says: found.says, fix: found.fix } : undefined;
+    found.follows === 'no' ? { what: replicaName, says: found.says, fix: found.fix } : undefined;
   if (store.kind === 'dynamodb-table') {
-    const tableDescription = known({
+    const assumedTableDescription = known({
       status: 'ACTIVE',
       isStrong: false,
       replicas: [{ region: home, status: 'ACTIVE' }],
     });
     return {
-      what,
+      replicaName,
       region: home,
-      series: tableSeries(store.name, direction),
+      series: listTableSeriesSelectors(store.name, direction),
       evaluate: async ([latency = [], writes = []]) => {
-        const metrics = known({ latency: withoutPeaks(latency[0] ?? []), writes: writes[0] ?? [] });
+        const metrics = known({ latency: zeroToleratedLags(latency[0] ?? []), writes: writes[0] ?? [] });
         const lagging = toVerdict(
           evaluateStoreReplication(
-            { kind: 'dynamodb-table', name: store.name, description: tableDescription, metrics },
+            { kind: 'dynamodb-table', name: store.name, description: assumedTableDescription, metrics },
             direction,
           ),
         );
@@ -134,13 +138,13 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
   }
   const copy = getBucketCopy(store, app, home);
   return {
-    what,
+    replicaName,
     region: standby,
-    series: replicationSeries(copy).slice(0, 1),
-    evaluate: (found) => toVerdict(evaluateReplicationLag(copy, groupByRule(found))),
+    series: listBucketSeriesSelectors(copy).slice(0, 1),
+    evaluate: (found) => toVerdict(evaluateBucketLag(copy, groupMetricsByRule(found))),
   };
 }
 
 /** A rehearsal fails at half a minute. People are told only of minutes. */
-const withoutPeaks = (latency: readonly MetricPoint[]): readonly MetricPoint[] =>
+const zeroToleratedLags = (latency: readonly MetricPoint[]): readonly MetricPoint[] =>
   latency.map((point) => (point.value <= MAX_TABLE_LAG_MS ? { ...point, value: 0 } : point));

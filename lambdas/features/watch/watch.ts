@@ -3,11 +3,11 @@ import type { RecordedPlacement } from '../../../core/engine/placement-history.t
 import { type Alert, parseAlerts } from '../../../core/features/watch/alerts.ts';
 import {
   type Availability,
-  collectEvidence,
+  collectWatchEvidence,
   debounceAvailability,
   describeAvailabilityChange,
   evaluateAvailability,
-  WATCH_INTERVAL_S,
+  WATCH_SAMPLE_INTERVAL_S,
 } from '../../../core/features/watch/availability.ts';
 import {
   type AvailabilityChange,
@@ -24,10 +24,10 @@ import type { Dependencies } from '../../engine/dependencies.ts';
 import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
 import { checkArmed, showArmedDecision } from './armed.ts';
-import { notifySlack } from './notify.ts';
+import { postWatchMessage } from './notify.ts';
 import { pageOutage } from './page.ts';
 import { watchReplication } from './watch-replication.ts';
-import { loadWatchContext, observeTarget, type WatchTarget } from './watch-target.ts';
+import { loadWatchContext, observeWatchTarget, type WatchTarget } from './watch-target.ts';
 
 /**
  * Observes every minute, from the standby, where each application is, and records that. It reports once when users
@@ -35,16 +35,16 @@ import { loadWatchContext, observeTarget, type WatchTarget } from './watch-targe
  * run. With an alert, it checks only that application, and reports it in the same way.
  */
 export async function runWatch(deps: Dependencies, event?: unknown): Promise<void> {
-  const run = { ...deps, groupPages: new Map<string, Promise<void>>() };
-  const applications = Object.entries(deps.config.applications).map(([name, app]) => ({ ...run, name, app }));
+  const runDeps = { ...deps, lastPageAttemptByGroup: new Map<string, Promise<void>>() };
+  const targets = Object.entries(deps.config.applications).map(([name, app]) => ({ ...runDeps, name, app }));
   const alerts = parseAlerts(event, deps.config);
   const clients = createFleetClients();
   const results = await Promise.allSettled(
     alerts.length === 0
-      ? applications
+      ? targets
           .filter(({ app }) => app.watch)
           .flatMap((application) => [watchApplication(application, clients), watchReplication(application)])
-      : applications.flatMap((target) =>
+      : targets.flatMap((target) =>
           alerts
             .filter(({ application }) => application === target.name)
             .map((alert) => handleAlert(target, alert, clients)),
@@ -54,7 +54,7 @@ export async function runWatch(deps: Dependencies, event?: unknown): Promise<voi
   if (failures.length > 0) throw new AggregateError(failures, failures.map(String).join('; '));
 }
 
-const readHistory = async ({ ledger, name }: WatchTarget): Promise<readonly LedgerEvent[]> =>
+const readWatchHistory = async ({ ledger, name }: WatchTarget): Promise<readonly LedgerEvent[]> =>
   toEvents(await ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH));
 
 /** Returns a check of this run by its place, and makes it once it is due. */
@@ -63,57 +63,60 @@ type GetSample = (index: number) => Promise<RecordedPlacement>;
 function createSampler(target: WatchTarget, clients: ObservationClients): GetSample {
   const { ledger, name, app } = target;
   const samples: Promise<RecordedPlacement>[] = [];
-  const observe: GetSample = async (index) => {
+  const takeSample: GetSample = async (index) => {
     const firstSample = index === 0 ? undefined : await samples[0];
     if (firstSample)
-      await sleep(Math.max(0, Date.parse(firstSample.placement.at) + index * WATCH_INTERVAL_S * 1000 - Date.now()));
-    return recordPlacement(ledger, name, await observeTarget(target, clients), app.armed !== undefined);
+      await sleep(
+        Math.max(0, Date.parse(firstSample.placement.at) + index * WATCH_SAMPLE_INTERVAL_S * 1000 - Date.now()),
+      );
+    return recordPlacement(ledger, name, await observeWatchTarget(target, clients), app.armed !== undefined);
   };
-  return (index) => (samples[index] ??= observe(index));
+  return (index) => (samples[index] ??= takeSample(index));
 }
 
 async function watchApplication(target: WatchTarget, clients: ObservationClients): Promise<void> {
   const getSample = createSampler(target, clients);
-  const [reported, armed] = await Promise.allSettled([
+  const [reportResult, armedResult] = await Promise.allSettled([
     reportAvailability(target, getSample),
     target.app.armed && checkArmed(target, getSample),
   ]);
-  if (armed.status === 'fulfilled' && armed.value !== undefined) await showArmedDecision(target, armed.value);
-  for (const result of [reported, armed]) if (result.status === 'rejected') throw result.reason;
+  if (armedResult.status === 'fulfilled' && armedResult.value !== undefined)
+    await showArmedDecision(target, armedResult.value);
+  for (const result of [reportResult, armedResult]) if (result.status === 'rejected') throw result.reason;
 }
 
 async function reportAvailability(target: WatchTarget, getSample: GetSample): Promise<void> {
   const { app } = target;
-  const [history, firstSample] = await Promise.all([readHistory(target), getSample(0)]);
-  const unposted = findUnnotifiedEvent(history, Date.now());
+  const [history, firstSample] = await Promise.all([readWatchHistory(target), getSample(0)]);
+  const unnotifiedEvent = findUnnotifiedEvent(history, Date.now());
   // Most runs end here and read nothing else.
   if (
-    unposted === undefined &&
+    unnotifiedEvent === undefined &&
     getReportedAvailability(history) === 'served' &&
     evaluateAvailability(firstSample.placement, app, app.home) === 'served'
   )
     return;
-  const { region, isMoving, lastMove } = await loadWatchContext(target);
+  const { intendedRegion, isMoving, lastMove } = await loadWatchContext(target);
   if (isMoving) return;
   const isAfterMove = (lastMove?.endedAt ?? '') > (listAvailabilityChanges(history).at(-1)?.at ?? '');
-  const isInDoubt =
+  const isMoveResultInDoubt =
     hasUnverifiedEndpoint(firstSample.placement) && summarizeUsers(firstSample.placement).canWrite !== 'all';
-  const movedAt = isAfterMove && !isInDoubt ? lastMove?.movedAt : undefined;
+  const movedAt = isAfterMove && !isMoveResultInDoubt ? lastMove?.movedAt : undefined;
   if (movedAt !== undefined && getReportedAvailability(history) !== 'served') {
-    const moveFields = { since: movedAt, movedTo: region, fails: [], works: [], looked: '' };
+    const moveFields = { since: movedAt, movedTo: intendedRegion, fails: [], works: [], looked: '' };
     return recordAndNotify(
       target,
       { service: 'served', was: getReportedAvailability(history), ...moveFields },
       history,
     );
   }
-  const availability = evaluateAvailability(firstSample.placement, app, region);
-  const reported = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
-  const change = await confirmChange(target, region, reported, firstSample, getSample);
+  const availability = evaluateAvailability(firstSample.placement, app, intendedRegion);
+  const believedAvailability = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
+  const change = await confirmChange(target, intendedRegion, believedAvailability, firstSample, getSample);
   if (change !== undefined) return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
   // The page was sent before the message to Slack, so only the message is missing.
-  if (unposted !== undefined && (availability ?? reported) === reported)
-    await notifySlack(target, unposted, history.slice(0, -1));
+  if (unnotifiedEvent !== undefined && (availability ?? believedAvailability) === believedAvailability)
+    await postWatchMessage(target, unnotifiedEvent, history.slice(0, -1));
 }
 
 async function recordAndNotify(
@@ -123,7 +126,10 @@ async function recordAndNotify(
 ): Promise<void> {
   const { ledger, name } = target;
   await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data: change }));
-  const results = await Promise.allSettled([pageOutage(target, change, history), notifySlack(target, change, history)]);
+  const results = await Promise.allSettled([
+    pageOutage(target, change, history),
+    postWatchMessage(target, change, history),
+  ]);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
@@ -131,18 +137,23 @@ async function recordAndNotify(
 async function confirmChange(
   { app }: WatchTarget,
   region: string,
-  reported: Availability,
+  believedAvailability: Availability,
   firstSample: RecordedPlacement,
   getSample: GetSample,
 ): Promise<AvailabilityChange | undefined> {
   const samples = [firstSample];
   for (;;) {
     // An observation that tells nothing speaks for no change.
-    const availabilities = samples.map(({ placement }) => evaluateAvailability(placement, app, region) ?? reported);
-    const availability = availabilities[0] === reported ? reported : debounceAvailability(reported, availabilities);
-    if (availability === reported) return undefined;
+    const availabilities = samples.map(
+      ({ placement }) => evaluateAvailability(placement, app, region) ?? believedAvailability,
+    );
+    const availability =
+      availabilities[0] === believedAvailability
+        ? believedAvailability
+        : debounceAvailability(believedAvailability, availabilities);
+    if (availability === believedAvailability) return undefined;
     if (availability !== 'again')
-      return describeAvailabilityChange(app, region, { was: reported, service: availability }, samples);
+      return describeAvailabilityChange(app, region, { was: believedAvailability, service: availability }, samples);
     samples.push(await getSample(samples.length));
   }
 }
@@ -157,12 +168,12 @@ async function handleAlert(
   clients: ObservationClients,
 ): Promise<void> {
   const { ledger, name, app } = target;
-  const history = await readHistory(target);
+  const history = await readWatchHistory(target);
   if (!isNewAlert(sentAt, history)) return;
-  const { region, isMoving } = await loadWatchContext(target);
+  const { intendedRegion, isMoving } = await loadWatchContext(target);
   if (isMoving) return;
-  const evidence = collectEvidence(await observeTarget(target, clients), app, region);
+  const evidence = collectWatchEvidence(await observeWatchTarget(target, clients), app, intendedRegion);
   const receivedAlert = { by, says: says.slice(0, MAX_ALERT_LENGTH), sentAt, ...evidence, looked: '1 check' };
   await ledger.append(ledger.watch(name), () => ({ type: 'alert-heard', by: 'muster', data: receivedAlert }));
-  await notifySlack(target, receivedAlert, history);
+  await postWatchMessage(target, receivedAlert, history);
 }

@@ -12,10 +12,10 @@ interface IncidentEvent {
 }
 
 interface WebhookSender {
-  readonly by: string;
+  readonly displayName: string;
   /** The header with the signatures. There are several while the secret is being changed. */
-  readonly header: string;
-  readonly signature: RegExp;
+  readonly signatureHeader: string;
+  readonly signaturePattern: RegExp;
   readonly encoding: 'hex' | 'base64';
   /** Returns the text that is signed before the body. */
   readonly getSignedPrefix?: (header: GetHeader) => string;
@@ -41,9 +41,9 @@ const NamedIncident = v.object({ name: v.string() });
 export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
   {
     // PagerDuty developer documentation, "Verifying webhook signatures", and "Webhooks v3" for the event.
-    by: 'PagerDuty',
-    header: 'x-pagerduty-signature',
-    signature: /v1=([0-9a-f]{64})/g,
+    displayName: 'PagerDuty',
+    signatureHeader: 'x-pagerduty-signature',
+    signaturePattern: /v1=([0-9a-f]{64})/g,
     encoding: 'hex',
     parse: (body) => {
       const { event } = v.parse(PagerDutyPayload, body);
@@ -53,9 +53,9 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
   },
   {
     // Jira Cloud platform, "Webhooks", section "Secure admin webhooks".
-    by: 'Jira',
-    header: 'x-hub-signature',
-    signature: /sha256=([0-9a-f]{64})/g,
+    displayName: 'Jira',
+    signatureHeader: 'x-hub-signature',
+    signaturePattern: /sha256=([0-9a-f]{64})/g,
     encoding: 'hex',
     parse: (body) => {
       const { timestamp, webhookEvent, issue } = v.parse(JiraPayload, body);
@@ -67,19 +67,20 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
   },
   {
     // Standard Webhooks 1.0, used by incident.io and for people's own tools (docs/slack.md).
-    by: 'An incident tool',
-    header: 'webhook-signature',
-    signature: /v1,([A-Za-z0-9+/]{43}=)/g,
+    displayName: 'An incident tool',
+    signatureHeader: 'webhook-signature',
+    signaturePattern: /v1,([A-Za-z0-9+/]{43}=)/g,
     encoding: 'base64',
-    getSignedPrefix: (header) => `${header('webhook-id')}.${header('webhook-timestamp')}.`,
-    parse: (body, header) => {
+    getSignedPrefix: (getHeader) => `${getHeader('webhook-id')}.${getHeader('webhook-timestamp')}.`,
+    parse: (body, getHeader) => {
       const event = v.parse(StandardPayload, body);
       const { event_type = '', title } = event;
-      const isNew = event_type.endsWith('.incident_created_v2');
+      const isIncidentCreated = event_type.endsWith('.incident_created_v2');
       // incident.io sends no name for a private incident.
       const incident = v.safeParse(NamedIncident, event[event_type]);
-      const summary = title ?? (isNew ? (incident.success ? incident.output.name : 'a private incident') : undefined);
-      return { sentAt_ms: Number(header('webhook-timestamp') || Number.NaN) * 1000, summary };
+      const summary =
+        title ?? (isIncidentCreated ? (incident.success ? incident.output.name : 'a private incident') : undefined);
+      return { sentAt_ms: Number(getHeader('webhook-timestamp') || Number.NaN) * 1000, summary };
     },
   },
 ];
@@ -87,16 +88,16 @@ export const WEBHOOK_SENDERS: readonly WebhookSender[] = [
 /** Returns whether one of the keys made one of the signatures. */
 export function hasValidSignature(
   sender: WebhookSender,
-  header: GetHeader,
+  getHeader: GetHeader,
   body: Buffer,
   keys: readonly string[],
 ): boolean {
-  const signatures = [...header(sender.header).matchAll(sender.signature)].map(([, text = '']) =>
+  const signatures = [...getHeader(sender.signatureHeader).matchAll(sender.signaturePattern)].map(([, text = '']) =>
     Buffer.from(text, sender.encoding),
   );
   return keys.some((key) => {
     const expected = createHmac('sha256', decodeKey(key))
-      .update(sender.getSignedPrefix?.(header) ?? '')
+      .update(sender.getSignedPrefix?.(getHeader) ?? '')
       .update(body)
       .digest();
     return signatures.some((buffer) => buffer.length === expected.length && timingSafeEqual(buffer, expected));

@@ -4,7 +4,7 @@ import { createBallot, evaluateVote } from '../../../core/engine/approvals.ts';
 import { isApproval } from '../../../core/engine/folds/rounds.ts';
 import { escapeEntities, type ModalView } from '../../../core/engine/format/block-kit.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
-import { isConfirmedChoice } from '../../../core/slack/inbound.ts';
+import { needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import { renderApprovalModal, renderPauseDecisionModal } from '../../../core/slack/messages/confirm.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
 import { loadOperation } from '../../engine/ledger.ts';
@@ -28,36 +28,36 @@ export async function showConfirmation(
   const view = await render(context, payload);
   const updateResult = viewId === undefined ? { ok: false } : await context.slack.viewsUpdate(viewId, view);
   if (updateResult.ok) return;
-  const application = payload.ids?.operation ?? '<application>';
-  const text = escapeEntities(formatRefusal(refuse('confirmation-not-opened', { application })));
-  const responded =
+  const commandTarget = payload.ids?.operation ?? '<application>';
+  const text = escapeEntities(formatRefusal(refuse('confirmation-not-opened', { application: commandTarget })));
+  const respondResult =
     payload.responseUrl === undefined ? undefined : await context.slack.respond(payload.responseUrl, text);
-  if (responded?.ok !== true) await context.slack.postEphemeral(payload.channel, payload.user, text);
+  if (respondResult?.ok !== true) await context.slack.postEphemeral(payload.channel, payload.user, text);
 }
 
 async function renderConfirmation(context: RequestContext, { actionId, ids, user }: ButtonPress): Promise<ModalView> {
   const { config, ledger } = context;
   const reject = (refusal: Refusal): ModalView => renderRefusalModal(refusal);
-  if (ids === undefined || !isConfirmedChoice(actionId)) return reject(refuse('button-unknown'));
+  if (ids === undefined || !needsConfirmationModal(actionId)) return reject(refuse('button-unknown'));
   const operation = findKindTraits(ids.operation)?.isInternal ? undefined : await loadOperation(ledger, ids.operation);
   if (operation === undefined) return reject(refuse('unknown-operation', { word: ids.operation.slice(0, 60) }));
   const now = new Date().toISOString();
-  const state = ids.step === undefined ? undefined : operation.steps.get(ids.step);
+  const stepState = ids.step === undefined ? undefined : operation.steps.get(ids.step);
   const voteRequest = {
     slackUser: user,
     choice: actionId,
     round: ids.round ?? 0,
     // Judges the press as if it were confirmed, so that people learn of any other obstacle before they read.
-    nonce: isApproval(actionId) ? getCurrentRound(operation)?.nonce : state?.pause?.nonce,
+    nonce: isApproval(actionId) ? getCurrentRound(operation)?.nonce : stepState?.pause?.nonce,
     step: ids.step,
     reason: undefined,
   } as const;
   const evaluation = evaluateVote(createBallot(config, operation), voteRequest, now);
   if (!evaluation.accepted) return reject(evaluation.refusal);
-  const unverified = (await checkAccountWithSlack(context, user)) ?? (await checkApproverGroup(context, user));
-  if (unverified !== undefined) return reject(unverified);
-  const isAlone = actionId === 'approve-alone';
-  return actionId === 'approve' || isAlone || state === undefined
-    ? renderApprovalModal(operation, config, now, isAlone)
-    : renderPauseDecisionModal(operation, state, actionId, now);
+  const identityRefusal = (await checkAccountWithSlack(context, user)) ?? (await checkApproverGroup(context, user));
+  if (identityRefusal !== undefined) return reject(identityRefusal);
+  const isApprovingAlone = actionId === 'approve-alone';
+  return actionId === 'approve' || isApprovingAlone || stepState === undefined
+    ? renderApprovalModal(operation, config, now, isApprovingAlone)
+    : renderPauseDecisionModal(operation, stepState, actionId, now);
 }

@@ -1,14 +1,14 @@
 import type { VoteRequest } from '../../../core/engine/approvals.ts';
 import type { VoteChoice } from '../../../core/engine/ledger.ts';
 import { CONFIRMATION_FIELDS } from '../../../core/plan/approval.ts';
-import { CONFIRM_MODAL, isConfirmedChoice, isVoteModal } from '../../../core/slack/inbound.ts';
+import { CONFIRM_MODAL, isVoteModal, needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import type { ActionPayload, SubmissionPayload } from '../slack-payloads.ts';
 
 /** A vote as it arrived, before it is judged. */
 export interface IncomingVote extends VoteRequest {
   readonly operation: string;
   /** The name that was typed into the confirmation. Undefined if it asked for none. */
-  readonly typed: string | undefined;
+  readonly typedConfirmation: string | undefined;
   /** Identifies the click, so that a repeated delivery is one vote. */
   readonly click: string;
   /** In a vote on a group: the round of each member that the confirmation showed, and the hash of their plans. */
@@ -20,7 +20,7 @@ export interface IncomingVote extends VoteRequest {
 export function parseVote(payload: ActionPayload | SubmissionPayload): IncomingVote | undefined {
   switch (payload.kind) {
     case 'action': {
-      const choice = parseDirectChoice(payload.actionId);
+      const choice = parseOneClickChoice(payload.actionId);
       if (choice === undefined || payload.ids === undefined) return undefined;
       const { operation, round, step } = payload.ids;
       return {
@@ -31,8 +31,8 @@ export function parseVote(payload: ActionPayload | SubmissionPayload): IncomingV
         nonce: undefined,
         step,
         reason: undefined,
-        typed: undefined,
-        click: payload.click,
+        typedConfirmation: undefined,
+        click: payload.clickDedupeKey,
       };
     }
     case 'submission':
@@ -45,7 +45,7 @@ function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefine
   const { ids, callbackId, values } = payload;
   const choice = ids?.kind;
   if (ids === undefined || choice === undefined || !isVoteModal(callbackId)) return undefined;
-  if ((callbackId === CONFIRM_MODAL) !== isConfirmedChoice(choice)) return undefined;
+  if ((callbackId === CONFIRM_MODAL) !== needsConfirmationModal(choice)) return undefined;
   const reason = (values['reason'] ?? '').trim();
   return {
     operation: ids.operation,
@@ -56,11 +56,12 @@ function parseSubmittedVote(payload: SubmissionPayload): IncomingVote | undefine
     step: ids.step,
     // An approval has one only where the plan asks for it, and that is judged with the plan.
     reason: choice === 'retry' || (choice === 'approve' && reason === '') ? undefined : reason,
-    typed: CONFIRMATION_FIELDS.map((field) => values[field]).find((input) => input !== undefined),
+    typedConfirmation: CONFIRMATION_FIELDS.map((field) => values[field]).find((input) => input !== undefined),
     click: payload.viewId,
     ...(ids.rounds && { rounds: ids.rounds }),
   };
 }
 
 /** Only this button counts without a confirmation, because more time decides nothing (docs/security.md). */
-const parseDirectChoice = (actionId: string): VoteChoice | undefined => (actionId === 'extend' ? actionId : undefined);
+const parseOneClickChoice = (actionId: string): VoteChoice | undefined =>
+  actionId === 'extend' ? actionId : undefined;

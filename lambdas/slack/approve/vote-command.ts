@@ -6,7 +6,7 @@ import type { VoteChoice } from '../../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { isStepId, type StepId } from '../../../core/engine/steps.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
-import { isConfirmedChoice, isStepChoice } from '../../../core/slack/inbound.ts';
+import { isStepChoice, needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { findLockHolder } from '../../operations/operation-lock.ts';
 import type { RequestContext } from '../context.ts';
@@ -28,23 +28,25 @@ export async function parseVoteCommand(
   const { vote: choice } = spec;
   if (choice === undefined || !('reason' in command)) return err(refuse('button-unknown'));
   const namedOperation = 'operation' in command ? command.operation : undefined;
-  const running = 'running' in command ? command.running : undefined;
+  const namedApplication = 'running' in command ? command.running : undefined;
   const { user, channel, responseUrl } = payload;
-  const target = namedOperation ?? running ?? '';
+  const target = namedOperation ?? namedApplication ?? '';
   if (findGroupName(context.config, target) !== undefined) {
-    return isConfirmedChoice(choice)
+    return needsConfirmationModal(choice)
       ? ok({ actionId: choice, ids: { operation: target }, user, channel, responseUrl })
       : ok(toIncomingVote(payload, { operation: target, round: 0, choice, reason: command.reason }));
   }
-  const found =
-    namedOperation === undefined ? await requireRunningOperation(context, choice, running) : ok(namedOperation);
-  if (!found.ok) return found;
-  const id = found.value;
+  const idResult =
+    namedOperation === undefined
+      ? await requireRunningOperation(context, choice, namedApplication)
+      : ok(namedOperation);
+  if (!idResult.ok) return idResult;
+  const id = idResult.value;
   // People cannot vote on a self-test, so Muster tells them that it does not exist.
   const operation = findKindTraits(id)?.isInternal ? undefined : await loadOperation(context.ledger, id);
   if (operation === undefined) return err(refuse('unknown-operation', { word: id.slice(0, 60) }));
   const round = getCurrentRound(operation)?.round ?? 0;
-  if (!isConfirmedChoice(choice))
+  if (!needsConfirmationModal(choice))
     return ok(toIncomingVote(payload, { operation: id, round, choice, reason: command.reason }));
   const step = isStepChoice(choice) ? findPausedStep(operation, command.reason) : ok(undefined);
   if (!step.ok) return step;
@@ -65,7 +67,7 @@ const toIncomingVote = (
   slackUser: user,
   nonce: undefined,
   step: undefined,
-  typed: undefined,
+  typedConfirmation: undefined,
   // Typed commands need no reason, because the person may have no time for one.
   reason: vote.reason === '' ? 'no reason given' : vote.reason,
   click: triggerId,
@@ -78,17 +80,19 @@ const toIncomingVote = (
 function findPausedStep({ steps }: Operation, text: string): Result<StepId | undefined, Refusal> {
   const [firstWord = ''] = text.split(' ');
   if (isStepId(firstWord)) return ok(firstWord);
-  const paused = [...steps.values()].filter(({ status }) => status === 'paused').map(({ step }) => step);
-  return paused.length > 1 ? err(refuse('step-missing', { steps: paused.join(' and ') })) : ok(paused[0]);
+  const pausedSteps = [...steps.values()].filter(({ status }) => status === 'paused').map(({ step }) => step);
+  return pausedSteps.length > 1
+    ? err(refuse('step-missing', { steps: pausedSteps.join(' and ') }))
+    : ok(pausedSteps[0]);
 }
 
 /** Returns the id of the operation that holds the application, or else of the only one that runs. */
 async function requireRunningOperation(
   context: RequestContext,
   choice: VoteChoice,
-  running: string | undefined,
+  namedApplication: string | undefined,
 ): Promise<Result<string, Refusal>> {
-  const names = running === undefined ? Object.keys(context.config.applications) : [running];
+  const names = namedApplication === undefined ? Object.keys(context.config.applications) : [namedApplication];
   const holders = await Promise.all(names.map((name) => findLockHolder(context, name)));
   const [operation, ...others] = holders.filter((holder) => holder !== undefined);
   if (operation === undefined) return err(refuse('nothing-running', { application: names.join(' or ') }));

@@ -13,7 +13,7 @@ import { type EventData, type LedgerRecord, toEvents, type VoteChoice } from '..
 import { foldOperation, getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { getOperationConfig } from '../../../core/engine/self-test.ts';
 import { getRequiredConfirmation } from '../../../core/engine/solo-approval.ts';
-import { needsReason } from '../../../core/plan/approval.ts';
+import { needsApproverReason } from '../../../core/plan/approval.ts';
 import { getRepeatCommand } from '../../../core/plan/live-drill.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { wakeExecution } from '../../aws/executions.ts';
@@ -25,10 +25,15 @@ import type { IncomingVote } from './incoming.ts';
 export type VerifyVoter = (context: RequestContext, vote: IncomingVote) => Promise<Refusal | undefined>;
 
 /** Returns a refusal if the approver left out a reason or a confirmation that the plan asks for. */
-export function checkRequiredInputs(plan: Plan, { choice, typed, reason }: IncomingVote): Refusal | undefined {
-  if (needsReason(plan) && !reason) return refuse('reason-missing');
+export function checkRequiredInputs(
+  plan: Plan,
+  { choice, typedConfirmation, reason }: IncomingVote,
+): Refusal | undefined {
+  if (needsApproverReason(plan) && !reason) return refuse('reason-missing');
   const requiredConfirmation = getRequiredConfirmation(choice, plan);
-  return requiredConfirmation === undefined ? undefined : checkConfirmation(typed ?? '', requiredConfirmation);
+  return requiredConfirmation === undefined
+    ? undefined
+    : checkConfirmation(typedConfirmation ?? '', requiredConfirmation);
 }
 
 /**
@@ -37,59 +42,61 @@ export function checkRequiredInputs(plan: Plan, { choice, typed, reason }: Incom
  */
 export async function recordVote(
   context: RequestContext,
-  incoming: IncomingVote,
+  incomingVote: IncomingVote,
   verifyVoter: VerifyVoter,
 ): Promise<Refusal | undefined> {
-  if (incoming.reason === '') return refuse('reason-missing');
-  const loaded = await loadOperation(context.ledger, incoming.operation);
-  if (loaded === undefined) return refuse('unknown-operation', { word: incoming.operation.slice(0, 60) });
-  const votedRound = loaded.rounds.find((round) => round.round === incoming.round);
-  const missingInput =
-    isApproval(incoming.choice) && votedRound !== undefined
-      ? checkRequiredInputs(votedRound.plan, incoming)
+  if (incomingVote.reason === '') return refuse('reason-missing');
+  const loadedOperation = await loadOperation(context.ledger, incomingVote.operation);
+  if (loadedOperation === undefined) return refuse('unknown-operation', { word: incomingVote.operation.slice(0, 60) });
+  const votedRound = loadedOperation.rounds.find((round) => round.round === incomingVote.round);
+  const inputRefusal =
+    isApproval(incomingVote.choice) && votedRound !== undefined
+      ? checkRequiredInputs(votedRound.plan, incomingVote)
       : undefined;
-  if (missingInput !== undefined) return missingInput;
+  if (inputRefusal !== undefined) return inputRefusal;
   let verification: Promise<Refusal | undefined> | undefined;
-  const verifyOnce = (): Promise<Refusal | undefined> => (verification ??= verifyVoter(context, incoming));
+  const verifyOnce = (): Promise<Refusal | undefined> => (verification ??= verifyVoter(context, incomingVote));
   // The lookup may take seconds, in which the request may be decided or expire. So the vote is judged again before it
   // is written.
-  await evaluateIncomingVote(context.config, loaded, incoming, verifyOnce);
-  const abort = usesAbortStream(incoming.choice) ? await recordAbort(context, incoming, verifyOnce) : undefined;
+  await evaluateIncomingVote(context.config, loadedOperation, incomingVote, verifyOnce);
+  const abortVerdict = usesAbortStream(incomingVote.choice)
+    ? await recordAbort(context, incomingVote, verifyOnce)
+    : undefined;
   let refusal: Refusal | undefined;
-  const { records } = await context.ledger.append(context.ledger.vote(incoming.operation), async (votes) => {
+  const { records } = await context.ledger.append(context.ledger.vote(incomingVote.operation), async (votes) => {
     refusal = undefined;
-    const earlierVote = findEarlierVote(votes, incoming);
+    const earlierVote = findEarlierVote(votes, incomingVote);
     // Only an accepted vote is final. Muster judges a refused one again, because Slack or the person may have fixed the
     // cause.
     if (earlierVote?.accepted === true) return undefined;
     const [events, aborts] = await Promise.all([
-      context.ledger.read(context.ledger.op(incoming.operation)),
-      context.ledger.read(context.ledger.abort(incoming.operation)),
+      context.ledger.read(context.ledger.op(incomingVote.operation)),
+      context.ledger.read(context.ledger.abort(incomingVote.operation)),
     ]);
-    const operation = foldOperation(incoming.operation, toEvents(events), toEvents(votes), toEvents(aborts));
+    const operation = foldOperation(incomingVote.operation, toEvents(events), toEvents(votes), toEvents(aborts));
     if (operation === undefined) return undefined;
-    const verdict = abort ?? (await evaluateIncomingVote(context.config, operation, incoming, verifyOnce));
+    const verdict = abortVerdict ?? (await evaluateIncomingVote(context.config, operation, incomingVote, verifyOnce));
     refusal = verdict.refusal;
-    if (refusal !== undefined && isRefusalRecorded(votes, incoming, refusal)) return undefined;
+    if (refusal !== undefined && isRefusalRecorded(votes, incomingVote, refusal)) return undefined;
     return {
       type: 'vote',
-      by: verdict.identity ?? incoming.slackUser,
+      by: verdict.identity ?? incomingVote.slackUser,
       data: {
-        round: incoming.round,
-        planHash: operation.rounds.find((r) => r.round === incoming.round)?.planHash ?? operation.planHash,
+        round: incomingVote.round,
+        planHash: operation.rounds.find((r) => r.round === incomingVote.round)?.planHash ?? operation.planHash,
         identity: verdict.identity,
-        slackUser: incoming.slackUser,
-        choice: incoming.choice,
-        ...getPauseReference(operation, incoming),
-        ...(incoming.reason === undefined ? {} : { reason: incoming.reason }),
-        ...(incoming.groupHash === undefined ? {} : { groupHash: incoming.groupHash }),
+        slackUser: incomingVote.slackUser,
+        choice: incomingVote.choice,
+        ...getPauseReference(operation, incomingVote),
+        ...(incomingVote.reason === undefined ? {} : { reason: incomingVote.reason }),
+        ...(incomingVote.groupHash === undefined ? {} : { groupHash: incomingVote.groupHash }),
         accepted: verdict.refusal === undefined,
         ...(verdict.refusal === undefined ? {} : { refusal: verdict.refusal.code }),
-        click: incoming.click,
+        click: incomingVote.click,
       },
     };
   });
-  return refusal ?? finalizeVote(context, incoming, records);
+  return refusal ?? finalizeVote(context, incomingVote, records);
 }
 
 /**
@@ -106,9 +113,9 @@ function getPauseReference({ steps }: Operation, { step }: IncomingVote): Pick<E
  * Returns the result of an earlier delivery of the same click. Slack and Lambda may deliver it twice, and a person may
  * submit a dialog again.
  */
-function findEarlierVote(votes: readonly LedgerRecord[], incoming: IncomingVote): EventData['vote'] | undefined {
+function findEarlierVote(votes: readonly LedgerRecord[], incomingVote: IncomingVote): EventData['vote'] | undefined {
   const voteData = votes.flatMap(({ event }) => (event.type === 'vote' ? [event.data] : []));
-  return voteData.findLast((vote) => isSameClick(vote, incoming));
+  return voteData.findLast((vote) => isSameClick(vote, incomingVote));
 }
 
 const isSameClick = (vote: EventData['vote'], { click, slackUser }: IncomingVote): boolean =>
@@ -119,24 +126,24 @@ const isSameClick = (vote: EventData['vote'], { click, slackUser }: IncomingVote
  */
 async function recordAbort(
   context: RequestContext,
-  incoming: IncomingVote,
+  incomingVote: IncomingVote,
   verifyVoter: () => Promise<Refusal | undefined>,
 ): Promise<VoteVerdict | undefined> {
   let verdict: VoteVerdict | undefined;
-  await context.ledger.append(context.ledger.abort(incoming.operation), async (records) => {
-    const operation = await loadOperation(context.ledger, incoming.operation);
+  await context.ledger.append(context.ledger.abort(incomingVote.operation), async (records) => {
+    const operation = await loadOperation(context.ledger, incomingVote.operation);
     if (operation === undefined) return undefined;
-    const { abort, isOver } = foldAbort(toEvents(records));
-    verdict = await evaluateIncomingVote(context.config, operation, incoming, verifyVoter);
+    const { abort, isOperationEnding } = foldAbort(toEvents(records));
+    verdict = await evaluateIncomingVote(context.config, operation, incomingVote, verifyVoter);
     const { identity, refusal } = verdict;
-    if (refusal === undefined && isOver) {
+    if (refusal === undefined && isOperationEnding) {
       const { id, application } = operation;
       verdict = { identity, refusal: refuse('operation-over', { operation: id, outcome: 'ended', application }) };
       return undefined;
     }
     // If an abort is repeated, by the same person or another, the first one stands and the second is accepted too.
     if (refusal !== undefined || identity === null || abort !== undefined) return undefined;
-    const { slackUser, reason, click } = incoming;
+    const { slackUser, reason, click } = incomingVote;
     const data = { identity, slackUser, click, ...(reason === undefined ? {} : { reason }) };
     return { type: 'abort-accepted', by: identity, data };
   });
@@ -152,14 +159,14 @@ interface VoteVerdict {
  * Returns whether the ledger already has the same refusal of the same vote by the same account. Muster repeats the
  * answer, but records it only once.
  */
-const isRefusalRecorded = (votes: readonly LedgerRecord[], incoming: IncomingVote, refusal: Refusal): boolean =>
+const isRefusalRecorded = (votes: readonly LedgerRecord[], incomingVote: IncomingVote, refusal: Refusal): boolean =>
   votes.some(
     ({ event }) =>
       event.type === 'vote' &&
-      event.data.slackUser === incoming.slackUser &&
-      event.data.choice === incoming.choice &&
-      event.data.round === incoming.round &&
-      event.data.step === incoming.step &&
+      event.data.slackUser === incomingVote.slackUser &&
+      event.data.choice === incomingVote.choice &&
+      event.data.round === incomingVote.round &&
+      event.data.step === incomingVote.step &&
       event.data.refusal === refusal.code,
   );
 
@@ -170,14 +177,14 @@ const isRefusalRecorded = (votes: readonly LedgerRecord[], incoming: IncomingVot
 async function evaluateIncomingVote(
   config: Config,
   operation: Operation,
-  incoming: IncomingVote,
+  incomingVote: IncomingVote,
   verifyVoter: () => Promise<Refusal | undefined>,
 ): Promise<VoteVerdict> {
-  const rules = getOperationConfig(config, operation.id);
-  const verdict = evaluateVote(createBallot(rules, operation), incoming, new Date().toISOString());
+  const operationConfig = getOperationConfig(config, operation.id);
+  const verdict = evaluateVote(createBallot(operationConfig, operation), incomingVote, new Date().toISOString());
   const identity = verdict.identity?.id ?? null;
   if (!verdict.accepted) return { identity, refusal: verdict.refusal };
-  return { identity, refusal: isStopChoice(incoming.choice) ? undefined : await verifyVoter() };
+  return { identity, refusal: isStopChoice(incomingVote.choice) ? undefined : await verifyVoter() };
 }
 
 /** All other choices are about a step or the whole operation. */
@@ -189,28 +196,31 @@ const ROUND_CHOICES: readonly VoteChoice[] = ['approve', 'approve-alone', 'decli
  */
 async function finalizeVote(
   context: RequestContext,
-  incoming: IncomingVote,
+  incomingVote: IncomingVote,
   votes: readonly LedgerRecord[],
 ): Promise<Refusal | undefined> {
-  const operation = await loadOperation(context.ledger, incoming.operation);
+  const operation = await loadOperation(context.ledger, incomingVote.operation);
   if (operation === undefined) return undefined;
-  const rules = getOperationConfig(context.config, operation.id);
+  const operationConfig = getOperationConfig(context.config, operation.id);
   const now = new Date().toISOString();
   const round = getCurrentRound(operation);
-  if (round?.token !== undefined && evaluateQuorum(createBallot(rules, operation), round, now).state !== 'pending') {
+  if (
+    round?.token !== undefined &&
+    evaluateQuorum(createBallot(operationConfig, operation), round, now).state !== 'pending'
+  ) {
     await wakeExecution(context.environment, round.token);
   }
-  const votedRound = operation.rounds.find((approvalRound) => approvalRound.round === incoming.round);
+  const votedRound = operation.rounds.find((approvalRound) => approvalRound.round === incomingVote.round);
   const voteRecord = votes.findLast(
-    ({ event }) => event.type === 'vote' && event.data.accepted && isSameClick(event.data, incoming),
+    ({ event }) => event.type === 'vote' && event.data.accepted && isSameClick(event.data, incomingVote),
   );
-  if (voteRecord === undefined || votedRound === undefined || !ROUND_CHOICES.includes(incoming.choice))
+  if (voteRecord === undefined || votedRound === undefined || !ROUND_CHOICES.includes(incomingVote.choice))
     return undefined;
   // The round may have been closed while the vote was being written.
   if (votedRound.decision?.outcome === 'not-needed')
     return refuse('request-not-needed', { application: operation.application });
-  const isLate =
-    isVoteTooLate(incoming.choice, voteRecord.event.at, votedRound) || votedRound.decision?.outcome === 'expired';
-  if (!isLate) return undefined;
+  const isVoteLate =
+    isVoteTooLate(incomingVote.choice, voteRecord.event.at, votedRound) || votedRound.decision?.outcome === 'expired';
+  if (!isVoteLate) return undefined;
   return refuse('request-expired', { at: votedRound.deadline, ...getRepeatCommand(operation.plan) });
 }

@@ -1,7 +1,7 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { refuse } from '../../../core/base/refusals.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { getModeRules } from '../../../core/plan/live-drill.ts';
+import { getRunModeRules } from '../../../core/plan/live-drill.ts';
 import { isMove } from '../../../core/plan/plan.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { CommandHandler } from './handler.ts';
@@ -17,9 +17,9 @@ export const handleDrill: CommandHandler<'drill'> = async (context, command, req
   if (command.drill !== 'live') return showPlan(context, command, request);
   const { recent } = await loadOperationsBackTo(context.ledger, application, isSuccessfulMove);
   const lastMove = recent.find(isSuccessfulMove);
-  const isAway = lastMove !== undefined && KIND_TRAITS[lastMove.plan.kind].moves.to === 'standby';
-  if (!isAway) return showPlan(context, command, request, 'promote');
-  return getModeRules(lastMove.plan).isPractice
+  const isInStandby = lastMove !== undefined && KIND_TRAITS[lastMove.plan.kind].moves.to === 'standby';
+  if (!isInStandby) return showPlan(context, command, request, 'promote');
+  return getRunModeRules(lastMove.plan).isPractice
     ? showPlan(context, command, request, 'failback')
     : showRefusal(context, request, refuse('away-for-real', { application, region: lastMove.plan.to }));
 };

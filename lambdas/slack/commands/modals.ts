@@ -24,9 +24,9 @@ export const replaceWithRefusal = (refusal: Refusal): SubmissionResponse => ({
 });
 
 /** Shows the refusal below the input with this block id, where the user can correct it. */
-export const fieldError = (block: string, refusal: Refusal): SubmissionResponse => ({
+export const toFieldError = (blockId: string, refusal: Refusal): SubmissionResponse => ({
   response_action: 'errors',
-  errors: { [block]: formatRefusal(refusal) },
+  errors: { [blockId]: formatRefusal(refusal) },
 });
 
 /** Returns whether the ledger already has this submission. Slack may send it twice, and an attacker may replay it. */

@@ -14,7 +14,7 @@ export type Query<Name extends CommandName> = (
 ) => AsyncIterable<QueryResult>;
 
 /** Returns the handler that shows each result to the person who asked. A terminal shows only the first. */
-export const queryHandler =
+export const createQueryHandler =
   <Name extends CommandName>(query: Query<Name>): CommandHandler<Name> =>
   async (context, command, request) => {
     for await (const result of query(context, command)) {

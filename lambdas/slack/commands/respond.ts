@@ -22,8 +22,8 @@ export async function respondWithData(
 
 /** Posts to the channel. Returns '' if Slack took the message, and otherwise a warning for the person who asked. */
 export async function postToChannel({ config, slack }: RequestContext, message: Message): Promise<string> {
-  const posted = await slack.postMessage(config.slack.channel, message);
-  return posted.ok ? '' : '*Slack did not take the message for the channel: tell the others yourself.* ';
+  const postResult = await slack.postMessage(config.slack.channel, message);
+  return postResult.ok ? '' : '*Slack did not take the message for the channel: tell the others yourself.* ';
 }
 
 /** Shows a refusal in the dialog that the receiver opened, or else only to the person who asked. */

@@ -32,19 +32,20 @@ export async function showPlan(
     if (isSameCommand(firstRecord, viewId)) return;
     return reject(refuse('not-started', { why: 'another command of this minute has the same id', application }));
   }
-  const planned = await planOperation(context, { id, kind, application, requester, isLiveDrill: kind !== name });
-  if (!planned.ok) return reject(planned.failure);
+  const planResult = await planOperation(context, { id, kind, application, requester, isLiveDrill: kind !== name });
+  if (!planResult.ok) return reject(planResult.failure);
   const notOpenedRefusal = refuse('dialog-not-opened', { command: kind, application });
   if (viewId === undefined) return reject(notOpenedRefusal);
-  await recordDraft(context, id, { ...planned.value.draft, requester, requesterSlack: payload.user, viewId });
-  const show = async (): Promise<boolean> => {
+  await recordDraft(context, id, { ...planResult.value.draft, requester, requesterSlack: payload.user, viewId });
+  const showDraftModal = async (): Promise<boolean> => {
     const [operation, locks] = await Promise.all([loadOperation(ledger, id), loadActiveLocks(ledger, application)]);
     const view = operation && renderDraftModal(operation, config, new Date().toISOString(), reason, locks);
     return view !== undefined && (await slack.viewsUpdate(viewId, view)).ok;
   };
-  if (!(await show())) return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
+  if (!(await showDraftModal()))
+    return respondPrivately(context, request, escapeEntities(formatRefusal(notOpenedRefusal)));
   // Redraw the dialog only for news, because the requester may be reading it or typing.
-  const refusal = await planned.value.recheck(show);
+  const refusal = await planResult.value.recheck(showDraftModal);
   if (refusal !== undefined) await reject(refusal);
 }
 

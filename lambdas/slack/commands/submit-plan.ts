@@ -1,15 +1,15 @@
-import { findIdentity, requireRole } from '../../../core/base/people.ts';
+import { checkRole, findIdentity } from '../../../core/base/people.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import type { CommandSpec } from '../../../core/slack/commands.ts';
 import type { SubmissionResponse } from '../../../core/slack/inbound.ts';
 import { renderDraftModal } from '../../../core/slack/messages/draft-modal.ts';
-import { readOverride } from '../../../core/slack/messages/locks.ts';
-import { methodBlockId } from '../../../core/slack/messages/modals.ts';
+import { readLockOverride } from '../../../core/slack/messages/locks.ts';
+import { getMethodBlockId } from '../../../core/slack/messages/modals.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { requestOperation } from '../../operations/request.ts';
 import { checkApproverGroup, identifyPerson, type RequestContext } from '../context.ts';
 import type { SubmissionPayload } from '../slack-payloads.ts';
-import { fieldError } from './modals.ts';
+import { toFieldError } from './modals.ts';
 
 /** Handles the submitted dialog of a plan, from Slack or the command line. `spec` is the command of the dialog. */
 export async function submitPlan(
@@ -19,10 +19,10 @@ export async function submitPlan(
   now_ms: number,
 ): Promise<SubmissionResponse> {
   // A rehearsal asks for no region.
-  const reject = (refusal: Refusal, block = 'region' in values ? 'region' : 'reason') => fieldError(block, refusal);
-  const listedPerson = requireRole(context.config, 'listed', findIdentity(context.config, user));
+  const reject = (refusal: Refusal, block = 'region' in values ? 'region' : 'reason') => toFieldError(block, refusal);
+  const listedPerson = checkRole(context.config, 'listed', findIdentity(context.config, user));
   if (!listedPerson.ok) return reject(listedPerson.failure);
-  const [operation, person, groupRefusal] = await Promise.all([
+  const [operation, person, approverGroupRefusal] = await Promise.all([
     ids && loadOperation(context.ledger, ids.operation),
     // The requester needs the command's role. Commands for `anyone` have no plan.
     identifyPerson(context, user, spec.role === 'approver' ? 'approver' : 'listed'),
@@ -34,7 +34,7 @@ export async function submitPlan(
     return reject(refuse('draft-gone', { why, command: spec.name, application: '<application>' }));
   }
   const { region = '', reason = '' } = values;
-  const [methodBlock, override] = [methodBlockId(operation.request.revision), readOverride(values)];
+  const [methodBlock, override] = [getMethodBlockId(operation.request.revision), readLockOverride(values)];
   const shownRevision = ids?.isChecking ? null : (ids?.shown ?? 0);
   const input = {
     requester: person.value.id,
@@ -45,11 +45,16 @@ export async function submitPlan(
     override,
   };
   // People outside the Slack group may request a move, but others must approve it.
-  const result = await requestOperation(context, operation, { ...input, notCounted: groupRefusal?.sentence }, now_ms);
+  const result = await requestOperation(
+    context,
+    operation,
+    { ...input, notCounted: approverGroupRefusal?.sentence },
+    now_ms,
+  );
   if (result.kind === 'started') return null;
   if (result.kind === 'refused') {
-    const blocks = { region: 'region', reason: 'reason', choice: methodBlock, override: override?.block };
-    return reject(result.refusal, result.field && blocks[result.field]);
+    const blockIdByField = { region: 'region', reason: 'reason', choice: methodBlock, override: override?.block };
+    return reject(result.refusal, result.field && blockIdByField[result.field]);
   }
   const view = renderDraftModal(operation, context.config, new Date(now_ms).toISOString(), reason, result.locks);
   return { response_action: 'update', view };

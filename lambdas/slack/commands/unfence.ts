@@ -10,14 +10,14 @@ import { showPlan } from './show-plan.ts';
 /** `/dr unfence`: shows what it means to use home again while Muster fences it. Ends nothing. */
 export const handleUnfence: CommandHandler<'unfence'> = async (context, command, request) => {
   const { application } = command;
-  const isRunning = (await findLockHolder(context, application)) !== undefined;
+  const isOperationRunning = (await findLockHolder(context, application)) !== undefined;
   const { recent } = await loadOperationsBackTo(context.ledger, application);
-  const holder = findFenceHolder(recent);
-  if (!isRunning && (holder === undefined || !leavesHome(holder.plan))) {
+  const fenceHolder = findFenceHolder(recent);
+  if (!isOperationRunning && (fenceHolder === undefined || !leavesHome(fenceHolder.plan))) {
     return showRefusal(
       context,
       request,
-      refuse(holder === undefined ? 'not-fenced' : 'standby-fenced', { application }),
+      refuse(fenceHolder === undefined ? 'not-fenced' : 'standby-fenced', { application }),
     );
   }
   return showPlan(context, command, request);

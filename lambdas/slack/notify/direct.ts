@@ -54,7 +54,7 @@ export function withChannelWarning(message: Message, { slack }: Config, fix: str
  * Asks every approver in a message of their own, once for each round or pause, since the channel shows them nothing. When
  * that is decided, these messages say so, without buttons.
  */
-export async function requestByDirectMessage(
+export async function askApproversByDirectMessage(
   deps: DirectMessageDependencies,
   operation: Operation,
   message: Message,
@@ -67,14 +67,15 @@ export async function requestByDirectMessage(
     .flatMap(({ pause }) => pause?.at ?? [])
     .toSorted()
     .at(-1);
-  const isOpen = round !== undefined && operation.ended === undefined && (!round.decision || pausedAt !== undefined);
-  const isAlreadyRequested = isOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
+  const isDecisionOpen =
+    round !== undefined && operation.ended === undefined && (!round.decision || pausedAt !== undefined);
+  const isAlreadyRequested = isDecisionOpen && lastRequest?.round === round.round && lastRequest.pausedAt === pausedAt;
   if (!isAlreadyRequested && lastRequest !== undefined && lastRequest.copies.length > 0) {
-    const updated = lastRequest.copies.map((copy) => slack.update(copy, { text: message.text, blocks: [] }));
-    throwIfRetryable('take the buttons from the approvers’ messages', await Promise.all(updated));
+    const pendingUpdates = lastRequest.copies.map((copy) => slack.update(copy, { text: message.text, blocks: [] }));
+    throwIfRetryable('take the buttons from the approvers’ messages', await Promise.all(pendingUpdates));
     await ledger.append(stream, () => ({ type: 'asked-directly', by: 'muster', data: { ...lastRequest, copies: [] } }));
   }
-  if (isOpen && !isAlreadyRequested) {
+  if (isDecisionOpen && !isAlreadyRequested) {
     const candidates =
       pausedAt === undefined
         ? listPendingApprovers(operation, config, round)

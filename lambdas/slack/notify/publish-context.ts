@@ -16,7 +16,7 @@ export interface PublishedState extends ThreadCursor {
 }
 
 /** What features add to the messages of operations. The function's entry point passes it in. */
-export interface MessageParts {
+export interface FeatureHooks {
   /** The only message of an operation whose kind has no thread. */
   readonly renderThreadlessMessage: (operation: Operation, now: string) => Message;
   /** Blocks below the message that tells the end of an operation with a report. */
@@ -33,24 +33,24 @@ export interface PublishDependencies {
   readonly now: () => number;
   readonly sleep: (delay_ms: number) => Promise<void>;
   readonly publishedCache: Map<string, PublishedState>;
-  readonly parts: MessageParts;
+  readonly featureHooks: FeatureHooks;
   /** Collects the groups of the operations that have news, by id. The caller draws each of them once. */
-  readonly groups?: Map<string, GroupRequest>;
+  readonly groupsToRedraw?: Map<string, GroupRequest>;
 }
 
 /** An operation as the ledger has it, and what Slack shows of it. */
 export interface OperationSnapshot {
   readonly operation: Operation;
-  readonly op: readonly LedgerRecord[];
+  readonly operationRecords: readonly LedgerRecord[];
   readonly votes: readonly LedgerRecord[];
   /** The newest root message. Undefined if there is none yet. */
   readonly rootMessage: MessageRef | undefined;
   readonly cursor: ThreadCursor;
   /** The cursor covers all that the post of the root message showed. */
-  readonly hasThreadFollowed: boolean;
+  readonly isThreadUpdatedSincePost: boolean;
   /** The report's files are already in the thread, or cannot be attached. */
   readonly isReportAttached: boolean;
-  readonly questions: readonly OpenQuestion[];
+  readonly openQuestions: readonly OpenQuestion[];
 }
 
 /** What this execution environment sent into an operation's thread. The ledger may not have recorded it. */

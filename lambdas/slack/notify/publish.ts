@@ -1,6 +1,6 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
-import { messageUrl } from '../../../core/engine/format/link.ts';
+import { formatMessageUrl } from '../../../core/engine/format/link.ts';
 import { hasReport } from '../../../core/engine/has-report.ts';
 import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
 import { foldOperation, type Operation } from '../../../core/engine/operation.ts';
@@ -13,19 +13,19 @@ import type { ThreadCursor } from '../../../core/slack/messages/thread.ts';
 import { setLogContext } from '../../base/log.ts';
 import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, SlackFailure, SlackResult } from '../slack.ts';
-import { postToRequester, requestByDirectMessage, withChannelWarning } from './direct.ts';
+import { askApproversByDirectMessage, postToRequester, withChannelWarning } from './direct.ts';
 import type { OperationSnapshot, PublishDependencies, PublishedState } from './publish-context.ts';
-import { isMessageGone, SlackRefusal } from './refusal.ts';
-import { sendWithFallback } from './send-simplified.ts';
+import { isMessageUneditable, SlackRefusal } from './refusal.ts';
+import { sendWithSimplerFallback } from './send-simplified.ts';
 import type { OperationUpdate } from './stream-updates.ts';
 import { listOpenQuestions, updateQuestions } from './update-question.ts';
 import { findThreadCursor, updateThread } from './update-thread.ts';
-import { findRootMessage, hasThreadFollowed, isReportAttached } from './view.ts';
+import { findRootMessage, isReportAttached, isThreadUpdatedSincePost } from './view.ts';
 
 /** chat.update allows about 50 calls a minute, all operations together. */
 const UPDATE_INTERVAL_MS = 2_500;
 /** Rounds in one invocation. Newer events have a stream record of their own on the way. */
-const MAX_ROUNDS = 4;
+const MAX_PUBLISH_PASSES = 4;
 /** The function waits for a shorter rate limit. It leaves a longer one to the stream mapping's retry. */
 const MAX_RATE_LIMIT_WAIT_S = 10;
 
@@ -38,19 +38,19 @@ export async function publishOperation(deps: PublishDependencies, update: Operat
   const { id } = update;
   setLogContext(id);
   if (isUpdatePublished(deps.publishedCache, update)) return;
-  for (let round = 1; round <= MAX_ROUNDS; round += 1) {
+  for (let pass = 1; pass <= MAX_PUBLISH_PASSES; pass += 1) {
     // In the first round, the stream record has already said that there is something to draw.
-    const hasNewEvents = round === 1 && update.upTo !== undefined;
+    const hasNewEvents = pass === 1 && update.upTo !== undefined;
     if (!hasNewEvents && isSnapshotPublished(deps, id, await loadSnapshot(deps, id))) return;
     await waitForUpdateSlot(deps, id);
     const snapshot = await loadSnapshot(deps, id);
     // The reconciler redraws much later, so it does not wait for the question.
-    if (snapshot === undefined || (update.upTo !== undefined && isApprovalImminent(snapshot))) return;
+    if (snapshot === undefined || (update.upTo !== undefined && isApprovalRequestImminent(snapshot))) return;
     try {
       await publishSnapshot(deps, snapshot);
     } catch (error) {
       const wait_s = getRetryAfter_s(error);
-      if (wait_s === undefined || wait_s > MAX_RATE_LIMIT_WAIT_S || round === MAX_ROUNDS) throw error;
+      if (wait_s === undefined || wait_s > MAX_RATE_LIMIT_WAIT_S || pass === MAX_PUBLISH_PASSES) throw error;
       await deps.sleep(wait_s * 1000);
     }
   }
@@ -60,7 +60,7 @@ export async function publishOperation(deps: PublishDependencies, update: Operat
  * The question follows within seconds. Only the first post notifies people, so it must contain the question. No clock
  * decides that, because the clocks of two functions may differ.
  */
-const isApprovalImminent = ({ operation, rootMessage }: OperationSnapshot): boolean =>
+const isApprovalRequestImminent = ({ operation, rootMessage }: OperationSnapshot): boolean =>
   rootMessage === undefined &&
   KIND_TRAITS[operation.plan.kind].needsApproval &&
   operation.rounds.length === 0 &&
@@ -72,16 +72,19 @@ export function isUpdatePublished(
   publishedCache: ReadonlyMap<string, PublishedState>,
   { id, upTo }: OperationUpdate,
 ): boolean {
-  const published = publishedCache.get(id);
+  const publishedState = publishedCache.get(id);
   return (
-    upTo !== undefined && published !== undefined && published.opSeq >= upTo.opSeq && published.voteSeq >= upTo.voteSeq
+    upTo !== undefined &&
+    publishedState !== undefined &&
+    publishedState.opSeq >= upTo.opSeq &&
+    publishedState.voteSeq >= upTo.voteSeq
   );
 }
 
 function isSnapshotPublished(deps: PublishDependencies, id: string, snapshot: OperationSnapshot | undefined): boolean {
   if (snapshot === undefined) return true;
-  const published = deps.publishedCache.get(id);
-  return published !== undefined && isCoveredBy(snapshot, published);
+  const publishedState = deps.publishedCache.get(id);
+  return publishedState !== undefined && isCoveredBy(snapshot, publishedState);
 }
 
 /**
@@ -99,31 +102,32 @@ const getRetryAfter_s = (error: unknown): number | undefined =>
 
 /** Returns undefined if the channel should not see it: an operation that is not requested yet, one that its group shows, or an unknown id. */
 async function loadSnapshot(
-  { ledger, publishedCache, groups }: PublishDependencies,
+  { ledger, publishedCache, groupsToRedraw }: PublishDependencies,
   id: string,
 ): Promise<OperationSnapshot | undefined> {
   const streams = [ledger.op(id), ledger.vote(id), ledger.abort(id), ledger.view(id)];
-  const [op = [], votes = [], aborts = [], view = []] = await ledger.readAll(streams);
-  const operation = foldOperation(id, toEvents(op), toEvents(votes), toEvents(aborts));
+  const [operationRecords = [], votes = [], aborts = [], viewStreamRecords = []] = await ledger.readAll(streams);
+  const operation = foldOperation(id, toEvents(operationRecords), toEvents(votes), toEvents(aborts));
   if (operation?.request.requestedAt === undefined) return undefined;
   const { group } = operation.request;
-  if (group !== undefined) groups?.set(group.id, group);
-  if (group !== undefined && findRootMessage(view) === undefined && !needsOwnMessage(operation)) return undefined;
+  if (group !== undefined) groupsToRedraw?.set(group.id, group);
+  if (group !== undefined && findRootMessage(viewStreamRecords) === undefined && !needsOwnMessage(operation))
+    return undefined;
   return {
     operation,
-    op,
+    operationRecords,
     votes,
-    rootMessage: findRootMessage(view),
-    cursor: maxCursor(findThreadCursor(view), publishedCache.get(id)?.thread?.cursor),
-    hasThreadFollowed: hasThreadFollowed(view),
-    isReportAttached: isReportAttached(view),
-    questions: listOpenQuestions(view),
+    rootMessage: findRootMessage(viewStreamRecords),
+    cursor: maxCursor(findThreadCursor(viewStreamRecords), publishedCache.get(id)?.thread?.cursor),
+    isThreadUpdatedSincePost: isThreadUpdatedSincePost(viewStreamRecords),
+    isReportAttached: isReportAttached(viewStreamRecords),
+    openQuestions: listOpenQuestions(viewStreamRecords),
   };
 }
 
 const lastSeq = (records: readonly LedgerRecord[]): number => records.at(-1)?.event.seq ?? 0;
 const isCoveredBy = (snapshot: OperationSnapshot, cursor: ThreadCursor): boolean =>
-  cursor.opSeq >= lastSeq(snapshot.op) && cursor.voteSeq >= lastSeq(snapshot.votes);
+  cursor.opSeq >= lastSeq(snapshot.operationRecords) && cursor.voteSeq >= lastSeq(snapshot.votes);
 
 const maxCursor = (cursor: ThreadCursor, other: ThreadCursor = cursor): ThreadCursor => ({
   opSeq: Math.max(cursor.opSeq, other.opSeq),
@@ -148,39 +152,54 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   const phase = getPhase(snapshot.operation, deps.config, now);
   const isNewQuestion = findOpenApproval(phase) !== undefined && !isAskedInThread(snapshot);
   let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootMessage) : rootMessage, snapshot.rootMessage);
-  const notificationMessage = renderNotificationReply(snapshot.operation, deps.config, now, deps.parts.renderEndBlocks);
+  const notificationMessage = renderNotificationReply(
+    snapshot.operation,
+    deps.config,
+    now,
+    deps.featureHooks.renderEndBlocks,
+  );
   const notification = { message: isNewQuestion ? withoutButtons(notificationMessage) : notificationMessage, phase };
-  let latest = snapshot;
+  let latestSnapshot = snapshot;
   try {
     await updateThread(deps, snapshot, root, notification);
   } catch (error) {
     if (!(error instanceof SlackRefusal) || findChannelProblem(error.failure) === undefined) throw error;
-    root = await leaveChannel(deps, id, isNewQuestion ? withoutButtons(rootMessage) : rootMessage, root, error.failure);
+    root = await moveToDirectMessages(
+      deps,
+      id,
+      isNewQuestion ? withoutButtons(rootMessage) : rootMessage,
+      root,
+      error.failure,
+    );
     await updateThread(deps, snapshot, root, notification);
   } finally {
     // If Slack does not accept the thread, people still get the buttons. The dialog behind Approve contains what they
     // need. Another invocation may have drawn a vote meanwhile, so the ledger is read again.
     if (isNewQuestion) {
-      latest = (await loadSnapshot(deps, id)) ?? snapshot;
-      rootMessage = renderRoot(deps, latest.operation, new Date(deps.now()).toISOString());
+      latestSnapshot = (await loadSnapshot(deps, id)) ?? snapshot;
+      rootMessage = renderRoot(deps, latestSnapshot.operation, new Date(deps.now()).toISOString());
       root = await postOrUpdateRoot(rootMessage, root);
     }
   }
-  await updateQuestions(deps, latest);
-  if (isOutsideChannel(root)) await requestByDirectMessage(deps, snapshot.operation, rootMessage);
-  if (hasReport(snapshot.operation)) await deps.parts.postReport(deps, snapshot, root);
-  const published = { opSeq: lastSeq(snapshot.op), voteSeq: lastSeq(snapshot.votes), at_ms: deps.now() };
-  deps.publishedCache.set(id, { ...deps.publishedCache.get(id), ...published });
+  await updateQuestions(deps, latestSnapshot);
+  if (isOutsideChannel(root)) await askApproversByDirectMessage(deps, snapshot.operation, rootMessage);
+  if (hasReport(snapshot.operation)) await deps.featureHooks.postReport(deps, snapshot, root);
+  const publishedState = {
+    opSeq: lastSeq(snapshot.operationRecords),
+    voteSeq: lastSeq(snapshot.votes),
+    at_ms: deps.now(),
+  };
+  deps.publishedCache.set(id, { ...deps.publishedCache.get(id), ...publishedState });
 }
 
-const renderRoot = ({ config, parts }: PublishDependencies, operation: Operation, now: string): Message =>
+const renderRoot = ({ config, featureHooks }: PublishDependencies, operation: Operation, now: string): Message =>
   KIND_TRAITS[operation.plan.kind].isInternal
-    ? parts.renderThreadlessMessage(operation, now)
+    ? featureHooks.renderThreadlessMessage(operation, now)
     : renderRootMessage(operation, config, now);
 
 /** Returns whether the thread already has the plan of the open question. It must be there before the buttons. */
-const isAskedInThread = ({ op, cursor }: OperationSnapshot): boolean =>
-  (op.findLast(({ event }) => event.type === 'approval-asked')?.event.seq ?? 0) <= cursor.opSeq;
+const isAskedInThread = ({ operationRecords, cursor }: OperationSnapshot): boolean =>
+  (operationRecords.findLast(({ event }) => event.type === 'approval-asked')?.event.seq ?? 0) <= cursor.opSeq;
 
 const withoutButtons = ({ text, blocks }: Message): Message => ({
   text,
@@ -195,27 +214,30 @@ async function postRoot(
   previousRoot: MessageRef | undefined,
 ): Promise<MessageRef> {
   const { channel } = getOperationConfig(deps.config, id).slack;
-  const postResult = await sendWithFallback(message, (simplified) =>
+  const postResult = await sendWithSimplerFallback(message, (simplified) =>
     deps.slack.postMessage(channel, simplified, { dedupeKey: `${id}/${previousRoot?.ts ?? 'first'}` }),
   );
   const isChannelUsable = postResult.ok || findChannelProblem(postResult.failure) === undefined;
-  const posted = requireOk(
+  const postedMessage = requireSlackOk(
     isChannelUsable ? postResult : await postToRequester(deps, id, message, postResult),
     'post the message',
   );
-  return recordRoot(deps, id, posted, previousRoot);
+  return recordRoot(deps, id, postedMessage, previousRoot);
 }
 
 /** Moves an operation to direct messages because its thread takes no replies. Edits alone would notify no one. */
-async function leaveChannel(
+async function moveToDirectMessages(
   deps: PublishDependencies,
   id: string,
   message: Message,
   messageRef: MessageRef,
   failure: SlackFailure,
 ): Promise<MessageRef> {
-  const posted = requireOk(await postToRequester(deps, id, message, { ok: false, failure }), 'write in the thread');
-  const root = await recordRoot(deps, id, posted, messageRef);
+  const postedMessage = requireSlackOk(
+    await postToRequester(deps, id, message, { ok: false, failure }),
+    'write in the thread',
+  );
+  const root = await recordRoot(deps, id, postedMessage, messageRef);
   const text = `Muster cannot write in this thread, so ${id} goes on in direct messages. To follow it: \`/dr status\`.`;
   await deps.slack.update(messageRef, { text, blocks: [] });
   return root;
@@ -225,19 +247,19 @@ async function leaveChannel(
 async function recordRoot(
   deps: PublishDependencies,
   id: string,
-  posted: MessageRef,
+  postedMessage: MessageRef,
   previousRoot: MessageRef | undefined,
 ): Promise<MessageRef> {
-  const { records } = await deps.ledger.append(deps.ledger.view(id), (view) => {
-    const previous = findRootMessage(view);
-    return previous === undefined || previous.ts === previousRoot?.ts
-      ? { type: 'message-posted', by: 'muster', data: { channel: posted.channel, ts: posted.ts } }
+  const { records } = await deps.ledger.append(deps.ledger.view(id), (viewStreamRecords) => {
+    const rootInLedger = findRootMessage(viewStreamRecords);
+    return rootInLedger === undefined || rootInLedger.ts === previousRoot?.ts
+      ? { type: 'message-posted', by: 'muster', data: { channel: postedMessage.channel, ts: postedMessage.ts } }
       : undefined;
   });
-  const recordedRoot = findRootMessage(records) ?? posted;
-  if (recordedRoot.ts === posted.ts) return posted;
-  const text = `Posted twice; the message of ${id} is ${linkTo(recordedRoot)}.`;
-  await deps.slack.update(posted, { text, blocks: [] });
+  const recordedRoot = findRootMessage(records) ?? postedMessage;
+  if (recordedRoot.ts === postedMessage.ts) return postedMessage;
+  const text = `Posted twice; the message of ${id} is ${formatEarlierMessageLink(recordedRoot)}.`;
+  await deps.slack.update(postedMessage, { text, blocks: [] });
   return recordedRoot;
 }
 
@@ -247,15 +269,23 @@ async function updateRoot(
   message: Message,
   messageRef: MessageRef,
 ): Promise<MessageRef> {
-  const updated = await sendWithFallback(message, (simplified) => deps.slack.update(messageRef, simplified));
-  if (updated.ok) return messageRef;
-  if (!isMessageGone(updated.failure)) throw new SlackRefusal('update the message', updated.failure);
-  return await postRoot(deps, id, withFootnote(message, `Replaces ${linkTo(messageRef)}.`), messageRef);
+  const updateResult = await sendWithSimplerFallback(message, (simplified) =>
+    deps.slack.update(messageRef, simplified),
+  );
+  if (updateResult.ok) return messageRef;
+  if (!isMessageUneditable(updateResult.failure)) throw new SlackRefusal('update the message', updateResult.failure);
+  return await postRoot(
+    deps,
+    id,
+    withFootnote(message, `Replaces ${formatEarlierMessageLink(messageRef)}.`),
+    messageRef,
+  );
 }
 
-const linkTo = (messageRef: MessageRef): string => `<${messageUrl(messageRef)}|an earlier message>`;
+const formatEarlierMessageLink = (messageRef: MessageRef): string =>
+  `<${formatMessageUrl(messageRef)}|an earlier message>`;
 
-export function requireOk<T>(result: SlackResult<T>, action: string): T {
+export function requireSlackOk<T>(result: SlackResult<T>, action: string): T {
   if (!result.ok) throw new SlackRefusal(action, result.failure);
   return result.value;
 }

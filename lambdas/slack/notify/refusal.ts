@@ -16,5 +16,5 @@ export class SlackRefusal extends Error {
  * Returns whether a message can no longer be updated, so that Muster posts a new one.
  * https://docs.slack.dev/reference/methods/chat.update
  */
-export const isMessageGone = (failure: SlackFailure): boolean =>
+export const isMessageUneditable = (failure: SlackFailure): boolean =>
   findChannelProblem(failure) !== undefined || (failure.kind === 'rejected' && failure.code === 'message_not_found');

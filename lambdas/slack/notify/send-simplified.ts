@@ -11,7 +11,7 @@ const BLOCK_ERRORS = [
 ];
 
 /** Simplifies a message until Slack accepts it: first with plain sections, and then as text alone. */
-export async function sendWithFallback<T>(
+export async function sendWithSimplerFallback<T>(
   message: Message,
   send: (message: Message) => Promise<SlackResult<T>>,
 ): Promise<SlackResult<T>> {

@@ -34,7 +34,7 @@ export function listOperationUpdates(
     const parsed = parseStream(dynamodb?.Keys?.['stream']?.S ?? '');
     if (eventName !== 'INSERT' || parsed?.region !== region) continue;
     if (parsed.kind === 'drill')
-      for (const id of parseFindingOperation(dynamodb?.NewImage?.['body']?.S)) findingOperationIds.add(id);
+      for (const id of parseFindingOperationIds(dynamodb?.NewImage?.['body']?.S)) findingOperationIds.add(id);
     const seq = Number(dynamodb?.Keys?.['seq']?.N ?? 0);
     const { opSeq, voteSeq } = cursorsById.get(parsed.name) ?? { opSeq: 0, voteSeq: 0 };
     if (parsed.kind === 'op') cursorsById.set(parsed.name, { opSeq: Math.max(opSeq, seq), voteSeq });
@@ -47,7 +47,7 @@ export function listOperationUpdates(
 }
 
 /** The operation whose finding an event of drill# is about, if it is about one. */
-function parseFindingOperation(body = '{}'): readonly string[] {
+function parseFindingOperationIds(body = '{}'): readonly string[] {
   const { type, data } = JSON.parse(body) as Partial<LedgerEvent>;
   return type?.startsWith('finding-') === true && data !== undefined && 'operation' in data ? [data.operation] : [];
 }

@@ -1,7 +1,7 @@
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import { type LedgerRecord, toEvents } from '../../../core/engine/ledger.ts';
 import type { OperationHistory } from '../../../core/engine/stored.ts';
-import { listNotices } from '../../../core/slack/messages/notices.ts';
+import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import type { Phase } from '../../../core/slack/messages/state.ts';
 import {
   buildThreadUpdate,
@@ -14,19 +14,19 @@ import { findChannelProblem } from '../channel-access.ts';
 import type { MessageRef, PostOptions, SlackResult } from '../slack.ts';
 import type { OperationSnapshot, PublishDependencies, ThreadBatch, ThreadProgress } from './publish-context.ts';
 import { SlackRefusal } from './refusal.ts';
-import { sendWithFallback } from './send-simplified.ts';
+import { sendWithSimplerFallback } from './send-simplified.ts';
 import { recordQuestion } from './update-question.ts';
 
 /** chat.postMessage: about one a second in a channel. */
 export const POST_INTERVAL_MS = 1_100;
 
-export function findThreadCursor(view: readonly LedgerRecord[]): ThreadCursor {
-  const event = view.findLast(({ event }) => event.type === 'thread-told' && !event.data.isOfGroup)?.event;
+export function findThreadCursor(viewStreamRecords: readonly LedgerRecord[]): ThreadCursor {
+  const event = viewStreamRecords.findLast(({ event }) => event.type === 'thread-told' && !event.data.isOfGroup)?.event;
   return event?.type === 'thread-told' ? event.data : { opSeq: 0, voteSeq: 0 };
 }
 
 /** Returns the history up to the operation's end. Undefined unless more has happened since. */
-function cutAtEnd({ events, votes, head }: OperationHistory): OperationHistory | undefined {
+function cutHistoryAtEnd({ events, votes, head }: OperationHistory): OperationHistory | undefined {
   const end = events.find(({ type }) => type === 'operation-ended');
   if (end === undefined || end === events.at(-1)) return undefined;
   return { events: events.filter(({ seq }) => seq <= end.seq), votes: votes.filter(({ at }) => at <= end.at), head };
@@ -37,30 +37,30 @@ export async function updateThread(
   deps: PublishDependencies,
   snapshot: OperationSnapshot,
   root: MessageRef,
-  { message: words, phase }: { readonly message: Message; readonly phase: Phase },
+  { message: notificationMessage, phase }: { readonly message: Message; readonly phase: Phase },
 ): Promise<void> {
   const { operation } = snapshot;
   const history = {
-    events: toEvents(snapshot.op),
+    events: toEvents(snapshot.operationRecords),
     votes: toEvents(snapshot.votes),
-    head: snapshot.op.at(-1)?.mac ?? '',
+    head: snapshot.operationRecords.at(-1)?.mac ?? '',
   };
   const getProgress = (): ThreadProgress => deps.publishedCache.get(operation.id)?.thread ?? {};
   const saveProgress = (progress: ThreadProgress): void => {
     const published = deps.publishedCache.get(operation.id) ?? { opSeq: 0, voteSeq: 0, at_ms: deps.now() };
     deps.publishedCache.set(operation.id, { ...published, thread: { ...published.thread, ...progress } });
   };
-  let isFirst = true;
+  let isFirstReply = true;
   const postReply = async (message: Message, options: PostOptions): Promise<MessageRef | undefined> => {
-    if (!isFirst) await deps.sleep(POST_INTERVAL_MS);
-    isFirst = false;
+    if (!isFirstReply) await deps.sleep(POST_INTERVAL_MS);
+    isFirstReply = false;
     const post = (content: Message): Promise<SlackResult<MessageRef>> =>
       deps.slack.postMessage(root.channel, content, { thread: root.ts, ...options });
-    const result = await (message.blocks.length === 0 ? post(message) : sendWithFallback(message, post));
+    const result = await (message.blocks.length === 0 ? post(message) : sendWithSimplerFallback(message, post));
     if (result.ok) return result.value;
-    const isChannelLost =
+    const isChannelUnusable =
       root.channel === deps.config.slack.channel && findChannelProblem(result.failure) !== undefined;
-    if (result.failure.kind !== 'rejected' || isChannelLost)
+    if (result.failure.kind !== 'rejected' || isChannelUnusable)
       throw new SlackRefusal('write in the thread', result.failure);
     // Slack will not accept these words later either. The ledger has them, and the root message is up to date.
     logError(`the thread of ${operation.id} lacks a message: ${result.failure.code} ${result.failure.why}`);
@@ -83,43 +83,49 @@ export async function updateThread(
     shouldNotify: isBroadcast,
   }: NonNullable<ThreadUpdate['notification']>): Promise<void> => {
     if (seq === getProgress().notificationSeq) return;
-    const posted = await postReply(words, { isLoud: isBroadcast, dedupeKey: `${root.ts}/call/${seq}` });
-    if (posted !== undefined && phase.phase === 'asking')
-      await recordQuestion(deps, operation.id, { channel: posted.channel, ts: posted.ts, round: phase.round.round });
+    const postedReply = await postReply(notificationMessage, { isBroadcast, dedupeKey: `${root.ts}/call/${seq}` });
+    if (postedReply !== undefined && phase.phase === 'asking')
+      await recordQuestion(deps, operation.id, {
+        channel: postedReply.channel,
+        ts: postedReply.ts,
+        round: phase.round.round,
+      });
     saveProgress({ notificationSeq: seq });
   };
 
   // An event may be older than the post and still have come too late for it.
-  const posted_ms = snapshot.hasThreadFollowed && snapshot.rootMessage?.ts === root.ts ? 0 : 1000 * Number(root.ts);
-  const { notification, cursor: postedCursor } = buildThreadUpdate(operation, history, snapshot.cursor, deps.config, {
+  const posted_ms =
+    snapshot.isThreadUpdatedSincePost && snapshot.rootMessage?.ts === root.ts ? 0 : 1000 * Number(root.ts);
+  const { notification, cursor: finalCursor } = buildThreadUpdate(operation, history, snapshot.cursor, deps.config, {
     phase,
     posted_ms,
   });
   // A question cannot wait. The end comes last: below it there is nothing left to read.
   if (notification !== undefined && phase.phase !== 'ended') await postNotification(notification);
-  for (const { seq, message } of listNotices(operation, history.events, snapshot.cursor.opSeq, deps.config)) {
+  for (const { seq, message } of listChannelNotices(operation, history.events, snapshot.cursor.opSeq, deps.config)) {
     const { noticeSeqs = [] } = getProgress();
     if (noticeSeqs.includes(seq)) continue;
-    await postReply(message, { isLoud: true, dedupeKey: `${root.ts}/notice/${seq}` });
+    await postReply(message, { isBroadcast: true, dedupeKey: `${root.ts}/notice/${seq}` });
     saveProgress({ noticeSeqs: [...noticeSeqs, seq] });
   }
   const { pendingBatch } = getProgress();
   if (pendingBatch !== undefined) await postBatch(pendingBatch);
-  let told = pendingBatch?.cursor ?? snapshot.cursor;
+  let postedCursorSoFar = pendingBatch?.cursor ?? snapshot.cursor;
   // Slack may have the last lines although the ledger does not say so. It recognises a batch by where it ends, so what
   // the reconciler adds later is a batch of its own.
-  const untilEnd = cutAtEnd(history);
-  const closing = untilEnd && buildThreadUpdate(operation, untilEnd, told, deps.config);
-  if (closing !== undefined && closing.lines.length > 0) {
-    await postBatch({ texts: packThreadLines(closing.lines, operation), cursor: closing.cursor });
-    told = closing.cursor;
+  const historyUntilEnd = cutHistoryAtEnd(history);
+  const updateUntilEnd =
+    historyUntilEnd && buildThreadUpdate(operation, historyUntilEnd, postedCursorSoFar, deps.config);
+  if (updateUntilEnd !== undefined && updateUntilEnd.lines.length > 0) {
+    await postBatch({ texts: packThreadLines(updateUntilEnd.lines, operation), cursor: updateUntilEnd.cursor });
+    postedCursorSoFar = updateUntilEnd.cursor;
   }
-  const remainingLines = buildThreadUpdate(operation, history, told, deps.config).lines;
-  await postBatch({ texts: packThreadLines(remainingLines, operation), cursor: postedCursor });
-  await deps.ledger.append(deps.ledger.view(operation.id), (view) => {
-    const recordedCursor = findThreadCursor(view);
-    return recordedCursor.opSeq >= postedCursor.opSeq && recordedCursor.voteSeq >= postedCursor.voteSeq
+  const remainingLines = buildThreadUpdate(operation, history, postedCursorSoFar, deps.config).lines;
+  await postBatch({ texts: packThreadLines(remainingLines, operation), cursor: finalCursor });
+  await deps.ledger.append(deps.ledger.view(operation.id), (viewStreamRecords) => {
+    const recordedCursor = findThreadCursor(viewStreamRecords);
+    return recordedCursor.opSeq >= finalCursor.opSeq && recordedCursor.voteSeq >= finalCursor.voteSeq
       ? undefined
-      : { type: 'thread-told', by: 'muster', data: postedCursor };
+      : { type: 'thread-told', by: 'muster', data: finalCursor };
   });
 }

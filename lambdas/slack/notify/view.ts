@@ -1,17 +1,21 @@
 import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
 
 /** Returns the newest message of an operation from its view in the ledger, or undefined if it has none of its own. */
-export function findRootMessage(view: readonly Pick<LedgerRecord, 'event'>[]): EventData['message-posted'] | undefined {
-  const event = view.findLast(({ event }) => event.type === 'message-posted' && !event.data.isOfGroup)?.event;
+export function findRootMessage(
+  viewStreamRecords: readonly Pick<LedgerRecord, 'event'>[],
+): EventData['message-posted'] | undefined {
+  const event = viewStreamRecords.findLast(
+    ({ event }) => event.type === 'message-posted' && !event.data.isOfGroup,
+  )?.event;
   return event?.type === 'message-posted' ? event.data : undefined;
 }
 
 /** The files of its report are in the thread, or Slack refused them for good. */
-export const isReportAttached = (view: readonly LedgerRecord[]): boolean =>
-  view.some(({ event }) => event.type === 'report-attached');
+export const isReportAttached = (viewStreamRecords: readonly LedgerRecord[]): boolean =>
+  viewStreamRecords.some(({ event }) => event.type === 'report-attached');
 
 /** Returns whether the thread was updated since the newest root message was posted. */
-export const hasThreadFollowed = (view: readonly LedgerRecord[]): boolean =>
-  view.findLast(
+export const isThreadUpdatedSincePost = (viewStreamRecords: readonly LedgerRecord[]): boolean =>
+  viewStreamRecords.findLast(
     ({ event }) => event.type === 'message-posted' || (event.type === 'thread-told' && !event.data.isOfGroup),
   )?.event.type === 'thread-told';

@@ -31,7 +31,7 @@ export async function callHttp(request: OutgoingRequest, limit_ms: number): Prom
     const why = controller.signal.aborted
       ? `no answer within ${formatMilliseconds(limit_ms)}`
       : (getErrorCode(cause) ?? String(cause));
-    throw new CallFailure(getEffect(cause), `${target}: ${why}`, { cause });
+    throw new CallFailure(inferCallEffect(cause), `${target}: ${why}`, { cause });
   } finally {
     clearTimeout(timer);
   }
@@ -43,31 +43,31 @@ export async function callWithRetry(
   budget: TimeBudget,
 ): Promise<HttpResponse> {
   try {
-    return await attempt(budget.left_ms());
+    return await attempt(budget.remaining_ms());
   } catch (error) {
     if (!(error instanceof CallFailure) || error.effect === 'unknown') throw error;
-    return await attempt(budget.left_ms());
+    return await attempt(budget.remaining_ms());
   }
 }
 
 /** The rest of the time that Slack waits. */
 export interface TimeBudget {
-  readonly left_ms: () => number;
+  readonly remaining_ms: () => number;
 }
 
 export function startTimeBudget(now_ms: () => number, limit_ms: number): TimeBudget {
   const end_ms = now_ms() + limit_ms;
-  return { left_ms: () => end_ms - now_ms() };
+  return { remaining_ms: () => end_ms - now_ms() };
 }
 
 export function capTimeout(budget: TimeBudget, limit_ms: number): number {
-  return Math.min(budget.left_ms(), limit_ms);
+  return Math.min(budget.remaining_ms(), limit_ms);
 }
 
 /** Failures before the first byte was sent. ETIMEDOUT is not one of them, because it may also mean a lost answer. */
 const CONNECT_ERRORS = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
 
-function getEffect(cause: unknown): CallEffect {
+function inferCallEffect(cause: unknown): CallEffect {
   return CONNECT_ERRORS.includes(getErrorCode(cause) ?? '') ? 'none' : 'unknown';
 }
 

@@ -20,12 +20,12 @@ export interface ReceiverEnvironment {
   readonly endpoints: { readonly lambda: URL; readonly secretsManager: URL };
 }
 
-type Variables = Readonly<Record<string, string | undefined>>;
+type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 /**
  * Throws an error that names a missing variable. A receiver that does not know its own app and team accepts no request.
  */
-export function readReceiverEnvironment(variables: Variables): ReceiverEnvironment {
+export function readReceiverEnvironment(variables: EnvironmentVariables): ReceiverEnvironment {
   const region = requireVariable(variables, 'AWS_REGION');
   const sessionToken = variables['AWS_SESSION_TOKEN'];
   return {
@@ -55,7 +55,7 @@ export function readReceiverEnvironment(variables: Variables): ReceiverEnvironme
   };
 }
 
-function requireVariable(variables: Variables, name: string): string {
+function requireVariable(variables: EnvironmentVariables, name: string): string {
   const value = variables[name];
   if (value === undefined || value === '') throw new Error(`the environment variable ${name} is not set`);
   return value;
@@ -68,6 +68,6 @@ const parseListedAccounts = (accounts: string | undefined): ReadonlySet<string> 
  * Reads the standard variables of the AWS tools:
  * https://docs.aws.amazon.com/sdkref/latest/guide/feature-ss-endpoints.html
  */
-function resolveEndpoint(variables: Variables, name: string, regional: string): URL {
-  return new URL(variables[name] || variables['AWS_ENDPOINT_URL'] || regional);
+function resolveEndpoint(variables: EnvironmentVariables, name: string, defaultUrl: string): URL {
+  return new URL(variables[name] || variables['AWS_ENDPOINT_URL'] || defaultUrl);
 }

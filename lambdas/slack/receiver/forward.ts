@@ -3,14 +3,14 @@ import type { InboundRequest, SignedRequest, SubmissionResponse } from '../../..
 import { logError } from '../../base/log.ts';
 import { type CallEffect, CallFailure, type TimeBudget } from './calls.ts';
 import type { ReceiverEnvironment } from './environment.ts';
-import { invokeAndWait, invokeEvent } from './signed-aws.ts';
+import { invokeAndWait, invokeWithoutWaiting } from './signed-aws.ts';
 import { renderLoadingView } from './slack-api.ts';
 import { LOADING_TEXT } from './texts.ts';
 
 /** What a listener knows of the request that it answers. */
 export interface ReceiverRequest {
   readonly signed: SignedRequest;
-  readonly time: TimeBudget;
+  readonly timeBudget: TimeBudget;
 }
 
 /** To the function `to`, asynchronously. `viewId` names the loading view that waits to be filled. */
@@ -23,10 +23,10 @@ export async function forwardRequest(
 ): Promise<Result<null, CallEffect>> {
   const inbound: InboundRequest = { kind, signed: request.signed, ...(viewId === undefined ? {} : { viewId }) };
   try {
-    await invokeEvent(env, functionName, inbound, request.time);
+    await invokeWithoutWaiting(env, functionName, inbound, request.timeBudget);
     return { ok: true, value: null };
   } catch (error) {
-    return { ok: false, failure: logFailure(error) };
+    return { ok: false, failure: logFailureAndGetEffect(error) };
   }
 }
 
@@ -38,16 +38,16 @@ export async function forwardSubmission(
 ): Promise<Result<SubmissionResponse, CallEffect>> {
   const inbound: InboundRequest = { kind: 'submission', signed: request.signed };
   try {
-    const answer = await invokeAndWait(env, functionName, inbound, request.time);
-    if (isSubmissionAnswer(answer)) return { ok: true, value: answer };
+    const answer = await invokeAndWait(env, functionName, inbound, request.timeBudget);
+    if (isSubmissionResponse(answer)) return { ok: true, value: answer };
     throw new CallFailure('unknown', `${functionName} answered what no dialog understands`);
   } catch (error) {
-    return { ok: false, failure: logFailure(error) };
+    return { ok: false, failure: logFailureAndGetEffect(error) };
   }
 }
 
 /** Passes a dialog on as a command, and turns it into the loading view that `command` fills in. */
-export async function submitLater(
+export async function forwardSubmissionAsCommand(
   env: ReceiverEnvironment,
   request: ReceiverRequest,
   viewId: string,
@@ -58,12 +58,12 @@ export async function submitLater(
     : forwarded;
 }
 
-function logFailure(error: unknown): CallEffect {
+function logFailureAndGetEffect(error: unknown): CallEffect {
   logError(`not handed over: ${String(error)}`);
   return error instanceof CallFailure ? error.effect : 'unknown';
 }
 
-function isSubmissionAnswer(value: unknown): value is SubmissionResponse {
+function isSubmissionResponse(value: unknown): value is SubmissionResponse {
   if (value === null) return true;
   if (typeof value !== 'object' || !('response_action' in value)) return false;
   if (value.response_action === 'update') {

@@ -5,22 +5,22 @@ import type { ReceiverRequest } from './forward.ts';
 import { createBoltHandler } from './listeners.ts';
 import { type ReceivedPayload, readPayload } from './payload.ts';
 import { createSecretReader } from './secret.ts';
-import { CANNOT_VERIFY, FOREIGN_APP_TEXT } from './texts.ts';
+import { CANNOT_VERIFY_TEXT, FOREIGN_APP_TEXT } from './texts.ts';
 import {
+  type FunctionUrlEvent,
+  type FunctionUrlResponse,
   isCertificateCheck,
-  isSigned,
+  isSignedWithKey,
   parseUrlEvent,
   type ReceivedRequest,
   textResponse,
   toSignedRequest,
-  type UrlEvent,
-  type UrlResponse,
 } from './verify.ts';
 
 /** Slack allows 3 s from the click to the arrival of the answer. A cold start and the network need the rest. */
 const ANSWER_LIMIT_MS = 2_400;
 
-export type UrlHandler = (event: UrlEvent, context: unknown) => Promise<UrlResponse>;
+export type UrlHandler = (event: FunctionUrlEvent, context: unknown) => Promise<FunctionUrlResponse>;
 
 export interface ReceiverDependencies {
   readonly variables: Readonly<Record<string, string | undefined>>;
@@ -40,43 +40,47 @@ export function createHandler(deps: ReceiverDependencies): UrlHandler {
     let signer: Signer;
     try {
       state ??= createReceiverState(deps);
-      signer = await (request.isSelfTest ? state.selfTest(budget) : state.slack(budget));
+      signer = await (request.isSelfTest ? state.loadSelfTestSigner(budget) : state.loadSlackSigner(budget));
     } catch (error) {
       logError(`cannot verify requests: ${String(error)}`);
       return rejectUnverifiable(request);
     }
-    return await handleSigned(state, signer, request, budget, deps.now_ms());
+    return await verifyAndDispatch(state, signer, request, budget, deps.now_ms());
   };
 }
 
 /** A possible signer of requests, with the Bolt app that handles them. */
 interface Signer {
   readonly key: string;
-  readonly bolt: ReturnType<typeof createBoltHandler>;
+  readonly boltHandler: ReturnType<typeof createBoltHandler>;
 }
 
 interface ReceiverState {
   readonly env: ReceiverEnvironment;
   /** Throws when the secret that proves who sent it cannot be read. */
-  readonly slack: (budget: TimeBudget) => Promise<Signer>;
-  readonly selfTest: (budget: TimeBudget) => Promise<Signer>;
+  readonly loadSlackSigner: (budget: TimeBudget) => Promise<Signer>;
+  readonly loadSelfTestSigner: (budget: TimeBudget) => Promise<Signer>;
 }
 
 function createReceiverState(deps: ReceiverDependencies): ReceiverState {
   const env = readReceiverEnvironment(deps.variables);
   const { signing, botToken, selfTest } = env.secrets;
-  const read = (id: string) => createSecretReader(env, id, deps.now_ms);
-  const [readSigning, readToken, readTest] = [read(signing), read(botToken), read(selfTest)];
-  const [slackBolt, testBolt] = [createSignerCache(env), createSignerCache(env)];
+  const createReader = (id: string) => createSecretReader(env, id, deps.now_ms);
+  const [readSigningSecret, readToken, readSelfTestKey] = [
+    createReader(signing),
+    createReader(botToken),
+    createReader(selfTest),
+  ];
+  const [getSlackSigner, getSelfTestSigner] = [createSignerCache(env), createSignerCache(env)];
   return {
     env,
     // Only dialogs need the token, and they are best effort. Muster verifies Slack's signature without it.
-    slack: async (budget) => {
-      const [key, token] = await Promise.all([readSigning(budget), readToken(budget).catch(handleMissingToken)]);
-      return slackBolt(key, token);
+    loadSlackSigner: async (budget) => {
+      const [key, token] = await Promise.all([readSigningSecret(budget), readToken(budget).catch(handleMissingToken)]);
+      return getSlackSigner(key, token);
     },
     // The self-test opens no dialog, so it needs no token.
-    selfTest: async (budget) => testBolt(await readTest(budget), ''),
+    loadSelfTestSigner: async (budget) => getSelfTestSigner(await readSelfTestKey(budget), ''),
   };
 }
 
@@ -90,28 +94,31 @@ function createSignerCache(env: ReceiverEnvironment): (key: string, token: strin
   let cached: (Signer & { readonly token: string }) | undefined;
   return (key, token) => {
     if (cached?.key !== key || cached.token !== token) {
-      cached = { key, token, bolt: createBoltHandler(env, { signingSecret: key, botToken: token }) };
+      cached = { key, token, boltHandler: createBoltHandler(env, { signingSecret: key, botToken: token }) };
     }
     return cached;
   };
 }
 
-async function handleSigned(
+async function verifyAndDispatch(
   state: ReceiverState,
   signer: Signer,
   request: ReceivedRequest,
   budget: TimeBudget,
   now_ms: number,
-): Promise<UrlResponse> {
-  if (!isSigned(request, signer.key, now_ms)) return textResponse(401, 'The signature does not match.');
+): Promise<FunctionUrlResponse> {
+  if (!isSignedWithKey(request, signer.key, now_ms)) return textResponse(401, 'The signature does not match.');
   if (isCertificateCheck(request)) return textResponse(200, '');
   const signed = toSignedRequest(request);
   const parsed = readPayload(request, state.env);
   if (signed === undefined || parsed.kind === 'malformed') return textResponse(400, 'The request cannot be read.');
-  if (parsed.kind === 'foreign') return rejectForeign(parsed.payload);
+  if (parsed.kind === 'foreign') return rejectForeignApp(parsed.payload);
   // `command` and `approve` check in detail. Here it is enough that the self-test's key cannot sign people's requests.
   if (request.isSelfTest && !parsed.isSelfTest) return textResponse(403, 'The self-test may ask for itself alone.');
-  return (await signer.bolt(toBoltEvent(request, { signed, time: budget }), undefined)) as UrlResponse;
+  return (await signer.boltHandler(
+    toBoltEvent(request, { signed, timeBudget: budget }),
+    undefined,
+  )) as FunctionUrlResponse;
 }
 
 /**
@@ -119,7 +126,7 @@ async function handleSigned(
  */
 function toBoltEvent(
   request: ReceivedRequest,
-  muster: ReceiverRequest,
+  receiverRequest: ReceiverRequest,
 ): Parameters<ReturnType<typeof createBoltHandler>>[0] & { muster: ReceiverRequest } {
   return {
     version: '2.0',
@@ -132,17 +139,17 @@ function toBoltEvent(
       'x-slack-signature': request.signature,
     },
     requestContext: {},
-    body: muster.signed.body,
+    body: receiverRequest.signed.body,
     isBase64Encoded: false,
-    muster,
+    muster: receiverRequest,
   };
 }
 
-function rejectForeign(payload: ReceivedPayload): UrlResponse {
+function rejectForeignApp(payload: ReceivedPayload): FunctionUrlResponse {
   logError('a signed request names another Slack app or workspace');
   if (payload.kind === 'command') return ephemeralResponse(FOREIGN_APP_TEXT);
-  if (payload.kind === 'submission' && payload.firstInput !== undefined) {
-    return jsonResponse({ response_action: 'errors', errors: { [payload.firstInput]: FOREIGN_APP_TEXT } });
+  if (payload.kind === 'submission' && payload.firstInputBlockId !== undefined) {
+    return jsonResponse({ response_action: 'errors', errors: { [payload.firstInputBlockId]: FOREIGN_APP_TEXT } });
   }
   return textResponse(403, FOREIGN_APP_TEXT);
 }
@@ -151,16 +158,16 @@ function rejectForeign(payload: ReceivedPayload): UrlResponse {
  * Slack shows the answer to a slash command. For a button or a dialog, only an error status makes Slack report the
  * failure.
  */
-function rejectUnverifiable({ body }: ReceivedRequest): UrlResponse {
+function rejectUnverifiable({ body }: ReceivedRequest): FunctionUrlResponse {
   const isInteraction = body.subarray(0, 8).toString() === 'payload=';
-  return isInteraction ? textResponse(503, CANNOT_VERIFY) : ephemeralResponse(CANNOT_VERIFY);
+  return isInteraction ? textResponse(503, CANNOT_VERIFY_TEXT) : ephemeralResponse(CANNOT_VERIFY_TEXT);
 }
 
 /** Slack shows the text to the person only if the status is 200. */
-function ephemeralResponse(text: string): UrlResponse {
+function ephemeralResponse(text: string): FunctionUrlResponse {
   return jsonResponse({ response_type: 'ephemeral', text });
 }
 
-function jsonResponse(value: object): UrlResponse {
+function jsonResponse(value: object): FunctionUrlResponse {
   return { statusCode: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify(value) };
 }

@@ -8,17 +8,17 @@ import {
 } from '@slack/bolt';
 import { commandOpensModal } from '../../../core/slack/commands.ts';
 import {
-  isConfirmedChoice,
   isVoteModal,
-  opensModal,
+  needsConfirmationModal,
+  opensInputModal,
   PICKER_MODAL,
   type SubmissionResponse,
 } from '../../../core/slack/inbound.ts';
 import type { ReceiverEnvironment } from './environment.ts';
-import { forwardRequest, forwardSubmission, type ReceiverRequest, submitLater } from './forward.ts';
-import { findFirstInput } from './payload.ts';
-import { openLoadingView, replaceLoadingView, respondTo } from './slack-api.ts';
-import { formatForwardFailure, formatModalFailure, formatSubmitFailure, NOT_LISTED } from './texts.ts';
+import { forwardRequest, forwardSubmission, forwardSubmissionAsCommand, type ReceiverRequest } from './forward.ts';
+import { findFirstInputBlockId } from './payload.ts';
+import { openLoadingView, replaceLoadingView, respondEphemerally } from './slack-api.ts';
+import { formatForwardFailure, formatModalFailure, formatSubmitFailure, NOT_LISTED_TEXT } from './texts.ts';
 
 interface Secrets {
   readonly signingSecret: string;
@@ -59,13 +59,13 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
   app.command(/^\//, async ({ ack, command, context }) => {
     const request = getRequest(context);
     const viewId =
-      commandOpensModal(command.text) && isListed(env, command.user_id)
-        ? await openLoadingView(botToken, command.trigger_id, request.time.left_ms())
+      commandOpensModal(command.text) && isUserListedOrListUnknown(env, command.user_id)
+        ? await openLoadingView(botToken, command.trigger_id, request.timeBudget.remaining_ms())
         : undefined;
     const forwarded = await forwardRequest(env, 'command', 'command', request, viewId);
     if (forwarded.ok) return await ack();
     const text = formatForwardFailure(forwarded.failure);
-    if (viewId !== undefined) await replaceLoadingView(botToken, viewId, text, request.time.left_ms());
+    if (viewId !== undefined) await replaceLoadingView(botToken, viewId, text, request.timeBudget.remaining_ms());
     await ack({ response_type: 'ephemeral', text });
   });
 }
@@ -73,19 +73,20 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
 function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): void {
   app.action<BlockAction>({ type: 'block_actions', action_id: /.*/ }, async ({ ack, action, body, context }) => {
     const request = getRequest(context);
-    const remaining_ms = request.time.left_ms;
+    const remaining_ms = request.timeBudget.remaining_ms;
     // If the action is not acknowledged, Slack itself marks the button as failed, which is better than silence.
     const respond = async (text: string): Promise<boolean> =>
-      body.response_url !== undefined && (await respondTo(body.response_url, text, remaining_ms()));
-    if (!isListed(env, body.user.id)) return (await respond(NOT_LISTED)) ? await ack() : undefined;
-    const needsModal = opensModal(action.action_id) || isConfirmedChoice(action.action_id);
+      body.response_url !== undefined && (await respondEphemerally(body.response_url, text, remaining_ms()));
+    if (!isUserListedOrListUnknown(env, body.user.id))
+      return (await respond(NOT_LISTED_TEXT)) ? await ack() : undefined;
+    const needsModal = opensInputModal(action.action_id) || needsConfirmationModal(action.action_id);
     const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, remaining_ms()) : undefined;
     if (needsModal && viewId === undefined) {
       return (await respond(formatModalFailure('value' in action ? action.value : ''))) ? await ack() : undefined;
     }
     const forwarded = await forwardRequest(
       env,
-      opensModal(action.action_id) ? 'command' : 'approve',
+      opensInputModal(action.action_id) ? 'command' : 'approve',
       'action',
       request,
       viewId,
@@ -100,16 +101,16 @@ function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): 
 
 function listenToModals(app: App, env: ReceiverEnvironment): void {
   app.view({ type: 'view_submission', callback_id: /.*/ }, async ({ ack, body, context }) => {
-    const { callback_id: callbackId, id } = body.view;
+    const { callback_id: callbackId, id: viewId } = body.view;
     const submitted =
       callbackId === PICKER_MODAL
-        ? await submitLater(env, getRequest(context), id)
+        ? await forwardSubmissionAsCommand(env, getRequest(context), viewId)
         : await forwardSubmission(env, isVoteModal(callbackId) ? 'approve' : 'command', getRequest(context));
     if (submitted.ok) return submitted.value === null ? await ack() : await ack(toBoltResponse(submitted.value));
-    const input = findFirstInput(body.view);
+    const firstInputBlockId = findFirstInputBlockId(body.view);
     // Without a field to write at, leaving it unacknowledged makes Slack say that it did not work.
-    if (input !== undefined)
-      await ack({ response_action: 'errors', errors: { [input]: formatSubmitFailure(submitted.failure) } });
+    if (firstInputBlockId !== undefined)
+      await ack({ response_action: 'errors', errors: { [firstInputBlockId]: formatSubmitFailure(submitted.failure) } });
   });
   app.view({ type: 'view_closed', callback_id: /.*/ }, async ({ ack }) => await ack());
 }
@@ -119,7 +120,8 @@ const toBoltResponse = (answer: NonNullable<SubmissionResponse>): ViewResponseAc
   answer as unknown as ViewResponseAction;
 
 /** A button or a dialog costs calls of Slack's Web API. Its rate limits belong to the listed people. */
-const isListed = (env: ReceiverEnvironment, user: string): boolean => env.listedAccounts?.has(user) ?? true;
+const isUserListedOrListUnknown = (env: ReceiverEnvironment, user: string): boolean =>
+  env.listedAccounts?.has(user) ?? true;
 
 function getRequest(context: AllMiddlewareArgs['context']): ReceiverRequest {
   return context['muster'] as ReceiverRequest;

@@ -7,7 +7,7 @@ import type { ReceivedRequest } from './verify.ts';
 /** The parts of a signed request that decide how to answer it. */
 export type ReceivedPayload =
   | { readonly kind: 'command' }
-  | { readonly kind: 'submission'; readonly firstInput: string | undefined }
+  | { readonly kind: 'submission'; readonly firstInputBlockId: string | undefined }
   | { readonly kind: 'other' };
 
 export type PayloadResult =
@@ -41,11 +41,11 @@ const isSelfTest = (data: JsonObject): boolean =>
 function classifyPayload(data: JsonObject): ReceivedPayload {
   if (data['type'] === undefined && typeof data['command'] === 'string') return { kind: 'command' };
   if (data['type'] !== 'view_submission') return { kind: 'other' };
-  return { kind: 'submission', firstInput: findFirstInput(data['view']) };
+  return { kind: 'submission', firstInputBlockId: findFirstInputBlockId(data['view']) };
 }
 
 /** The block id at which a dialog can show an error. */
-export function findFirstInput(view: unknown): string | undefined {
+export function findFirstInputBlockId(view: unknown): string | undefined {
   const blocks = asObject(view)?.['blocks'];
   if (!Array.isArray(blocks)) return undefined;
   const input = blocks.map(asObject).find((block) => block?.['type'] === 'input');

@@ -14,40 +14,43 @@ const READ_LIMIT_MS = 900;
 const SUBMISSION_LIMIT_MS = 2_000;
 
 /** Invokes a function asynchronously. Returns once Lambda has accepted the event. */
-export async function invokeEvent(
+export async function invokeWithoutWaiting(
   env: ReceiverEnvironment,
-  name: string,
+  functionName: string,
   payload: unknown,
   budget: TimeBudget,
 ): Promise<void> {
-  await callWithRetry((limit_ms) => invoke(env, name, 'Event', payload, Math.min(limit_ms, CALL_LIMIT_MS)), budget);
+  await callWithRetry(
+    (limit_ms) => invoke(env, functionName, 'Event', payload, Math.min(limit_ms, CALL_LIMIT_MS)),
+    budget,
+  );
 }
 
 /** Invokes a function synchronously and returns its parsed answer. Never repeats a call that was sent. */
 export async function invokeAndWait(
   env: ReceiverEnvironment,
-  name: string,
+  functionName: string,
   payload: unknown,
   budget: TimeBudget,
 ): Promise<unknown> {
   const attempt = (limit_ms: number) =>
-    invoke(env, name, 'RequestResponse', payload, Math.min(limit_ms, SUBMISSION_LIMIT_MS));
+    invoke(env, functionName, 'RequestResponse', payload, Math.min(limit_ms, SUBMISSION_LIMIT_MS));
   const answer = await callWithRetry(attempt, budget);
   const functionError = answer.headers['x-amz-function-error'];
-  if (functionError !== undefined) throw new CallFailure('unknown', `${name} failed: ${functionError}`);
-  return parseJson(answer.text, name);
+  if (functionError !== undefined) throw new CallFailure('unknown', `${functionName} failed: ${functionError}`);
+  return parseJson(answer.text, functionName);
 }
 
 /** https://docs.aws.amazon.com/lambda/latest/api/API_Invoke.html */
 async function invoke(
   env: ReceiverEnvironment,
-  name: string,
-  type: string,
+  functionName: string,
+  invocationType: string,
   payload: unknown,
   limit_ms: number,
 ): Promise<HttpResponse> {
-  const url = new URL(`/2015-03-31/functions/${env.prefix}-${name}/invocations`, env.endpoints.lambda);
-  const headers = { 'content-type': 'application/json', 'x-amz-invocation-type': type };
+  const url = new URL(`/2015-03-31/functions/${env.prefix}-${functionName}/invocations`, env.endpoints.lambda);
+  const headers = { 'content-type': 'application/json', 'x-amz-invocation-type': invocationType };
   return await callAws(env, 'lambda', url, headers, JSON.stringify(payload), limit_ms);
 }
 

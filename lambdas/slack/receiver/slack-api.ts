@@ -44,7 +44,7 @@ export async function replaceLoadingView(
 }
 
 /** Answers the person whose button it was, for them alone. False when it did not reach Slack. */
-export async function respondTo(responseUrl: string, text: string, remaining_ms: number): Promise<boolean> {
+export async function respondEphemerally(responseUrl: string, text: string, remaining_ms: number): Promise<boolean> {
   try {
     const url = new URL(responseUrl);
     if (url.protocol !== 'https:') return false;

@@ -3,14 +3,14 @@ import { err, ok, type Result } from '../../../core/base/result.ts';
 import type { SignedRequest } from '../../../core/slack/inbound.ts';
 
 /** The parts of a function URL's event that matter here. The data is foreign, so every field may be missing. */
-export interface UrlEvent {
+export interface FunctionUrlEvent {
   readonly headers?: Readonly<Record<string, string | undefined>>;
   readonly body?: string | null;
   readonly isBase64Encoded?: boolean;
   readonly requestContext?: { readonly http?: { readonly method?: string } };
 }
 
-export interface UrlResponse {
+export interface FunctionUrlResponse {
   readonly statusCode: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: string;
@@ -37,7 +37,7 @@ const MAX_AGE_S = 5 * 60;
 const MAX_CLOCK_SKEW_S = 60;
 
 /** Checks only the form, before parsing and before reading a secret. */
-export function parseUrlEvent(event: UrlEvent): Result<ReceivedRequest, UrlResponse> {
+export function parseUrlEvent(event: FunctionUrlEvent): Result<ReceivedRequest, FunctionUrlResponse> {
   if (event.requestContext?.http?.method !== 'POST') return rejectRequest(405, 'Only POST.', { allow: 'POST' });
   const text = event.body ?? '';
   if (text === '') return rejectRequest(400, 'The request has no body.');
@@ -57,7 +57,7 @@ export function parseUrlEvent(event: UrlEvent): Result<ReceivedRequest, UrlRespo
  * (https://docs.slack.dev/authentication/verifying-requests-from-slack). Bolt also accepts timestamps from the future,
  * which would make a replay valid for any length of time. The self-test signs in the same way, with a key of its own.
  */
-export function isSigned(request: ReceivedRequest, key: string, now_ms: number): boolean {
+export function isSignedWithKey(request: ReceivedRequest, key: string, now_ms: number): boolean {
   if (!/^\d{1,12}$/.test(request.timestamp)) return false;
   const age_s = now_ms / 1000 - Number(request.timestamp);
   if (age_s > MAX_AGE_S || age_s < -MAX_CLOCK_SKEW_S) return false;
@@ -91,7 +91,7 @@ function rejectRequest(
   statusCode: number,
   text: string,
   headers: Readonly<Record<string, string>> = {},
-): Result<never, UrlResponse> {
+): Result<never, FunctionUrlResponse> {
   return err(textResponse(statusCode, text, headers));
 }
 
@@ -99,7 +99,7 @@ export function textResponse(
   statusCode: number,
   text: string,
   headers: Readonly<Record<string, string>> = {},
-): UrlResponse {
+): FunctionUrlResponse {
   return { statusCode, headers: { 'content-type': 'text/plain; charset=utf-8', ...headers }, body: text };
 }
 
@@ -110,7 +110,7 @@ function parseContentType(value: string): ContentType | undefined {
 }
 
 /** Returns the header with this lower-case name, or '' if there is none. */
-export function getHeader(event: UrlEvent, name: string): string {
+export function getHeader(event: FunctionUrlEvent, name: string): string {
   const header = Object.entries(event.headers ?? {}).find(([key]) => key.toLowerCase() === name);
   return header?.[1] ?? '';
 }

@@ -11,14 +11,14 @@ import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { decideStores, observeStoresHome, type StoresObservation } from './stores.ts';
+import { decideStores, observeStoreReplicationToHome, type StoresObservation } from './stores.ts';
 
 /**
  * A home that already follows only has to wait for the configured minutes. A volume takes hours to copy, so a check a
  * minute is enough, and later an even rarer one.
  */
 const POLL_INTERVAL_S = 60;
-const pollInterval_s = (elapsed_s: number): number =>
+const getPollInterval_s = (elapsed_s: number): number =>
   elapsed_s < 600
     ? 10
     : elapsed_s < 3_600
@@ -47,7 +47,10 @@ export const awaitSync: Step<SyncObservation, never> = {
   pollInterval_s: 15,
   pollsWhilePaused: true,
   observe: async (context) => {
-    const [database, stores] = await Promise.all([observeHomeDatabase(context), observeStoresHome(context)]);
+    const [database, stores] = await Promise.all([
+      observeHomeDatabase(context),
+      observeStoreReplicationToHome(context),
+    ]);
     return { database, stores };
   },
   eventsToRecord: ({ database }, context) => {
@@ -61,7 +64,7 @@ export const awaitSync: Step<SyncObservation, never> = {
     if (getMoveRules(context.operation.plan).call === null) return decideStores(stores, context, context.elapsed_s);
     const decision = decideSync(database, context);
     if (decision.do !== 'done' || stores.stores.length === 0) return decision;
-    const since_ms = inSyncSince_ms(context) ?? context.now_ms;
+    const since_ms = getInSyncSince_ms(context) ?? context.now_ms;
     const storesDecision = decideStores(stores, context, (context.now_ms - since_ms) / 1000);
     return storesDecision.do === 'done'
       ? { ...decision, detail: `${decision.detail}; ${storesDecision.detail}` }
@@ -81,16 +84,15 @@ function findSyncChangeNote(
   context: Pick<StepContext, 'app' | 'operation' | 'now_ms'>,
 ): Note | undefined {
   if (observation === undefined) return undefined;
-  const why = findSyncProblem(observation, context);
-  const since = inSyncSince_ms(context);
-  if (why === undefined) {
-    return since === undefined ? { kind: 'in-sync', since: new Date(context.now_ms).toISOString() } : undefined;
+  const syncProblem = findSyncProblem(observation, context);
+  const syncStart_ms = getInSyncSince_ms(context);
+  if (syncProblem === undefined) {
+    return syncStart_ms === undefined ? { kind: 'in-sync', since: new Date(context.now_ms).toISOString() } : undefined;
   }
-  return since === undefined ? undefined : { kind: 'out-of-sync', says: why };
+  return syncStart_ms === undefined ? undefined : { kind: 'out-of-sync', says: syncProblem };
 }
 
-/** Since when it has been in step, Unix milliseconds. */
-function inSyncSince_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
+function getInSyncSince_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
   const lastNote = operation.notes.findLast(({ step }) => step === 'await-sync')?.note;
   return lastNote?.kind === 'in-sync' ? Date.parse(lastNote.since) : undefined;
 }
@@ -114,17 +116,17 @@ export function decideSync(
       why: `${syncBlocker}. Abort, and type /dr failback ${operation.application} for a plan that fits`,
     };
   }
-  const why = findSyncProblem(observation, context);
+  const syncProblem = findSyncProblem(observation, context);
   // The operation does not have this check's own note yet. Without an earlier one, the cluster came into sync just now.
-  const since_ms = why === undefined ? (inSyncSince_ms(context) ?? now_ms) : undefined;
+  const since_ms = syncProblem === undefined ? (getInSyncSince_ms(context) ?? now_ms) : undefined;
   const inSync_s = since_ms === undefined ? 0 : (now_ms - since_ms) / 1000;
-  const syncText = `${formatLag(getLag(observation))}, ${sync.goal} for ${formatDuration(inSync_s)}`;
-  if (why === undefined && inSync_s >= sync.for_minutes * 60) {
-    const outcome = context.elapsed_s < sync.for_minutes * 60 + POLL_INTERVAL_S ? 'adopted' : 'done';
+  const syncText = `${formatLag(getLag(observation))}, ${sync.lagGoalText} for ${formatDuration(inSync_s)}`;
+  if (syncProblem === undefined && inSync_s >= sync.minInSync_minutes * 60) {
+    const outcome = context.elapsed_s < sync.minInSync_minutes * 60 + POLL_INTERVAL_S ? 'adopted' : 'done';
     return { do: 'done', outcome, detail: syncText };
   }
-  const every_s = pollInterval_s(context.elapsed_s);
-  return { do: 'wait', why: why ?? `${syncText} of ${formatCount(sync.for_minutes, 'minute')}`, every_s };
+  const every_s = getPollInterval_s(context.elapsed_s);
+  return { do: 'wait', why: syncProblem ?? `${syncText} of ${formatCount(sync.minInSync_minutes, 'minute')}`, every_s };
 }
 
 /** Returns why the cluster that takes over is not in sync, or undefined if it is. */
@@ -133,5 +135,5 @@ function findSyncProblem(
   { app, operation: { plan } }: Pick<StepContext, 'app' | 'operation'>,
 ): string | undefined {
   if (!observation.known) return `Muster cannot see the database in ${plan.to} (${observation.why})`;
-  return getDatabaseRules(app).sync?.findLagReason(observation.value, plan.database.targetArn ?? '');
+  return getDatabaseRules(app).sync?.findOutOfSyncReason(observation.value, plan.database.targetArn ?? '');
 }

@@ -1,25 +1,25 @@
 import type { StoreObserved } from '../../../core/aws/stores.ts';
 import type { StoreConfig } from '../../../core/base/config/data.ts';
-import { storeName } from '../../../core/base/config/data-rules.ts';
+import { getStoreName } from '../../../core/base/config/data-rules.ts';
 import { known, type Observed } from '../../../core/base/observed.ts';
 import { evaluateStoreReplication } from '../../../core/data/evaluate.ts';
 import { listStores, listStoresOfKind } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
-import { findCopyGap, type OlderObjects } from '../../../core/steps/await-sync/copy-home.ts';
+import { type BackfillEvidence, findCopyGap } from '../../../core/steps/await-sync/copy-home.ts';
 import { listOperationsSinceMove } from '../../../core/steps/report/failback-summary.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getAccountId } from '../../data/s3-bucket/jobs.ts';
 import { observeStores } from '../../data/stores.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
-import { type CopyJobLookup, observeJobs, observeOlderObjects } from './older-objects.ts';
+import { type CopyJobLookup, observeBackfillEvidence, observeCopyJobs } from './older-objects.ts';
 
 export interface StoresObservation {
   readonly stores: readonly Observed<StoreObserved>[];
   /** For each store, what shows that its older objects are copied. Undefined for a table, or if no rule is known. */
-  readonly olderObjects: readonly (OlderObjects | undefined)[];
+  readonly backfillEvidence: readonly (BackfillEvidence | undefined)[];
   /** Since when users may write in the region that is left, UTC, ISO 8601. Undefined if Muster did not move them. */
-  readonly since: string | undefined;
+  readonly writesSince: string | undefined;
 }
 
 const SOURCE_TIMEOUT_MS = 3_000;
@@ -28,65 +28,67 @@ const TIMEOUT_MS = 20_000;
 const EARLY_FAILOVER_MARGIN_MS = 86_400_000;
 
 /** Observes whether the region that takes over has everything, in each store of muster.yaml. */
-export async function observeStoresHome(context: StepContext): Promise<StoresObservation> {
-  const { configured, operation, ledger, now_ms } = context;
-  const stores = listStores(configured);
-  if (stores.length === 0) return { stores: [], olderObjects: [], since: undefined };
+export async function observeStoreReplicationToHome(context: StepContext): Promise<StoresObservation> {
+  const { configuredApp, operation, ledger, now_ms } = context;
+  const stores = listStores(configuredApp);
+  if (stores.length === 0) return { stores: [], backfillEvidence: [], writesSince: undefined };
   const { recent } = await loadOperationsBackTo(
     ledger,
     operation.application,
     (candidate) => listOperationsSinceMove([operation, candidate], operation).length > 0,
   );
-  const since = listOperationsSinceMove(recent, operation);
-  const leftAt = since[0]?.request.draftedAt;
-  const leftAt_ms = leftAt === undefined ? undefined : Date.parse(leftAt);
-  const bucketCount = listStoresOfKind(configured, 's3-bucket').length;
+  const operationsSinceMove = listOperationsSinceMove(recent, operation);
+  const usersLeftAt = operationsSinceMove[0]?.request.draftedAt;
+  const usersLeftAt_ms = usersLeftAt === undefined ? undefined : Date.parse(usersLeftAt);
+  const bucketCount = listStoresOfKind(configuredApp, 's3-bucket').length;
   const findJob: CopyJobLookup =
-    bucketCount === 0 ? () => known(undefined) : await observeJobs(context, since, bucketCount);
+    bucketCount === 0 ? () => known(undefined) : await observeCopyJobs(context, operationsSinceMove, bucketCount);
   const limits = {
-    source_ms: SOURCE_TIMEOUT_MS,
+    sourceTimeout_ms: SOURCE_TIMEOUT_MS,
     targetRetry: STANDARD_RETRY,
-    until_ms: now_ms + TIMEOUT_MS,
-    since_ms: leftAt_ms,
+    deadline_ms: now_ms + TIMEOUT_MS,
+    failedCopiesSince_ms: usersLeftAt_ms,
   };
-  const observation = await observeStores(stores, configured, operation.plan, now_ms, limits);
+  const observation = await observeStores(stores, configuredApp, operation.plan, now_ms, limits);
   return {
     stores: observation,
-    olderObjects: await observeOlderObjects(observation, leftAt_ms, context, findJob),
-    since: leftAt_ms === undefined ? undefined : new Date(leftAt_ms - EARLY_FAILOVER_MARGIN_MS).toISOString(),
+    backfillEvidence: await observeBackfillEvidence(observation, usersLeftAt_ms, context, findJob),
+    writesSince:
+      usersLeftAt_ms === undefined ? undefined : new Date(usersLeftAt_ms - EARLY_FAILOVER_MARGIN_MS).toISOString(),
   };
 }
 
 /** After this time people are asked, who may know that a busy bucket is well. */
 const MAX_WAIT_S = 3_600;
 /** A cause that waiting does not change, such as metrics that are switched off. */
-const MAX_UNKNOWN_S = 600;
+const MAX_UNKNOWN_STATE_WAIT_S = 600;
 
 /** Returns what to do about the stores, once the database follows. `waited_s` is the time since then. Pure. */
 export function decideStores(
   observation: StoresObservation,
-  context: Pick<StepContext, 'configured' | 'operation' | 'environment'>,
+  context: Pick<StepContext, 'configuredApp' | 'operation' | 'environment'>,
   waited_s: number,
 ): Decision<never> {
   const { to } = context.operation.plan;
-  const configuredStores = listStores(context.configured);
+  const configuredStores = listStores(context.configuredApp);
   const unsynced = configuredStores.flatMap((store, index) => listIfUnsynced(store, index, observation, context));
   const [first] = unsynced;
   if (first === undefined) {
     return { do: 'done', outcome: 'done', detail: `${to} has all data of ${configuredStores.length} stores` };
   }
-  const needingCommands = unsynced.filter(({ commands }) => commands !== undefined);
-  if (needingCommands.length > 0) {
-    const commands = needingCommands.flatMap((command) => command.commands ?? []);
+  const storesNeedingCommands = unsynced.filter(({ commands }) => commands !== undefined);
+  if (storesNeedingCommands.length > 0) {
+    const commands = storesNeedingCommands.flatMap((store) => store.commands ?? []);
     return {
       do: 'pause',
-      why: needingCommands.map(({ says }) => says).join('. '),
+      why: storesNeedingCommands.map(({ says }) => says).join('. '),
       options: { canSkip: true, commands },
     };
   }
   const why = unsynced.map(({ title, says }) => `${title}: ${says}`).join('; ');
   const isStuck =
-    waited_s > MAX_WAIT_S || (waited_s > MAX_UNKNOWN_S && unsynced.some(({ follows }) => follows === 'unknown'));
+    waited_s > MAX_WAIT_S ||
+    (waited_s > MAX_UNKNOWN_STATE_WAIT_S && unsynced.some(({ follows }) => follows === 'unknown'));
   return isStuck
     ? {
         do: 'pause',
@@ -109,18 +111,24 @@ interface UnsyncedStore {
 function listIfUnsynced(
   store: StoreConfig,
   index: number,
-  { stores, olderObjects, since }: StoresObservation,
-  context: Pick<StepContext, 'configured' | 'operation' | 'environment'>,
+  { stores, backfillEvidence, writesSince }: StoresObservation,
+  context: Pick<StepContext, 'configuredApp' | 'operation' | 'environment'>,
 ): readonly UnsyncedStore[] {
   const observation = stores[index];
-  const title = formatStoreName({ kind: store.kind, name: storeName(store) });
+  const title = formatStoreName({ kind: store.kind, name: getStoreName(store) });
   if (observation?.known !== true)
     return [{ title, follows: 'unknown', says: observation?.why ?? 'Muster did not read it', fix: '' }];
   const { id, plan } = context.operation;
   if (observation.value.kind === 's3-bucket') {
     const { from, to } = plan;
-    const account = getAccountId(context.configured, context.environment);
-    const copyGap = findCopyGap(observation.value, olderObjects[index], { from, to, since, operation: id, account });
+    const account = getAccountId(context.configuredApp, context.environment);
+    const copyGap = findCopyGap(observation.value, backfillEvidence[index], {
+      from,
+      to,
+      writesSince,
+      operation: id,
+      account,
+    });
     if (copyGap !== undefined) {
       const { why: says, commands } = copyGap;
       return [{ title, follows: 'unknown', says, fix: '', ...(commands === undefined ? {} : { commands }) }];

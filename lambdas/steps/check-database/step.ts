@@ -17,7 +17,7 @@ export const checkDatabase: Step<Observed<DatabaseObserved> | undefined, never, 
   limit_s: () => 60,
   atLimit: 'go-on',
   observe: ({ app, now_ms }) =>
-    getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY), { now_ms, lagWithin_ms: LAG_TIMEOUT_MS }),
+    getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY), { now_ms, lagTimeout_ms: LAG_TIMEOUT_MS }),
   decide: (observation, { app }) => {
     if (observation?.known === false)
       return { do: 'wait', why: `the database cannot be seen (${observation.why})`, isUnobserved: true };

@@ -7,7 +7,7 @@ import { findSpeedHint } from '../../../core/steps/report/speed-hint.ts';
 import { readNewestOperationId } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { DONE, requireOperation } from '../../engine/runner/entries.ts';
-import { passNoReturn } from '../../engine/runner/no-return.ts';
+import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { removeDrillResources } from '../clean-drill.ts';
 import { createGuard } from '../guard.ts';
 
@@ -26,26 +26,26 @@ export async function cleanUp(
   // A second call must not undo what people have set since then. The reconciler removes what was left.
   if (drill.ended !== undefined && drill.undone !== undefined) return DONE;
   // If an abort was accepted before this, the rehearsal ended by it. From here on, Muster accepts none.
-  if (drill.ended === undefined) await passNoReturn(deps, drill, 'clean-up', { kind: 'end-operation' }, 'ended');
+  if (drill.ended === undefined) await tryPassNoReturn(deps, drill, 'clean-up', { kind: 'end-operation' }, 'ended');
   const app = getApprovedApp(drill);
-  const holder = (await readNewestOperationId(ledger, drill.application)) ?? drill.id;
-  const blockingOperation = holder === drill.id ? undefined : holder;
+  const newestOperationId = (await readNewestOperationId(ledger, drill.application)) ?? drill.id;
+  const blockingOperation = newestOperationId === drill.id ? undefined : newestOperationId;
   const guard = app && createGuard(deps, { name: drill.application, app, recent: [drill] }, drill.id);
-  const data = app && guard && (await removeDrillResources(drill, app, blockingOperation, guard, deps.now_ms()));
+  const adjustments = app && guard && (await removeDrillResources(drill, app, blockingOperation, guard, deps.now_ms()));
   // If the function dies between the two events, it checks once more, and reports once.
-  if (data !== undefined) {
+  if (adjustments !== undefined) {
     await ledger.append(ledger.op(drill.id), (records) =>
       records.some(({ event }) => event.type === 'operation-undone')
         ? undefined
-        : { type: 'operation-undone', by: 'step:clean-up', data },
+        : { type: 'operation-undone', by: 'step:clean-up', data: adjustments },
     );
   }
-  const operation = await requireOperation(deps, drill.id);
-  const { abort } = operation;
-  const hint = findSpeedHint(operation);
+  const reloadedDrill = await requireOperation(deps, drill.id);
+  const { abort } = reloadedDrill;
+  const hint = findSpeedHint(reloadedDrill);
   const endData =
     abort === undefined
-      ? { ...getOutcome(operation), ...(hint === undefined ? {} : { hint }) }
+      ? { ...getOutcome(reloadedDrill), ...(hint === undefined ? {} : { hint }) }
       : {
           outcome: 'aborted' as const,
           why: `aborted by ${formatNamesById(deps.config, [abort.identity])}: ${abort.reason ?? 'no reason given'}`,

@@ -1,7 +1,7 @@
 import type { FailedAdjustment } from '../../../core/aws/changes.ts';
 import type { ApplicationConfig, Config } from '../../../core/base/config/schema.ts';
 import { formatNamesById } from '../../../core/base/people.ts';
-import { stepTitle } from '../../../core/engine/format/text.ts';
+import { getStepTitle } from '../../../core/engine/format/text.ts';
 import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
 import type { NewEvent, OperationOutcome } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
@@ -12,7 +12,7 @@ import { type DesiredSetting, planRollback } from '../../../core/engine/undo.ts'
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { requireOperation } from '../../engine/runner/entries.ts';
-import { passNoReturn } from '../../engine/runner/no-return.ts';
+import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { createGuard } from '../guard.ts';
 import { applySettings } from '../rollback.ts';
 
@@ -21,18 +21,20 @@ import { applySettings } from '../rollback.ts';
  * reports it.
  */
 export async function close(input: StepInput, deps: StepDependencies): Promise<StepResult> {
-  const loaded = await requireOperation(deps, input.operation);
-  if (loaded.ended !== undefined) return { status: 'done', wait_s: 1 };
+  const initialOperation = await requireOperation(deps, input.operation);
+  if (initialOperation.ended !== undefined) return { status: 'done', wait_s: 1 };
   // If an abort was accepted before this, the operation ended by it. From here on, Muster accepts none.
-  const hasClosedAborts = await passNoReturn(deps, loaded, 'close', { kind: 'end-operation' }, 'ended');
-  const operation = hasClosedAborts ? loaded : await requireOperation(deps, loaded.id);
+  const hasPassedNoReturn = await tryPassNoReturn(deps, initialOperation, 'close', { kind: 'end-operation' }, 'ended');
+  const operation = hasPassedNoReturn ? initialOperation : await requireOperation(deps, initialOperation.id);
   const endData = getCloseOutcome(operation, deps.config);
   const app = getApprovedApp(operation);
-  const event = app === undefined ? undefined : await rollBack(operation, app, endData.outcome, deps);
+  const rollbackEvent = app === undefined ? undefined : await rollBack(operation, app, endData.outcome, deps);
   // The function may die between this event and the end. Then it rolls back once more, and reports once.
-  if (event !== undefined) {
+  if (rollbackEvent !== undefined) {
     await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-      records.some((record) => record.event.type === event.type && record.event.by === event.by) ? undefined : event,
+      records.some((record) => record.event.type === rollbackEvent.type && record.event.by === rollbackEvent.by)
+        ? undefined
+        : rollbackEvent,
     );
   }
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
@@ -88,7 +90,8 @@ export function getCloseOutcome(operation: Operation, config: Config): { outcome
     };
   }
   const failed = [...operation.steps.values()].find((step) => step.outcome === 'failed');
-  if (failed !== undefined) return { outcome: 'failed', why: `${stepTitle(failed.step, operation)}: ${failed.detail}` };
+  if (failed !== undefined)
+    return { outcome: 'failed', why: `${getStepTitle(failed.step, operation)}: ${failed.detail}` };
   const round = getCurrentRound(operation);
   switch (round?.decision?.outcome) {
     case 'declined': {

@@ -10,11 +10,11 @@ import {
   DISCONNECT_TIMEOUT_MINUTES,
   describeRecentClients,
   findDeletionBlocker,
-  IDLE_MINUTES,
+  IDLE_BEFORE_DELETE_MINUTES,
   withDeletion,
 } from '../../../core/steps/delete-stale/stale.ts';
 import { snapshotStale } from '../../../core/steps/snapshot-stale/definition.ts';
-import { type Failure, toFailureCause } from '../../base/errors.ts';
+import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import type { ClusterDetails, RebuildCall } from '../../data/database-client.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
 import { findRebuildBlocker, observeActiveDatabase, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
@@ -22,19 +22,19 @@ import { findRebuildBlocker, observeActiveDatabase, requireRebuildClient, toActi
 /** People may take an hour to approve the deletion, and AWS needs some minutes for each part. */
 const TIME_LIMIT_S = 6 * 3600;
 /** AWS refuses to delete a part until the part before it is gone. */
-const RETRY_REFUSAL_S = 20 * 60;
+const REFUSAL_RETRY_WINDOW_S = 20 * 60;
 
 export interface DeleteStaleObservation {
   readonly home: ClusterDetails | undefined;
-  readonly active: Observed<DatabaseObserved>;
+  readonly activeDatabase: Observed<DatabaseObserved>;
   readonly snapshot: SnapshotObserved | undefined;
   readonly keyState: string | undefined;
-  readonly clients: ConnectionSamples;
+  readonly connectionSamples: ConnectionSamples;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
-  readonly obstacle?: string | undefined;
+  readonly rebuildBlocker?: string | undefined;
 }
 
-type Context = Pick<StepContext, 'configured' | 'operation' | 'state' | 'elapsed_s' | 'now_ms'>;
+type Context = Pick<StepContext, 'configuredApp' | 'operation' | 'state' | 'elapsed_s' | 'now_ms'>;
 
 /**
  * Deletes home's stale database, part by part. Muster checks the state before each call, and calls only if people have
@@ -49,53 +49,55 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
   pollsWhilePaused: true,
   observe: async (context) => {
     const client = requireRebuildClient(context);
-    const { snapshot: id, shape } = getStepData(context.operation, snapshotStale) ?? {};
-    const [home, active, snapshot, clients] = await Promise.all([
+    const { snapshot: snapshotId, shape } = getStepData(context.operation, snapshotStale) ?? {};
+    const [home, activeDatabase, snapshot, connectionSamples] = await Promise.all([
       client.observeHome(),
       observeActiveDatabase(context),
-      id == null ? undefined : client.observeSnapshot(id),
-      client.observeClients(context.now_ms),
+      snapshotId == null ? undefined : client.observeSnapshot(snapshotId),
+      client.observeConnections(context.now_ms),
     ]);
-    const writer = active.known ? active.value.standbyCluster : undefined;
+    const writer = activeDatabase.known ? activeDatabase.value.standbyCluster : undefined;
     const [keyState, rebuildBlocker] = await Promise.all([
-      client.observeKey(snapshot),
+      client.observeKeyState(snapshot),
       home === undefined || !writer?.known
         ? undefined
         : findRebuildBlocker(context, { ...home, shape: shape ?? home.shape }, writer.value.engineVersion),
     ]);
-    return { home, active, snapshot, keyState, clients, obstacle: rebuildBlocker };
+    return { home, activeDatabase, snapshot, keyState, connectionSamples, rebuildBlocker };
   },
   decide: decideDeletion,
   perform: async ({ apply }) => void (await apply()),
   handleRefusal: handleDeletionRefusal,
-  renew: ({ operation, now_ms }) =>
+  replan: ({ operation, now_ms }) =>
     Promise.resolve({ ok: true, value: { plan: operation.plan, facts: withObservedAt(operation, now_ms) } }),
 };
 
 function decideDeletion(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
   const { operation } = context;
-  const stale = getRebuild(operation.plan)?.stale;
+  const staleDatabase = getRebuild(operation.plan)?.stale;
   const { home } = observation;
-  if (stale == null || home === undefined) return decideCleanUp(observation, context);
-  if (home.id === stale.id && home.status === 'deleting') return { do: 'wait', why: `${stale.arn} is being deleted` };
+  if (staleDatabase == null || home === undefined) return decideCleanUp(observation, context);
+  if (home.id === staleDatabase.id && home.status === 'deleting')
+    return { do: 'wait', why: `${staleDatabase.arn} is being deleted` };
   const blocker = findDeletionBlocker({ ...observation, home }, operation);
   if (blocker !== undefined) {
-    return { do: 'pause', why: `${parseClusterName(stale.arn)} is not deleted: ${blocker}. Retry looks again` };
+    return { do: 'pause', why: `${parseClusterName(staleDatabase.arn)} is not deleted: ${blocker}. Retry looks again` };
   }
-  if (observation.obstacle !== undefined) {
+  if (observation.rebuildBlocker !== undefined) {
     const nextSteps = `Then abort, and type /dr failback ${operation.application}`;
     return {
       do: 'pause',
-      why: `${parseClusterName(stale.arn)} is not deleted: ${observation.obstacle}. ${nextSteps}`,
+      why: `${parseClusterName(staleDatabase.arn)} is not deleted: ${observation.rebuildBlocker}. ${nextSteps}`,
     };
   }
   // A cluster without instances has no clients, and CloudWatch has no data points for it.
-  const isServing = home.instances.some(({ status }) => status !== 'deleting');
-  const connections = isServing ? describeRecentClients(observation.clients) : undefined;
-  const approved = getDeletion(operation.plan);
-  const isCovered = approved !== undefined && (connections === undefined || approved.despiteClients === true);
-  if (!isCovered || approved.snapshot !== observation.snapshot?.id)
-    return requestDeletionApproval(home, observation.snapshot?.id ?? '', connections, context);
+  const hasLiveInstance = home.instances.some(({ status }) => status !== 'deleting');
+  const recentClientsText = hasLiveInstance ? describeRecentClients(observation.connectionSamples) : undefined;
+  const approvedDeletion = getDeletion(operation.plan);
+  const isCoveredByApproval =
+    approvedDeletion !== undefined && (recentClientsText === undefined || approvedDeletion.despiteClients === true);
+  if (!isCoveredByApproval || approvedDeletion.snapshot !== observation.snapshot?.id)
+    return requestDeletionApproval(home, observation.snapshot?.id ?? '', recentClientsText, context);
   const calls = requireRebuildClient(context).listDeletions(home);
   return { do: 'change', changes: calls.map((action) => ({ action, act: action.act, destroys: true })) };
 }
@@ -106,7 +108,7 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
 function requestDeletionApproval(
   home: ClusterDetails,
   snapshot: string,
-  connections: string | undefined,
+  recentClientsText: string | undefined,
   context: Context,
 ): Decision<RebuildCall> {
   const { operation, state, elapsed_s, now_ms } = context;
@@ -121,18 +123,20 @@ function requestDeletionApproval(
       return { do: 'pause', why: `the approval to delete ${name} was not completed. Retry asks again` };
     }
   }
-  if (connections !== undefined && elapsed_s < DISCONNECT_TIMEOUT_MINUTES * 60) {
+  if (recentClientsText !== undefined && elapsed_s < DISCONNECT_TIMEOUT_MINUTES * 60) {
     return {
       do: 'wait',
-      why: `Muster waits until no client has used ${name} for ${IDLE_MINUTES} minutes: ${connections}`,
+      why: `Muster waits until no client has used ${name} for ${IDLE_BEFORE_DELETE_MINUTES} minutes: ${recentClientsText}`,
     };
   }
-  const deletion: Deletion = { snapshot, ...(connections === undefined ? {} : { despiteClients: true }) };
-  const clients =
-    connections === undefined ? `no client was connected for ${IDLE_MINUTES} minutes` : `BUT ${connections}`;
+  const deletion: Deletion = { snapshot, ...(recentClientsText === undefined ? {} : { despiteClients: true }) };
+  const clientsNote =
+    recentClientsText === undefined
+      ? `no client was connected for ${IDLE_BEFORE_DELETE_MINUTES} minutes`
+      : `BUT ${recentClientsText}`;
   return {
     do: 'ask',
-    why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. What only it has stays in the snapshot ${snapshot}; ${clients}`,
+    why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. What only it has stays in the snapshot ${snapshot}; ${clientsNote}`,
     plan: withDeletion(operation.plan, deletion),
     facts: withObservedAt(operation, now_ms),
     isRenewal: true,
@@ -145,11 +149,11 @@ const withObservedAt = ({ facts }: Operation, now_ms: number): Operation['facts'
 });
 
 function decideCleanUp(observation: DeleteStaleObservation, context: Context): Decision<RebuildCall> {
-  const active = toActiveDatabase(observation.active);
+  const active = toActiveDatabase(observation.activeDatabase);
   if (!active.known) return { do: 'wait', why: active.why, isUnobserved: true };
   const client = requireRebuildClient(context);
-  const next = client.planCleanUp(active.value);
-  if (next !== undefined) return next;
+  const cleanUpDecision = client.planCleanUp(active.value);
+  if (cleanUpDecision !== undefined) return cleanUpDecision;
   return getRebuild(context.operation.plan)?.stale == null
     ? { do: 'done', outcome: 'not-needed', detail: 'there is no old database' }
     : { do: 'done', outcome: 'done', detail: `${client.name} is deleted` };
@@ -158,7 +162,7 @@ function decideCleanUp(observation: DeleteStaleObservation, context: Context): D
 /** Retries if the part is already gone, or if the part before it is not deleted yet. The next check shows which. */
 function handleDeletionRefusal(
   { act }: RebuildCall,
-  failure: Failure,
+  failure: AwsCallFailure,
   { state, now_ms }: StepContext,
 ): RefusalHandling | undefined {
   const { code } = toFailureCause(failure);
@@ -166,10 +170,11 @@ function handleDeletionRefusal(
   // aws_rds_global_cluster).
   const isAlreadyDetached = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';
   if (!isAlreadyDetached && !/NotFound|Invalid(DBCluster|DBInstance|GlobalCluster)State/.test(code)) return undefined;
-  const since = [state?.resumedAt, state?.acts.at(-1)?.at]
+  const lastActOrResumeAt = [state?.resumedAt, state?.acts.at(-1)?.at]
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
-  const isRecent = since === undefined || now_ms - Date.parse(since) < RETRY_REFUSAL_S * 1000;
-  return isRecent ? { do: 'retry', note: { kind: 'deletion-waits' } } : undefined;
+  const isInRetryWindow =
+    lastActOrResumeAt === undefined || now_ms - Date.parse(lastActOrResumeAt) < REFUSAL_RETRY_WINDOW_S * 1000;
+  return isInRetryWindow ? { do: 'retry', note: { kind: 'deletion-waits' } } : undefined;
 }

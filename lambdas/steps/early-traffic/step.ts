@@ -1,4 +1,4 @@
-import type { Membership } from '../../../core/aws/topology.ts';
+import type { GlobalClusterMembership } from '../../../core/aws/topology.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import {
@@ -18,20 +18,20 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
-import { hasWrittenSince } from '../../plan/home-writes.ts';
+import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import type { SwitchChange } from '../../traffic/client.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
 import { getUserMove, toStepChange } from '../switch-traffic/move.ts';
 
 export interface EarlyTrafficObservation {
   /** Asked only where something could follow from it. */
-  readonly global: Membership | undefined;
+  readonly membership: GlobalClusterMembership | undefined;
   /** The changes that would move users to the standby. Empty if users are there. */
   readonly pendingChanges: readonly StepChange<SwitchChange>[];
   /** Why the switch cannot be moved. */
   readonly fault: string | undefined;
   /** Home has written since it fell silent, so its users may be served. */
-  readonly isAlive?: boolean;
+  readonly isHomeWriting?: boolean;
   /** The standby's load balancer answers users itself. */
   readonly showsPage?: boolean;
 }
@@ -48,10 +48,16 @@ export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTraf
   atLimit: 'go-on',
   pollInterval_s: 1,
   observe: async (context) => {
-    const [membership, showsPage] = await Promise.all([observeGlobalCluster(context), isShowingPage(context)]);
-    if (!shouldObserveSwitch(membership, showsPage, context)) return { global: membership, ...NO_CHANGES };
-    const [switchState, isHomeWriting] = await Promise.all([observeSwitch(context), isHomeStillWriting(context)]);
-    return { global: membership, ...switchState, isAlive: isHomeWriting, showsPage };
+    const [membership, showsPage] = await Promise.all([
+      observeGlobalCluster(context),
+      isShowingMaintenancePage(context),
+    ]);
+    if (!shouldObserveTrafficSwitch(membership, showsPage, context)) return { membership, ...NO_CHANGES };
+    const [switchState, isHomeWriting] = await Promise.all([
+      observeTrafficSwitch(context),
+      isHomeStillWriting(context),
+    ]);
+    return { membership, ...switchState, isHomeWriting, showsPage };
   },
   decide: decideEarlyTraffic,
   perform: (change) => change.apply(),
@@ -60,10 +66,10 @@ export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTraf
 /** Checks this right before it moves users, because `preflight` checked it before the scale-out. */
 async function isHomeStillWriting({ app, operation, state, now_ms }: StepContext): Promise<boolean> {
   const silentSince = getStepData(operation, preflight)?.silentSince ?? null;
-  return !hasRoutedUsers({ state }) && silentSince !== null && (await hasWrittenSince(silentSince, app, now_ms));
+  return !hasRoutedUsers({ state }) && silentSince !== null && (await hasHomeWrittenSince(silentSince, app, now_ms));
 }
 
-const NO_CHANGES: Omit<EarlyTrafficObservation, 'global'> = { pendingChanges: [], fault: undefined };
+const NO_CHANGES: Omit<EarlyTrafficObservation, 'membership'> = { pendingChanges: [], fault: undefined };
 /** A change shows within this time. */
 const CHANGE_VISIBLE_MS = 15_000;
 
@@ -71,7 +77,11 @@ const CHANGE_VISIBLE_MS = 15_000;
  * Route 53 accepts few calls a second for the whole account. So the step asks it only when something depends on the
  * answer.
  */
-function shouldObserveSwitch(membership: Membership | undefined, showsPage: boolean, context: StepContext): boolean {
+function shouldObserveTrafficSwitch(
+  membership: GlobalClusterMembership | undefined,
+  showsPage: boolean,
+  context: StepContext,
+): boolean {
   const { operation, state, now_ms } = context;
   const routedAt = state?.acts.at(-1)?.at;
   if (routedAt === undefined) {
@@ -89,38 +99,40 @@ export function decideEarlyTraffic(
   const { operation, now_ms } = context;
   const { from, to } = operation.plan;
   const { service } = getMoveRules(operation.plan);
-  const isRouted = hasRoutedUsers(context);
-  const database = operation.steps.get('promote-database');
-  if (database?.status === 'done') {
-    const detail = isRouted ? `users moved to ${to} while ${service} moved the writer` : 'the writer was there first';
-    return { do: 'done', outcome: isRouted ? 'done' : 'not-needed', detail, data: { led: isRouted } };
+  const areUsersRouted = hasRoutedUsers(context);
+  const promoteDatabaseState = operation.steps.get('promote-database');
+  if (promoteDatabaseState?.status === 'done') {
+    const detail = areUsersRouted
+      ? `users moved to ${to} while ${service} moved the writer`
+      : 'the writer was there first';
+    return { do: 'done', outcome: areUsersRouted ? 'done' : 'not-needed', detail, data: { led: areUsersRouted } };
   }
   const stillWritingReason =
-    observation.isAlive === true ? `${from} has written since it fell silent: it may serve users` : undefined;
-  const blocker = isRouted
+    observation.isHomeWriting === true ? `${from} has written since it fell silent: it may serve users` : undefined;
+  const blocker = areUsersRouted
     ? undefined
     : (stillWritingReason ??
       findEarlyRoutingBlocker(operation, getStepData(operation, preflight), observation.showsPage));
   if (blocker !== undefined) return { do: 'done', outcome: 'not-needed', detail: blocker, data: { led: false } };
-  if (isRouted && isMoveCancelled(operation, observation.global, now_ms)) {
+  if (areUsersRouted && isMoveCancelled(operation, observation.membership, now_ms)) {
     const detail = `${service} gave the move up: ${from} is the writer, and users are sent to it again`;
     return { do: 'done', outcome: 'failed', detail, data: { led: false } };
   }
   // Users are at the standby, or are not to be moved by this step. It stays until Aurora has finished.
-  if (isRouted && observation.pendingChanges.length === 0) {
+  if (areUsersRouted && observation.pendingChanges.length === 0) {
     // A moment later, the ledger has how promote-database judges the end.
-    const { failover, members = [] } = observation.global ?? {};
-    const isUnderWay = failover !== undefined && !members.some(({ isWriter, region }) => isWriter && region === to);
+    const { failover, members = [] } = observation.membership ?? {};
+    const isWriterMoving = failover !== undefined && !members.some(({ isWriter, region }) => isWriter && region === to);
     return {
       ...waitDecision(`users are sent there, and ${service} still moves the writer`),
-      ...(isUnderWay ? {} : { waitsForStep: true }),
+      ...(isWriterMoving ? {} : { waitsForStep: true }),
     };
   }
   if (observation.fault !== undefined) return waitDecision(observation.fault);
   const pendingCondition = findPendingEarlyCondition(
     operation,
     getStepData(operation, preflight),
-    observation.global,
+    observation.membership,
     observation.showsPage,
   );
   if (pendingCondition !== undefined) return { ...waitDecision(pendingCondition), waitsForStep: true };
@@ -132,14 +144,14 @@ export function decideEarlyTraffic(
 const waitDecision = (why: string) => ({ do: 'wait', why }) as const;
 
 /** Asked until users are led. After that, the listener is switched while they are there. */
-async function isShowingPage({ app, operation, state }: StepContext): Promise<boolean> {
+async function isShowingMaintenancePage({ app, operation, state }: StepContext): Promise<boolean> {
   if (app.listener === undefined || !hasMaintenancePage(operation.plan, app) || hasRoutedUsers({ state })) return false;
   const client = createListenerClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
   const observation = await tryCall(client.observe(app.listener.arn));
   return observation.ok && observation.value.leads.startsWith('fixed-response');
 }
 
-async function observeGlobalCluster(context: StepContext): Promise<Membership | undefined> {
+async function observeGlobalCluster(context: StepContext): Promise<GlobalClusterMembership | undefined> {
   const { app, operation } = context;
   // Before the move was accepted and seen nothing can follow from it.
   const moveStarted = operation.database !== undefined || operation.steps.get('promote-database')?.acts.length;
@@ -150,7 +162,7 @@ async function observeGlobalCluster(context: StepContext): Promise<Membership | 
   return observation.ok ? observation.value : undefined;
 }
 
-async function observeSwitch(context: StepContext): Promise<Omit<EarlyTrafficObservation, 'global'>> {
-  const { changes, fault } = await getTrafficClient(context.app).observeEarly(getUserMove(context));
+async function observeTrafficSwitch(context: StepContext): Promise<Omit<EarlyTrafficObservation, 'membership'>> {
+  const { changes, fault } = await getTrafficClient(context.app).observeEarlySwitch(getUserMove(context));
   return { pendingChanges: changes.map(toStepChange), fault };
 }

@@ -6,7 +6,7 @@ import type { Step, StepContext } from '../../engine/runner/step.ts';
 /** `promote-database` has its own limits, and asks people. */
 const MAX_INSTANCE_WAIT_S = 24 * 3600;
 
-const findServingTime = ({ notes }: Operation): string | undefined =>
+const findInstanceServingSince = ({ notes }: Operation): string | undefined =>
   notes.find(({ note }) => note.kind === 'instance-serves')?.at;
 
 /** Returns whether home answers, and Aurora cannot promote the headless standby yet. Pure. */
@@ -14,15 +14,15 @@ export const isAwaitingInstance = (operation: Operation): boolean =>
   findPlannedInstance(operation.plan, 'before-move') !== undefined &&
   operation.facts.verdict !== 'lost' &&
   operation.steps.get('promote-database')?.status !== 'done' &&
-  findServingTime(operation) === undefined;
+  findInstanceServingSince(operation) === undefined;
 
 /** The step's bounds count from the end of the wait. */
-function withoutWait(context: StepContext): StepContext {
+function excludeInstanceWait(context: StepContext): StepContext {
   const { operation, elapsed_s, now_ms } = context;
-  const servesAt = findServingTime(operation);
-  return servesAt === undefined
+  const servingSince = findInstanceServingSince(operation);
+  return servingSince === undefined
     ? context
-    : { ...context, elapsed_s: Math.min(elapsed_s, secondsSince(servesAt, now_ms)) };
+    : { ...context, elapsed_s: Math.min(elapsed_s, secondsSince(servingSince, now_ms)) };
 }
 
 /** Returns a step that stops nothing at home for the minutes that the instance takes. AWS may never create it. */
@@ -32,10 +32,10 @@ export const withInstanceWait = <Observation, Action, Data>(
   ...step,
   limit_s: (app, operation) => {
     const startedAt = operation.steps.get(step.definition.id)?.startedAt;
-    const waited_s = secondsSince(startedAt, Date.parse(findServingTime(operation) ?? '')) || 0;
+    const waited_s = secondsSince(startedAt, Date.parse(findInstanceServingSince(operation) ?? '')) || 0;
     return step.limit_s(app, operation) + (isAwaitingInstance(operation) ? MAX_INSTANCE_WAIT_S : waited_s);
   },
-  observe: (context, last) => step.observe(withoutWait(context), last),
+  observe: (context, previousObservation) => step.observe(excludeInstanceWait(context), previousObservation),
   decide: (observation, context) =>
     isAwaitingInstance(context.operation)
       ? {
@@ -43,6 +43,6 @@ export const withInstanceWait = <Observation, Action, Data>(
           why: `${context.operation.plan.from} runs until the standby has its instance`,
           waitsForStep: true,
         }
-      : step.decide(observation, withoutWait(context)),
-  perform: (action, context) => step.perform(action, withoutWait(context)),
+      : step.decide(observation, excludeInstanceWait(context)),
+  perform: (action, context) => step.perform(action, excludeInstanceWait(context)),
 });

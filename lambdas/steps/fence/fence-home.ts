@@ -3,12 +3,12 @@ import { getSide } from '../../../core/base/side.ts';
 import type { FenceAction, FenceScope } from '../../../core/engine/fence/decide.ts';
 import type { FenceObservation } from '../../../core/engine/fence/observation.ts';
 import { listServicesToFence } from '../../../core/plan/capacity-calls.ts';
-import { getOtherGroupOwners } from '../../../core/plan/neighbours.ts';
+import { getOtherTargetGroupOwners } from '../../../core/plan/neighbours.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { listListenersToClose } from '../../../core/steps/fence/definition.ts';
 import { createWorkerClient } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort } from '../../base/clients.ts';
+import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
@@ -61,17 +61,17 @@ export async function applyFenceAction(
     }
     case 'workers': {
       const worker = app.workers.find(({ name }) => name === action.worker);
-      return worker === undefined ? undefined : workers.set(worker, false, now_ms);
+      return worker === undefined ? undefined : workers.setEnabled(worker, false, now_ms);
     }
   }
 }
 
 function createFenceClients(plan: Plan, app: ApplicationConfig, config: Config, limit_ms: number) {
-  const clientOptions = getClientOptions(app, bestEffort(limit_ms));
+  const clientOptions = getClientOptions(app, bestEffortRetry(limit_ms));
   const side = getSide(app, plan.from);
   return {
     capacity: createCapacityClient(plan.from, side, clientOptions),
-    rules: createBlockRuleClient(plan.from, clientOptions, app, getOtherGroupOwners(config, plan.application)),
+    rules: createBlockRuleClient(plan.from, clientOptions, app, getOtherTargetGroupOwners(config, plan.application)),
     workers: createWorkerClient(plan.from, side, clientOptions),
   };
 }

@@ -6,7 +6,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { fence as definition, type FenceData } from '../../../core/steps/fence/definition.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
-import { type Failure, toFailureCause } from '../../base/errors.ts';
+import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from './fence-home.ts';
 
@@ -21,13 +21,13 @@ import { applyFenceAction, observeFence } from './fence-home.ts';
  */
 export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   definition,
-  limit_s: (_, operation) => fenceTimeLimit_s(operation) + getCapacityWait_s(operation),
+  limit_s: (_, operation) => getFenceTimeLimit_s(operation) + getCapacityWait_s(operation),
   atLimit: 'go-on',
   needsDecisionAtLimit: ({ plan }) => needsConfirmedStop(plan),
-  observe: async (context) => observeFence(getFenceScope(context), context.config, callTimeout_ms(context)),
+  observe: async (context) => observeFence(getFenceScope(context), context.config, getCallTimeout_ms(context)),
   decide: decideFenceStep,
   perform: async (action, context) =>
-    applyFenceAction(action, getFenceScope(context), context.config, callTimeout_ms(context), context.now_ms),
+    applyFenceAction(action, getFenceScope(context), context.config, getCallTimeout_ms(context), context.now_ms),
   handleRefusal: (_, failure) => handleFenceRefusal(failure),
 };
 
@@ -35,7 +35,7 @@ export const fence: Step<FenceObservation, FenceAction, FenceData> = {
  * If AWS refuses to stop one part, the others are stopped all the same. The step reports the refusal, and retries until
  * its time is over.
  */
-export const handleFenceRefusal = (failure: Failure): RefusalHandling => ({
+export const handleFenceRefusal = (failure: AwsCallFailure): RefusalHandling => ({
   do: 'retry',
   note: { kind: 'fence-refused', ...toFailureCause(failure) },
 });
@@ -47,7 +47,8 @@ export const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'ope
 });
 
 /** Seconds; 3 when home was lost when the plan was made. */
-export const fenceBound_s = ({ facts }: Pick<Operation, 'facts'>): number => (facts.verdict === 'lost' ? 3 : 15);
+export const getBestEffortFenceLimit_s = ({ facts }: Pick<Operation, 'facts'>): number =>
+  facts.verdict === 'lost' ? 3 : 15;
 
 /**
  * ECS gives tasks 30 s to stop, or the time in their definition, which is at most 120 s on Fargate (ECS API reference,
@@ -62,10 +63,10 @@ const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 const needsConfirmedStop = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
 
 /** Returns the longest wait for a home that answers and is stopping. */
-export function fenceTimeLimit_s({ plan, facts }: Operation): number {
+export function getFenceTimeLimit_s({ plan, facts }: Operation): number {
   if (needsConfirmedStop(plan)) return DRAIN_TIMEOUT_S;
   if (needsWritesStopped(plan)) return DEFAULT_DRAIN_S + STOP_TIMEOUT_S;
-  return plan.forced ? fenceBound_s({ facts }) : STOP_TIMEOUT_S;
+  return plan.forced ? getBestEffortFenceLimit_s({ facts }) : STOP_TIMEOUT_S;
 }
 
 /** The steps that start the capacity have their own limits, and ask people. */
@@ -99,24 +100,26 @@ export function decideFenceStep(
   const elapsed_s = context.elapsed_s - capacityWait_s;
   const { changes, fence, detail } = decideFence(observation, getFenceScope(context));
   // Only a confirmed stop keeps such a move planned.
-  const bound_s = needsWritesStopped(operation.plan) ? fenceTimeLimit_s(operation) : fenceBound_s(operation);
+  const stopAttemptsLimit_s = needsWritesStopped(operation.plan)
+    ? getFenceTimeLimit_s(operation)
+    : getBestEffortFenceLimit_s(operation);
   const isTimeBounded = !needsConfirmedStop(operation.plan);
-  if (changes.length > 0 && (elapsed_s < bound_s || !isTimeBounded)) return { do: 'change', changes };
+  if (changes.length > 0 && (elapsed_s < stopAttemptsLimit_s || !isTimeBounded)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
   if (!isTimeBounded) return { do: 'wait', why: detail };
   // A planned move may wait beyond the bound, because the standby's workers start only after this step.
-  if (changes.length === 0 && fence === 'draining' && elapsed_s + 2 < fenceTimeLimit_s(operation)) {
+  if (changes.length === 0 && fence === 'draining' && elapsed_s + 2 < getFenceTimeLimit_s(operation)) {
     return { do: 'wait', why: detail };
   }
   // The plan measured home's silence with the whole bound already. Another try would only cost time.
-  if ((fence === 'unreachable' && operation.facts.verdict === 'lost') || elapsed_s + 2 >= bound_s) {
+  if ((fence === 'unreachable' && operation.facts.verdict === 'lost') || elapsed_s + 2 >= stopAttemptsLimit_s) {
     return { do: 'done', outcome: 'unconfirmed', detail, data: { fence: changes.length > 0 ? 'unknown' : fence } };
   }
   return { do: 'wait', why: detail };
 }
 
 /** A call may take the rest of the bound, but at most 3 s. */
-function callTimeout_ms(context: StepContext): number {
-  const remaining_s = fenceTimeLimit_s(context.operation) + getCapacityWait_s(context.operation) - context.elapsed_s;
+function getCallTimeout_ms(context: StepContext): number {
+  const remaining_s = getFenceTimeLimit_s(context.operation) + getCapacityWait_s(context.operation) - context.elapsed_s;
   return Math.round(Math.min(3, Math.max(0.5, remaining_s)) * 1000);
 }

@@ -25,7 +25,7 @@ export interface HealthObservation {
   /** Duration of each answer, and what was wrong with it. */
   readonly answers: readonly { readonly took_ms: number; readonly fault: string | undefined }[];
   /** The scale test is still starting the standby's first tasks. */
-  readonly isStarting?: true;
+  readonly isStandbyStarting?: true;
 }
 
 /** Longer than the longest scale test. */
@@ -41,7 +41,7 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
   observe: async (context) => {
     const { app, operation } = context;
     if (needsScaleTestFirst(app) && operation.steps.get('scale-test')?.status !== 'done') {
-      return { addressProblem: undefined, answers: [], isStarting: true };
+      return { addressProblem: undefined, answers: [], isStandbyStarting: true };
     }
     const address = await resolveStandbyAddress(context);
     if (!address.known) return { addressProblem: address.why, answers: [] };
@@ -61,7 +61,8 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
     return { addressProblem: undefined, answers };
   },
   decide: (observation) => {
-    if (observation.isStarting === true) return { do: 'wait', why: 'the standby has no task yet', waitsForStep: true };
+    if (observation.isStandbyStarting === true)
+      return { do: 'wait', why: 'the standby has no task yet', waitsForStep: true };
     const check = evaluateHealthResponses(observation);
     return { do: 'done', outcome: 'done', detail: formatChecks([check]), data: { checks: [check] } };
   },

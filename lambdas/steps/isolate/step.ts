@@ -10,7 +10,7 @@ import { sleep } from '../../aws/web.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
-import { type Failure, tryCall } from '../../base/errors.ts';
+import { type AwsCallFailure, tryCall } from '../../base/errors.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { checkHealthOnce, checkWrite } from '../verify/step.ts';
 
@@ -26,7 +26,7 @@ export interface IsolationObservation {
   /** Before the start: why the alarms do not allow it. */
   readonly alarmsProblem?: string | undefined;
   /** After the start. */
-  readonly experiment?: Result<Experiment | undefined, Failure>;
+  readonly experiment?: Result<Experiment | undefined, AwsCallFailure>;
 }
 type Action = { readonly startTemplate: string } | { readonly stopExperiment: string };
 type IsolationDecision = Decision<Action, IsolateData>;
@@ -42,8 +42,9 @@ export const isolate: Step<IsolationObservation, Action, IsolateData> = {
   pollsWhilePaused: true,
   observe: async (context) => {
     const id = findExperimentId(context.operation);
-    const usersProblem = (await checkUsers(context)) && (await sleep(2_000).then(() => checkUsers(context)));
-    if (id === undefined) return { usersProblem, alarmsProblem: await checkAlarms(context) };
+    const usersProblem =
+      (await findUsersProblem(context)) && (await sleep(2_000).then(() => findUsersProblem(context)));
+    if (id === undefined) return { usersProblem, alarmsProblem: await findAlarmsProblem(context) };
     return { usersProblem, experiment: await tryCall(observeExperiment(context.operation.plan.to, id)) };
   },
   eventsToRecord: (observation, context) => {
@@ -63,19 +64,20 @@ export const isolate: Step<IsolationObservation, Action, IsolateData> = {
   },
 };
 
-async function checkUsers(context: StepContext): Promise<string | undefined> {
+async function findUsersProblem(context: StepContext): Promise<string | undefined> {
   const [health, write] = await Promise.all([checkHealthOnce(context), checkWrite(context.app)]);
   return health.fault ?? write.fault;
 }
 
 /** An alarm that is missing or has no data would stop nothing. */
-async function checkAlarms({ app, operation }: StepContext): Promise<string | undefined> {
-  const reading = readAlarms(operation.plan.to, getClientOptions(app, STANDARD_RETRY), app.verify.alarms);
-  const alarms = await tryCallWithin(5_000, 'CloudWatch', reading);
+async function findAlarmsProblem({ app, operation }: StepContext): Promise<string | undefined> {
+  const pendingAlarms = readAlarms(operation.plan.to, getClientOptions(app, STANDARD_RETRY), app.verify.alarms);
+  const alarms = await tryCallWithin(5_000, 'CloudWatch', pendingAlarms);
   if (!alarms.ok) return `Muster cannot read the alarms (${alarms.failure.text})`;
-  const getState = (name: string) => alarms.value.find(({ AlarmName }) => AlarmName === name)?.StateValue ?? 'missing';
-  const name = app.verify.alarms.find((alarm) => getState(alarm) !== 'OK');
-  return name && `the alarm ${name} is not OK (${getState(name)})`;
+  const getState = (notOkAlarm: string) =>
+    alarms.value.find(({ AlarmName }) => AlarmName === notOkAlarm)?.StateValue ?? 'missing';
+  const notOkAlarm = app.verify.alarms.find((alarm) => getState(alarm) !== 'OK');
+  return notOkAlarm && `the alarm ${notOkAlarm} is not OK (${getState(notOkAlarm)})`;
 }
 
 const toEvent = (note: Note): NewEvent => ({ type: 'step-noted', by: 'step:isolate', data: { step: 'isolate', note } });
@@ -94,15 +96,15 @@ function toNote({ usersProblem, experiment }: IsolationObservation, { now_ms, st
 function decideStart({ usersProblem, alarmsProblem }: IsolationObservation, context: StepContext): IsolationDecision {
   const { operation, environment, elapsed_s, state } = context;
   const { application, lostRegion, plan, steps } = operation;
-  const wasCalled = (state?.acts.length ?? 0) > 0;
-  const effect = wasCalled ? 'If FIS started an experiment, it ends by itself' : 'Nothing was cut off';
+  const wasStartCalled = (state?.acts.length ?? 0) > 0;
+  const effect = wasStartCalled ? 'If FIS started an experiment, it ends by itself' : 'Nothing was cut off';
   const giveUp = (why: string) => ({ do: 'done', outcome: 'unconfirmed', detail: `${why}. ${effect}` }) as const;
   const startTemplate = environment.experimentTemplates?.[application];
   if (startTemplate === undefined) return giveUp(`the stack has no experiment template for ${application}`);
   if (steps.get('verify')?.outcome !== 'done') return giveUp('the move was not verified');
   const outage = usersProblem ?? (lostRegion && `${lostRegion.region} does not answer`);
-  const blocker = alarmsProblem ?? (wasCalled ? undefined : outage);
-  if (elapsed_s >= START_WITHIN_S + (wasCalled ? GRACE_S : 0) && (wasCalled || blocker !== undefined))
+  const blocker = alarmsProblem ?? (wasStartCalled ? undefined : outage);
+  if (elapsed_s >= START_WITHIN_S + (wasStartCalled ? GRACE_S : 0) && (wasStartCalled || blocker !== undefined))
     return giveUp(blocker ?? 'FIS did not answer the start');
   if (blocker !== undefined) return { do: 'wait', why: `the experiment does not start while ${blocker}` };
   const act = { kind: 'start-experiment', template: startTemplate, region: plan.to, cutFrom: plan.from } as const;

@@ -12,20 +12,22 @@ export const liftFence: Step<readonly CallResult<ListenerObservation>[], string>
   definition,
   limit_s: () => 5 * 60,
   atLimit: 'pause',
-  observe: ({ configured, operation }) => {
+  observe: ({ configuredApp, operation }) => {
     const { to } = operation.plan;
-    const rules = createBlockRuleClient(to, getClientOptions(configured, STANDARD_RETRY), configured);
+    const rules = createBlockRuleClient(to, getClientOptions(configuredApp, STANDARD_RETRY), configuredApp);
     const observation = async (arn: string): Promise<ListenerObservation> => ({
       arn,
-      isClosed: await rules.exists(arn),
+      isClosed: await rules.hasBlockRule(arn),
       blocker: undefined,
     });
-    return Promise.all(listListenersToOpen(to, configured).map((arn) => tryCall(observation(arn))));
+    return Promise.all(listListenersToOpen(to, configuredApp).map((arn) => tryCall(observation(arn))));
   },
   decide: (observation, { operation, state }) =>
     decideFenceLift(observation, operation.plan.to, (state?.acts.length ?? 0) > 0),
-  perform: (listener, { configured, operation }) =>
-    createBlockRuleClient(operation.plan.to, getClientOptions(configured, STANDARD_RETRY), configured).open(listener),
+  perform: (listener, { configuredApp, operation }) =>
+    createBlockRuleClient(operation.plan.to, getClientOptions(configuredApp, STANDARD_RETRY), configuredApp).open(
+      listener,
+    ),
 };
 
 function decideFenceLift(

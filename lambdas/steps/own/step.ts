@@ -1,40 +1,40 @@
-import type { OwnPoint, OwnStepConfig } from '../../../core/base/config/own-steps.ts';
+import type { OwnStepConfig, OwnStepPoint } from '../../../core/base/config/own-steps.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
-import { buildOwnCall, findOwnStep } from '../../../core/plan/own-steps.ts';
+import { buildOwnStepEvent, findOwnStep } from '../../../core/plan/own-steps.ts';
 import type { OwnStepDefinition } from '../../../core/steps/own/definition.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { CALL_INTERVAL_S, callOwnFunction, type OwnAnswer } from './call.ts';
+import { callOwnFunction, OWN_CALL_INTERVAL_S, type OwnFunctionAnswer } from './call.ts';
 
 /**
  * Returns the step that runs a team's function or asks its question. Only the function knows how far it is, so each call is
  * an observation. The one change records the first call before it is made, and orders it against an abort.
  */
-export function createOwnStep(definition: OwnStepDefinition): Step<OwnAnswer | undefined, undefined> {
+export function createOwnStep(definition: OwnStepDefinition): Step<OwnFunctionAnswer | undefined, undefined> {
   const { point } = definition;
   return {
     definition,
     limit_s: (_, operation) =>
       60 * (findOwnStep(point, getApprovedApp(operation), operation.plan)?.within_minutes ?? 0),
     atLimit: 'pause',
-    pollInterval_s: CALL_INTERVAL_S,
+    pollInterval_s: OWN_CALL_INTERVAL_S,
     observe: async ({ app, operation, state }) => {
       const name = getOwnStep(point, operation).function;
       if (name === undefined || !state?.acts.length) return undefined;
-      return callOwnFunction(app, name, buildOwnCall(operation.id, point, operation.plan));
+      return callOwnFunction(app, name, buildOwnStepEvent(operation.id, point, operation.plan));
     },
     decide: (answer, context) => (answer === undefined ? decideStart(point, context) : decideAnswer(answer, context)),
     perform: async () => undefined,
   };
 }
 
-function getOwnStep(point: OwnPoint, operation: Operation): OwnStepConfig {
+function getOwnStep(point: OwnStepPoint, operation: Operation): OwnStepConfig {
   const step = findOwnStep(point, getApprovedApp(operation), operation.plan);
   if (step === undefined) throw new Error(`the operation has no step at ${point}`);
   return step;
 }
 
-function decideStart(point: OwnPoint, { operation }: StepContext): Decision<undefined> {
+function decideStart(point: OwnStepPoint, { operation }: StepContext): Decision<undefined> {
   // It may tell the world that users are served.
   if (point === 'served' && operation.steps.get('verify')?.outcome !== 'done') {
     return { do: 'done', outcome: 'unconfirmed', detail: 'not run, because the move was not verified: do it by hand' };
@@ -42,7 +42,7 @@ function decideStart(point: OwnPoint, { operation }: StepContext): Decision<unde
   const { function: name, ask = '', undo } = getOwnStep(point, operation);
   if (name === undefined) return { do: 'pause', why: ask, options: { isQuestion: true } };
   const region = operation.plan.to;
-  const call = buildOwnCall(operation.id, point, operation.plan);
+  const call = buildOwnStepEvent(operation.id, point, operation.plan);
   const change = { resource: { kind: 'function', name }, region, before: 'undone', after: 'called', call } as const;
   return {
     do: 'change',
@@ -50,9 +50,9 @@ function decideStart(point: OwnPoint, { operation }: StepContext): Decision<unde
   };
 }
 
-function decideAnswer({ status, description }: OwnAnswer, { state }: StepContext): Decision<undefined> {
+function decideAnswer({ status, description }: OwnFunctionAnswer, { state }: StepContext): Decision<undefined> {
   if (status === 'done') return { do: 'done', outcome: 'done', detail: description };
   if (status === 'failed') return { do: 'pause', why: description };
   // The first try keeps its pace in an old operation too. Retries share the execution's history like those of any step.
-  return { do: 'wait', why: description, ...(state?.retries === 0 && { every_s: CALL_INTERVAL_S }) };
+  return { do: 'wait', why: description, ...(state?.retries === 0 && { every_s: OWN_CALL_INTERVAL_S }) };
 }

@@ -4,7 +4,7 @@ import { unknown } from '../../../core/base/observed.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
-import { formatHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
+import { formatArmedHold, isApprovedByMuster } from '../../../core/engine/armed.ts';
 import { findApprovalStaleness } from '../../../core/engine/freshness.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { ReadinessNotice } from '../../../core/engine/readiness.ts';
@@ -20,20 +20,20 @@ import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { observeAppDatabase, observeForNewRound, sampleHome } from '../../plan/observe.ts';
 import { getPlanner } from '../../plan/planners.ts';
 import { probeApplication } from '../../plan/probes.ts';
-import { type Blocker, decideBlocked, findBlocker } from '../blockers.ts';
+import { decideBlocked, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
 import { planAgain } from '../plan-again.ts';
 import { renewPromotion } from '../promote-database/renew.ts';
 import { awaitEarlierWaves } from './waves.ts';
 
-type PreflightResult =
+type PreflightObservation =
   | { readonly why: undefined; readonly data: PreflightData }
-  | { readonly why: undefined; readonly blocker: Blocker }
+  | { readonly why: undefined; readonly blocker: MoveBlocker }
   /** Muster alone approved, and home is back. */
   | { readonly why: undefined; readonly holdReason: string }
   /** The approval holds only if what cannot be seen is well. */
   | { readonly why: undefined; readonly unobservedReason: string }
-  /** `isNext` means that the plan is still right, and that its second half or its late start needs its own approval. */
-  | { readonly why: string; readonly topology: Topology; readonly isNext?: true }
+  /** `isRenewal` means that the plan is still right, and that its second half or its late start needs its own approval. */
+  | { readonly why: string; readonly topology: Topology; readonly isRenewal?: true }
   | { readonly why: string; readonly topology: undefined };
 
 /**
@@ -54,7 +54,7 @@ async function recheckHome(
 }
 
 /** Muster accepts no more loss by itself than `armed.maxLoss_s`, whatever the plan would let people accept. */
-function withArmedLimit(operation: Operation): Operation['plan'] {
+function withArmedLossLimit(operation: Operation): Operation['plan'] {
   const { plan, request } = operation;
   const limit_s = isApprovedByMuster(operation) ? request.terms.app?.armed?.maxLoss_s : undefined;
   return limit_s === undefined ? plan : { ...plan, maxLoss_s: Math.min(limit_s, plan.maxLoss_s ?? limit_s) };
@@ -83,43 +83,52 @@ function findSecondApprovalReason({ rounds, steps }: Operation, app: Application
   const readyAt = steps.get('lift-fence')?.endedAt ?? steps.get('scale-out')?.endedAt ?? '';
   const isReapproved = rounds.some(({ askedAt, decision }) => askedAt > readyAt && decision?.outcome === 'approved');
   if (isReapproved) return undefined;
-  const state = isServedByWorkers(app)
+  const homeStateText = isServedByWorkers(app)
     ? 'home was not checked, because only workers serve users there'
     : 'home is ready';
-  return `${state}: from here on the writer and the users move, and users notice it`;
+  return `${homeStateText}: from here on the writer and the users move, and users notice it`;
 }
 
 /** Returns the reminder that preflight adds to the thread if people approved although the standby was not ready. */
 function formatReadinessReminder(notice: ReadinessNotice | undefined): string {
-  const [worst] = notice?.fails ?? [];
-  if (notice === undefined || worst === undefined) return '';
+  const [worstFailure] = notice?.fails ?? [];
+  if (notice === undefined || worstFailure === undefined) return '';
   const otherFailureCount = notice.counts.fail - 1;
-  return `. The standby was not ready: ${worst}${otherFailureCount === 0 ? '' : `, and ${otherFailureCount} more problem${otherFailureCount === 1 ? '' : 's'}`}`;
+  return `. The standby was not ready: ${worstFailure}${otherFailureCount === 0 ? '' : `, and ${otherFailureCount} more problem${otherFailureCount === 1 ? '' : 's'}`}`;
 }
 
 /** Runs after the approval and before the first change. It checks that the approved plan still fits. */
-export const preflight: Step<PreflightResult, never, PreflightData> = {
+export const preflight: Step<PreflightObservation, never, PreflightData> = {
   definition,
   limit_s: () => 5 * 60,
   atLimit: 'pause',
-  awaitTurn: awaitEarlierWaves,
+  awaitEarlierWaves,
   // Otherwise `promote-database` verifies them, before workers and users move.
   needsVerifiedVotes: ({ plan }) => isMove(plan) && getMoveRules(plan).decidingStep !== 'promote-database',
   observe: async (context) => {
-    const { app, configured, operation, now_ms } = context;
+    const { app, configuredApp, operation, now_ms } = context;
     const reobserve = (): Promise<Topology> =>
-      observeForNewRound(operation.application, configured, operation.facts, getPlanner(operation.plan.kind).observe);
+      observeForNewRound(
+        operation.application,
+        configuredApp,
+        operation.facts,
+        getPlanner(operation.plan.kind).observe,
+      );
     if (KIND_TRAITS[operation.plan.kind].needsSecondApproval) {
-      const servingProblem = await findServingProblem(configured);
+      const servingProblem = await findServingProblem(configuredApp);
       if (servingProblem !== undefined) return { why: servingProblem, topology: undefined };
-      const why = findSecondApprovalReason(operation, configured);
-      if (why !== undefined) return { why, topology: await reobserve(), isNext: true };
+      const why = findSecondApprovalReason(operation, configuredApp);
+      if (why !== undefined) return { why, topology: await reobserve(), isRenewal: true };
     }
     // After the wait for a wave, people are asked before home is fenced. The facts are checked below.
-    const checked = { ...operation, facts: { ...operation.facts, observedAt: new Date(now_ms).toISOString() } };
+    const operationObservedNow = {
+      ...operation,
+      facts: { ...operation.facts, observedAt: new Date(now_ms).toISOString() },
+    };
     const { valid_minutes } = getApprovalRule(operation);
-    const stale = operation.request.isWaveReleased && findApprovalStaleness(checked, valid_minutes, now_ms);
-    if (stale) return { why: stale, topology: await reobserve(), isNext: true };
+    const stalenessReason =
+      operation.request.isWaveReleased && findApprovalStaleness(operationObservedNow, valid_minutes, now_ms);
+    if (stalenessReason) return { why: stalenessReason, topology: await reobserve(), isRenewal: true };
     // The standby's answer and home's silence are enough to check the approval.
     const [database, home, objection] = await Promise.all([
       observeAppDatabase(app, now_ms),
@@ -129,7 +138,7 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
     if (objection?.isHomeBack) return { why: undefined, holdReason: objection.why };
     if (objection !== undefined) return { why: objection.why, topology: await reobserve() };
     const at = new Date(now_ms).toISOString();
-    const why = findApprovalInvalidation(withArmedLimit(operation), operation.facts, { database, at, home });
+    const why = findApprovalInvalidation(withArmedLossLimit(operation), operation.facts, { database, at, home });
     if (why !== undefined && database?.known === false) {
       return {
         why: undefined,
@@ -138,15 +147,15 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
     }
     if (why !== undefined) return { why, topology: await reobserve() };
     // This comes last, because people may skip it.
-    const blocker = await findBlocker(context);
+    const blocker = await findPlannedMoveBlocker(context);
     if (blocker !== undefined) return { why, blocker };
     const lag = database?.known === true ? database.value.lag : unknown('not seen');
     return { why, data: { home, silentSince: findHomeSilentSince(operation.facts, { at, lag, home }) ?? null } };
   },
-  decide: (observation, { configured, operation, elapsed_s }) => {
+  decide: (observation, { configuredApp, operation, elapsed_s }) => {
     if ('blocker' in observation) return decideBlocked(observation.blocker, elapsed_s, { canSkip: true });
     if ('holdReason' in observation)
-      return { do: 'done', outcome: 'failed', detail: formatHold(observation.holdReason) };
+      return { do: 'done', outcome: 'failed', detail: formatArmedHold(observation.holdReason) };
     if ('unobservedReason' in observation) return { do: 'wait', why: observation.unobservedReason, isUnobserved: true };
     if (observation.why === undefined) {
       const detail = `the approved plan still fits what is there${formatReadinessReminder(operation.request.readiness)}`;
@@ -157,19 +166,19 @@ export const preflight: Step<PreflightResult, never, PreflightData> = {
         ? { do: 'wait', why: observation.why }
         : { do: 'pause', why: observation.why };
     }
-    const replanned = planAgain(operation, configured, { ...observation.topology, isBegun: true });
+    const replanned = planAgain(operation, configuredApp, { ...observation.topology, isBegun: true });
     return replanned.ok
       ? {
           do: 'ask',
           why: observation.why,
           plan: replanned.value.plan,
           facts: replanned.value.facts,
-          ...(observation.isNext ? { isRenewal: true } : {}),
+          ...(observation.isRenewal ? { isRenewal: true } : {}),
         }
       : { do: 'pause', why: `${observation.why}. ${formatRefusal(replanned.failure)}` };
   },
   // Whatever the steps need, a lost home must be fenced, and its stores may lack writes.
   needsOldRegion: () => true,
-  renew: renewPromotion,
+  replan: renewPromotion,
   perform: () => Promise.resolve(),
 };

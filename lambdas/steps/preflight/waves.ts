@@ -1,4 +1,4 @@
-import { hasServed, listAwaitedApplications } from '../../../core/engine/groups.ts';
+import { hasTargetServedUsers, listAwaitedApplications } from '../../../core/engine/groups.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { decideWave } from '../../../core/steps/preflight/waves.ts';
@@ -14,7 +14,7 @@ const STEP = 'preflight';
  * Holds an operation of a group until the earlier waves serve users. A pause ends by itself when they do.
  */
 export async function awaitEarlierWaves(deps: StepDependencies, operation: Operation): Promise<StepResult | undefined> {
-  const decision = decideWave(operation, await loadEarlier(deps, operation), deps.now_ms());
+  const decision = decideWave(operation, await loadEarlierWaveOperations(deps, operation), deps.now_ms());
   const state = operation.steps.get(STEP);
   if (decision.do === 'release') {
     await appendUnlessEnded(deps, operation, { type: 'wave-released', by: 'muster', data: { step: STEP } });
@@ -31,12 +31,20 @@ export async function awaitEarlierWaves(deps: StepDependencies, operation: Opera
 }
 
 /** People may have moved an application by itself, after its operation in the group failed or in its place. */
-async function loadEarlier({ ledger }: StepDependencies, operation: Operation): Promise<readonly Operation[]> {
-  const names = listAwaitedApplications(operation);
-  const members = operation.request.group?.members.filter(({ application }) => names.includes(application)) ?? [];
+async function loadEarlierWaveOperations(
+  { ledger }: StepDependencies,
+  operation: Operation,
+): Promise<readonly Operation[]> {
+  const awaitedApplications = listAwaitedApplications(operation);
+  const members =
+    operation.request.group?.members.filter(({ application }) => awaitedApplications.includes(application)) ?? [];
   const ids = members.map((member) => member.operation);
   const loaded = (await loadOperations(ledger, ids)).filter((other) => other !== undefined);
-  const runningOrServed = loaded.filter((other) => other.request.requestedAt && (!other.ended || hasServed(other)));
-  const others = names.filter((name) => !runningOrServed.some(({ application }) => application === name));
-  return [...runningOrServed, ...(await loadNewestOperations(ledger, others))];
+  const runningOrServed = loaded.filter(
+    (other) => other.request.requestedAt && (!other.ended || hasTargetServedUsers(other)),
+  );
+  const remainingApplications = awaitedApplications.filter(
+    (name) => !runningOrServed.some(({ application }) => application === name),
+  );
+  return [...runningOrServed, ...(await loadNewestOperations(ledger, remainingApplications))];
 }

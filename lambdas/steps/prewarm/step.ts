@@ -1,18 +1,18 @@
-import { planRaise, withHeldMinimum } from '../../../core/aws/capacity.ts';
+import { planCapacityRaise, withMinimumAtDesired } from '../../../core/aws/capacity.ts';
 import type { ClusterObserved, ServiceObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { findPlannedInstance } from '../../../core/data/added-instance.ts';
 import { isRequesterEligible } from '../../../core/engine/approvals.ts';
 import { isArmedRequest } from '../../../core/engine/armed.ts';
-import { isWorker } from '../../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { prewarm as definition } from '../../../core/steps/prewarm/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
-import { lacksOnlyBounds } from '../../compute/client.ts';
+import { hasOnlyBoundsFailed } from '../../compute/client.ts';
 import type { PreviousObservation, Step, StepContext } from '../../engine/runner/step.ts';
-import { createInstance, createInstanceChange, getInstanceClient, type InstanceAction } from '../add-instance.ts';
+import { type CreateInstanceAction, createInstance, createInstanceChange, getInstanceClient } from '../add-instance.ts';
 import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';
 
 interface PrewarmObservation {
@@ -25,7 +25,7 @@ interface PrewarmObservation {
  * Starts the standby's services, and the instance of a headless standby, while people decide, which saves minutes and does no harm. No step waits for it, and
  * `close` rolls it back if the operation does not happen.
  */
-export const prewarm: Step<PrewarmObservation, CapacityAction | InstanceAction> = {
+export const prewarm: Step<PrewarmObservation, CapacityAction | CreateInstanceAction> = {
   definition,
   limit_s: () => 5,
   atLimit: 'go-on',
@@ -53,12 +53,12 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | InstanceAction> 
     const changes = context.app.services.flatMap((service, index) => {
       const serviceObservation = observation[index];
       // A second worker while home's still works is not harmless.
-      const next =
-        serviceObservation?.known && !isWorker(service)
-          ? planRaise(serviceObservation.value, withHeldMinimum(service.active))
+      const raisedCapacity =
+        serviceObservation?.known && !isWorkerService(service)
+          ? planCapacityRaise(serviceObservation.value, withMinimumAtDesired(service.active))
           : undefined;
-      return serviceObservation?.known && next !== undefined
-        ? [createCapacityChange(service, serviceObservation.value, next)]
+      return serviceObservation?.known && raisedCapacity !== undefined
+        ? [createCapacityChange(service, serviceObservation.value, raisedCapacity)]
         : [];
     });
     const { plan } = context.operation;
@@ -67,13 +67,13 @@ export const prewarm: Step<PrewarmObservation, CapacityAction | InstanceAction> 
     if (instance !== undefined && cluster?.known === true && cluster.value.instances.length === 0)
       return { do: 'change', changes: [...changes, createInstanceChange(instance, cluster.value, plan.to)] };
     if (changes.length > 0) return { do: 'change', changes };
-    const unobserved = context.app.services.flatMap(({ name }, index) =>
+    const unobservedServices = context.app.services.flatMap(({ name }, index) =>
       observation[index]?.known === false ? [name] : [],
     );
-    return unobserved.length > 0
+    return unobservedServices.length > 0
       ? {
           do: 'wait',
-          why: `${unobserved.join(', ')} in ${context.operation.plan.to} cannot be seen`,
+          why: `${unobservedServices.join(', ')} in ${context.operation.plan.to} cannot be seen`,
           isUnobserved: true,
         }
       : { do: 'done', outcome: 'not-needed', detail: 'the standby already has its active capacity' };
@@ -115,6 +115,6 @@ export async function setStandbyCapacity(action: CapacityAction, context: StepCo
     await client.set(service, action.capacity);
   } catch (error) {
     // The next check shows which bounds are missing (`missing` in lambdas/steps/capacity-change.ts).
-    if (!lacksOnlyBounds(error)) throw error;
+    if (!hasOnlyBoundsFailed(error)) throw error;
   }
 }

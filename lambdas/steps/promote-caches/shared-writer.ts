@@ -9,7 +9,7 @@ import type { StepContext } from '../../engine/runner/step.ts';
  * Returns the application that still writes to this Global Datastore in the region being left, or undefined if none does. In a
  * region that is lost none can.
  */
-export async function findOtherWriter(
+export async function findOtherAppWritingToCache(
   globalDatastore: string,
   { config, ledger, operation }: Pick<StepContext, 'config' | 'ledger' | 'operation'>,
 ): Promise<string | undefined> {
@@ -21,8 +21,8 @@ export async function findOtherWriter(
     const { recent } = await loadOperationsBackTo(ledger, application);
     const [newest] = recent;
     // One that is on its way takes the cache along. One that waits for its wave still serves where it is.
-    const isOnItsWay = newest !== undefined && newest.ended === undefined && !isAwaitingWave(newest);
-    const decidingOperation = isOnItsWay ? newest : findDecidingOperation(recent);
+    const isNeighbourMoving = newest !== undefined && newest.ended === undefined && !isAwaitingWave(newest);
+    const decidingOperation = isNeighbourMoving ? newest : findDecidingOperation(recent);
     const region =
       decidingOperation === undefined || !isMove(decidingOperation.plan)
         ? config.applications[application]?.home

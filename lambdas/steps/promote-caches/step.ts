@@ -2,19 +2,19 @@ import type { CacheConfig } from '../../../core/base/config/cache.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { promoteCaches as definition } from '../../../core/steps/promote-caches/definition.ts';
-import { type CacheObserved, createCacheClient } from '../../base/caches.ts';
+import { type CacheObserved, createGlobalDatastoreClient } from '../../base/caches.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
-import { isRetryable } from '../../base/retryable.ts';
+import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
-import { findOtherWriter } from './shared-writer.ts';
+import { findOtherAppWritingToCache } from './shared-writer.ts';
 
 export interface CacheObservation {
   readonly cache: CacheConfig;
   readonly observed: Observed<CacheObserved>;
   /** The application that still writes to it in the region that is left. Left out if there is none. */
-  readonly neededBy?: string | undefined;
+  readonly otherWritingApp?: string | undefined;
 }
 
 /**
@@ -28,21 +28,21 @@ export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
   atLimit: 'go-on',
   observe: async (context) => {
     const { app, operation } = context;
-    const client = createCacheClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
+    const client = createGlobalDatastoreClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY));
     return Promise.all(
       (app.caches ?? []).map(async (cache) => ({
         cache,
         observed: toObserved(await tryCall(client.observe(cache))),
-        neededBy: await findOtherWriter(cache.globalDatastore, context),
+        otherWritingApp: await findOtherAppWritingToCache(cache.globalDatastore, context),
       })),
     );
   },
   decide: decideCaches,
   perform: (cache, { app, operation }) =>
-    createCacheClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).promote(cache),
+    createGlobalDatastoreClient(operation.plan.to, getClientOptions(app, STANDARD_RETRY)).promote(cache),
   // While it is being changed it takes no other change (API reference, FailoverGlobalReplicationGroup).
   handleRefusal: ({ globalDatastore }, failure) =>
-    isRetryable(failure) ? { do: 'retry', note: { kind: 'cache-busy', globalDatastore } } : undefined,
+    isRetryableRefusal(failure) ? { do: 'retry', note: { kind: 'cache-busy', globalDatastore } } : undefined,
 };
 
 export function decideCaches(
@@ -50,31 +50,34 @@ export function decideCaches(
   { operation, state }: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<CacheConfig> {
   const { from, to } = operation.plan;
-  const movable = observations.filter(({ neededBy }) => neededBy === undefined);
-  const pending = movable.filter(
+  const movableCaches = observations.filter(({ otherWritingApp }) => otherWritingApp === undefined);
+  const pendingCaches = movableCaches.filter(
     ({ observed }) => !observed.known || observed.value.primary !== to || observed.value.status === 'modifying',
   );
-  const changes = pending.flatMap(({ cache, observed }) =>
+  const changes = pendingCaches.flatMap(({ cache, observed }) =>
     observed.known && observed.value.status !== 'modifying' ? [createPromotionChange(cache, observed.value, to)] : [],
   );
   // Without a database, nothing has closed the abort yet. It would leave users with a cache that takes no writes.
   const closesAbort = getMoveRules(operation.plan).decidingStep === 'switch-traffic';
   if (changes.length > 0)
     return { do: 'change', changes: changes.map((change) => ({ ...change, ...(closesAbort && { closesAbort }) })) };
-  const why = pending.map(
+  const waitReasons = pendingCaches.map(
     ({ cache, observed }) => `${cache.globalDatastore}: ${observed.known ? observed.value.status : observed.why}`,
   );
-  if (why.length > 0) return { do: 'wait', why: why.join('; ') };
-  const names = movable.map(({ cache }) => cache.globalDatastore).join(', ');
+  if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
+  const names = movableCaches.map(({ cache }) => cache.globalDatastore).join(', ');
   const hasActed = (state?.acts.length ?? 0) > 0;
-  const unmovedNotes = observations.flatMap(({ cache, neededBy }) =>
-    neededBy === undefined
+  const unmovedNotes = observations.flatMap(({ cache, otherWritingApp }) =>
+    otherWritingApp === undefined
       ? []
-      : [`${cache.globalDatastore} stays in ${from}, where ${neededBy} writes to it: it moves with ${neededBy}`],
+      : [
+          `${cache.globalDatastore} stays in ${from}, where ${otherWritingApp} writes to it: it moves with ${otherWritingApp}`,
+        ],
   );
-  const detail = [...(movable.length === 0 ? [] : [`${names}: the cache in ${to} takes writes`]), ...unmovedNotes].join(
-    '; ',
-  );
+  const detail = [
+    ...(movableCaches.length === 0 ? [] : [`${names}: the cache in ${to} takes writes`]),
+    ...unmovedNotes,
+  ].join('; ');
   const outcome = unmovedNotes.length > 0 ? 'unconfirmed' : hasActed ? 'done' : 'adopted';
   return { do: 'done', outcome, detail };
 }

@@ -5,7 +5,7 @@ import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { secondsSince } from './stuck.ts';
 
-type HasStepState = Pick<StepContext, 'state'>;
+type StepStateContext = Pick<StepContext, 'state'>;
 
 /** A call without an answer may have had its effect. RDS shows that effect within this many seconds. */
 const EFFECT_VISIBLE_S = 30;
@@ -15,16 +15,17 @@ export const getCallMethod = (recordedCall: RecordedAct | undefined): MoveMethod
   recordedCall?.act.kind === 'move-writer' ? recordedCall.act.method : undefined;
 
 /** The newest call of a method that was not refused for good. */
-export const findNewestCall = ({ state }: HasStepState, method: DatabaseMethod): RecordedAct | undefined =>
+export const findNewestCall = ({ state }: StepStateContext, method: DatabaseMethod): RecordedAct | undefined =>
   state?.acts.findLast((call) => getCallMethod(call) === method);
 
-export const hasSwitchedOver = (context: HasStepState): boolean => findNewestCall(context, 'switchover') !== undefined;
+export const hasCalledSwitchover = (context: StepStateContext): boolean =>
+  findNewestCall(context, 'switchover') !== undefined;
 
 /**
  * Returns whether the effect of a call may still appear. An accepted call has long to show it (cancelled.ts decides
  * when to stop waiting). A refused call has no effect.
  */
-export function isCallPending(recordedCall: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
+export function mayCallStillTakeEffect(recordedCall: RecordedAct, context: Pick<StepContext, 'now_ms'>): boolean {
   if (recordedCall.acceptedAt !== undefined) return true;
   return recordedCall.refusedAt === undefined && secondsSince(recordedCall.at, context) < EFFECT_VISIBLE_S;
 }
@@ -33,11 +34,12 @@ export function isCallPending(recordedCall: RecordedAct, context: Pick<StepConte
 export function findMovingCall(
   writerKind: 'global-writer' | 'standalone',
   plan: DatabasePlan,
-  { state }: HasStepState,
+  { state }: StepStateContext,
 ): RecordedAct | undefined {
   const matchesWriterKind = (method: MoveMethod | undefined): boolean =>
     method !== undefined &&
-    (getMoveRules({ database: { ...plan, method } }).oldSide === 'stale') === (writerKind === 'standalone');
+    (getMoveRules({ database: { ...plan, method } }).oldDatabaseAfterMove === 'stale') ===
+      (writerKind === 'standalone');
   const calls = state?.acts.filter((call) => matchesWriterKind(getCallMethod(call))) ?? [];
   return calls.findLast(({ acceptedAt }) => acceptedAt !== undefined) ?? calls.at(-1);
 }

@@ -1,12 +1,12 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
-import { isIdle, isMoveAbandoned } from '../../../core/data/database-state.ts';
+import { isDatabaseIdle, isMoveAbandoned } from '../../../core/data/database-state.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
-import { findNewestCall, getCallMethod, isCallPending } from './calls.ts';
+import { findNewestCall, getCallMethod, mayCallStillTakeEffect } from './calls.ts';
 import { isAwaitingApproval, secondsSince } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
@@ -29,16 +29,16 @@ export function decideIfCancelled(
   context: Context,
 ): CancellationDecision | undefined {
   const { state } = context;
-  const earlier = state?.cancelled;
+  const recordedCancellation = state?.cancelled;
   const nextSteps = `Retry calls the ${plan.method} again. Abort ends the operation and gives back what was changed`;
   const why = `AWS gave up the ${plan.method}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before. ${nextSteps}`;
   if (recordedCall === undefined) {
     // The function may have died before it wrote the pause.
-    const isOpen =
-      earlier !== undefined &&
-      isSameAct(getMoveRules({ database: plan }).call?.act, earlier.act) &&
-      !((state?.resumedAt ?? '') > earlier.at);
-    return isOpen ? { do: 'pause', why } : undefined;
+    const isCancellationUnanswered =
+      recordedCancellation !== undefined &&
+      isSameAct(getMoveRules({ database: plan }).call?.act, recordedCancellation.act) &&
+      !((state?.resumedAt ?? '') > recordedCancellation.at);
+    return isCancellationUnanswered ? { do: 'pause', why } : undefined;
   }
   return wasCancelledByAws(recordedCall, observation, context)
     ? { do: 'pause', why, cancelled: recordedCall.act }
@@ -54,25 +54,26 @@ export function findOtherCancelledMove(
   observation: DatabaseObserved,
   context: Context,
 ): CancellationDecision | undefined {
-  const earlier = context.state?.acts.findLast((call) => {
+  const otherAcceptedCall = context.state?.acts.findLast((call) => {
     const method = getCallMethod(call);
     return (
       call.acceptedAt !== undefined && method !== undefined && (isAwaitingApproval(context) || method !== plan.method)
     );
   });
-  if (earlier === undefined) return findLostCall(observation, context);
-  if (!wasCancelledByAws(earlier, observation, context)) return undefined;
-  const why = `AWS gave up the ${getCallMethod(earlier)}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before`;
-  return { do: 'cancelled', cancelled: earlier.act, why };
+  if (otherAcceptedCall === undefined) return findUnansweredSwitchover(observation, context);
+  if (!wasCancelledByAws(otherAcceptedCall, observation, context)) return undefined;
+  const why = `AWS gave up the ${getCallMethod(otherAcceptedCall)}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before`;
+  return { do: 'cancelled', cancelled: otherAcceptedCall.act, why };
 }
 
 /** Finds a switchover that a lost region never answered. Muster has not repeated it since it asked people. */
-function findLostCall(observation: DatabaseObserved, context: Context): CancellationDecision | undefined {
+function findUnansweredSwitchover(observation: DatabaseObserved, context: Context): CancellationDecision | undefined {
   const recordedCall = findNewestCall(context, 'switchover');
   const round = context.operation.rounds.at(-1);
-  if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isIdle(observation)) return undefined;
+  if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isDatabaseIdle(observation))
+    return undefined;
   if (round?.lostRegion === undefined || round.decision?.outcome === 'not-needed') return undefined;
-  if (isCallPending({ ...recordedCall, at: round.askedAt }, context)) return undefined;
+  if (mayCallStillTakeEffect({ ...recordedCall, at: round.askedAt }, context)) return undefined;
   return {
     do: 'cancelled',
     cancelled: recordedCall.act,
@@ -90,7 +91,7 @@ function wasCancelledByAws(
   observation: DatabaseObserved,
   context: { readonly operation: Pick<Operation, 'database'>; readonly now_ms: number },
 ): boolean {
-  if (!isIdle(observation)) return false;
+  if (!isDatabaseIdle(observation)) return false;
   const { database } = context.operation;
   const acceptedAt = recordedCall.acceptedAt ?? recordedCall.at;
   if (database !== undefined && database.at > acceptedAt) return isMoveAbandoned(database, context.now_ms);

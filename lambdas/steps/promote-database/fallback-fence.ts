@@ -4,7 +4,7 @@ import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
 import { findFenceGap } from '../../../core/steps/fence/verdict.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
-import { fenceBound_s, getFenceScope } from '../fence/step.ts';
+import { getBestEffortFenceLimit_s, getFenceScope } from '../fence/step.ts';
 import { getCallMethod } from './calls.ts';
 
 const HOME_TIMEOUT_MS = 3_000;
@@ -30,16 +30,17 @@ export const applyFallbackFence = (action: FenceAction, context: StepContext): P
 
 /** Returns what to do before a forced call, and the state of home. Pure. */
 export function decideFallbackFence(
-  home: FenceObservation,
+  homeObservation: FenceObservation,
   context: Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>,
-): { readonly first: Decision<FenceAction, never> | undefined; readonly fence: FenceState } {
+): { readonly priorDecision: Decision<FenceAction, never> | undefined; readonly fence: FenceState } {
   const { operation, state, now_ms } = context;
-  const { changes, fence, detail } = decideFence(home, getFenceScope(context));
+  const { changes, fence, detail } = decideFence(homeObservation, getFenceScope(context));
   const { plan } = operation;
   const { fenceLifted, restored: homeRestored } = operation.home;
   if (fenceLifted !== undefined && homeRestored === undefined) {
     const why = `${plan.from} is still being set back`;
-    if (secondsBetween(fenceLifted.at, now_ms) < RESTORE_WAIT_S) return { first: { do: 'wait', why }, fence };
+    if (secondsSinceOrZero(fenceLifted.at, now_ms) < RESTORE_WAIT_S)
+      return { priorDecision: { do: 'wait', why }, fence };
   }
   const decidedAt = getLastDecisionTime(operation, state);
   // Counts from the first part that was stopped here, because the database may have been unavailable for longer than
@@ -47,13 +48,14 @@ export function decideFallbackFence(
   const stoppedAt = state?.acts.find(
     (call) => call.noReturn !== true && call.act.kind !== 'create-instance' && call.at >= decidedAt,
   )?.at;
-  const waited_s = secondsBetween(stoppedAt ?? decidedAt, now_ms);
-  const isTimedOut = waited_s >= fenceBound_s(operation) && (stoppedAt !== undefined || changes.length === 0);
-  if (isFenceConfirmed(fence) || isTimedOut) return { first: undefined, fence };
+  const waited_s = secondsSinceOrZero(stoppedAt ?? decidedAt, now_ms);
+  const isTimedOut =
+    waited_s >= getBestEffortFenceLimit_s(operation) && (stoppedAt !== undefined || changes.length === 0);
+  if (isFenceConfirmed(fence) || isTimedOut) return { priorDecision: undefined, fence };
   return {
-    first: changes.length > 0 ? { do: 'change', changes } : { do: 'wait', why: detail, isUnobserved: true },
+    priorDecision: changes.length > 0 ? { do: 'change', changes } : { do: 'wait', why: detail, isUnobserved: true },
     fence,
   };
 }
 
-const secondsBetween = (at: string, now_ms: number): number => (at === '' ? 0 : (now_ms - Date.parse(at)) / 1000);
+const secondsSinceOrZero = (at: string, now_ms: number): number => (at === '' ? 0 : (now_ms - Date.parse(at)) / 1000);

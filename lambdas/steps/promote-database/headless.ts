@@ -10,25 +10,25 @@ import {
 import { formatInstances, isInstanceServing } from '../../../core/data/database-state.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
-import type { Failure } from '../../base/errors.ts';
-import { isRetryable } from '../../base/retryable.ts';
+import type { AwsCallFailure } from '../../base/errors.ts';
+import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { Decision, RefusalHandling, StepContext } from '../../engine/runner/step.ts';
-import { createInstanceChange, type InstanceAction } from '../add-instance.ts';
+import { type CreateInstanceAction, createInstanceChange } from '../add-instance.ts';
 import { isAwaitingInstance } from '../fence/await-instance.ts';
 import { secondsSince } from './stuck.ts';
 
 type Context = Pick<StepContext, 'operation' | 'state' | 'now_ms'>;
 
 /** Muster retries a refusal that may pass for so long. */
-const RETRY_REFUSAL_S = 120;
+const REFUSAL_RETRY_WINDOW_S = 120;
 /** An instance that AWS has accepted is listed long before this. */
-const LISTED_WITHIN_S = 180;
+const INSTANCE_LISTED_WITHIN_S = 180;
 
 /** Returns what to do until a headless standby has an instance that serves, whoever created it. Undefined once it has. Pure. */
-export function decideInstance(
+export function decideHeadlessInstance(
   { standbyCluster }: DatabaseObserved,
   context: Context,
-): Decision<InstanceAction, never> | undefined {
+): Decision<CreateInstanceAction, never> | undefined {
   const { operation, state } = context;
   const instance = findPlannedInstance(operation.plan, 'before-move');
   if (instance === undefined) return undefined;
@@ -37,22 +37,22 @@ export function decideInstance(
   if (cluster.instances.some(isInstanceServing)) return undefined;
   const { to } = operation.plan;
   const { status } = findInstance(cluster, instance.id) ?? {};
-  const isOtherComing = cluster.instances.some((other) => other.status === 'creating');
+  const isAnyInstanceCreating = cluster.instances.some((other) => other.status === 'creating');
   const why = `${instance.cluster} needs an instance that serves, and has ${formatInstances(cluster.instances)}`;
-  if (status === undefined && !isOtherComing) {
-    if (secondsSinceFirstTry(context) < LISTED_WITHIN_S)
+  if (status === undefined && !isAnyInstanceCreating) {
+    if (secondsSinceFirstTry(context) < INSTANCE_LISTED_WITHIN_S)
       return { do: 'change', changes: [createInstanceChange(instance, cluster, to)] };
     return pauseForInstance(`${why}. Another cluster may have the name ${instance.id}`, { instance, cluster }, to);
   }
-  const since = state?.resumedAt ?? state?.startedAt;
-  const isComing = isOtherComing || status === 'deleting' || isInstanceStarting(status ?? '');
-  return isComing && (since === undefined || secondsSince(since, context) < INSTANCE_OVERDUE_S)
+  const waitingSince = state?.resumedAt ?? state?.startedAt;
+  const isInstanceExpected = isAnyInstanceCreating || status === 'deleting' || isInstanceStarting(status ?? '');
+  return isInstanceExpected && (waitingSince === undefined || secondsSince(waitingSince, context) < INSTANCE_OVERDUE_S)
     ? { do: 'wait', why }
     : pauseForInstance(why, { instance, cluster }, to);
 }
 
 /** Lets the fence begin. A paused step would not follow it with its call. Pure. */
-export function listInstanceEvents(
+export function listInstanceServesEvents(
   observation: Observed<DatabaseObserved> | undefined,
   context: Context,
 ): readonly NewEvent[] {
@@ -64,27 +64,27 @@ export function listInstanceEvents(
 }
 
 export function handleInstanceRefusal(
-  action: InstanceAction,
-  failure: Failure,
+  action: CreateInstanceAction,
+  failure: AwsCallFailure,
   context: Context,
 ): RefusalHandling | undefined {
-  if (isRetryable(failure) && secondsSinceFirstTry(context) < RETRY_REFUSAL_S) return undefined;
+  if (isRetryableRefusal(failure) && secondsSinceFirstTry(context) < REFUSAL_RETRY_WINDOW_S) return undefined;
   const why = `AWS refused to create the instance ${action.instance.id}: ${failure.text}`;
-  return { ...pauseForInstance(why, action, context.operation.plan.to), isCertain: false };
+  return { ...pauseForInstance(why, action, context.operation.plan.to), surelyHadNoEffect: false };
 }
 
 /** Counts only tries since people last decided something. */
 function secondsSinceFirstTry(context: Context): number {
   const decidedAt = getLastDecisionTime(context.operation, context.state);
-  const tried = context.state?.acts.find(({ act, at }) => act.kind === 'create-instance' && at >= decidedAt);
-  return tried === undefined ? 0 : secondsSince(tried.at, context);
+  const firstCreateAct = context.state?.acts.find(({ act, at }) => act.kind === 'create-instance' && at >= decidedAt);
+  return firstCreateAct === undefined ? 0 : secondsSince(firstCreateAct.at, context);
 }
 
-function pauseForInstance(why: string, { instance, cluster }: InstanceAction, region: string) {
-  const other = { ...instance, id: `${instance.cluster}-1`, class: 'OTHER_CLASS' };
+function pauseForInstance(why: string, { instance, cluster }: CreateInstanceAction, region: string) {
+  const alternativeInstance = { ...instance, id: `${instance.cluster}-1`, class: 'OTHER_CLASS' };
   return {
     do: 'pause',
     why: `${why.replace(/\.$/, '')}. Press Retry, or first create an instance of another class`,
-    options: { commands: [formatCreateInstanceCommand(region, other, cluster.engine)] },
+    options: { commands: [formatCreateInstanceCommand(region, alternativeInstance, cluster.engine)] },
   } as const;
 }

@@ -11,7 +11,7 @@ import { escalateIfOutageLasts, escalateIfStuck, proposeFallback } from './stuck
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 
-export const OLD_REGION_CALL_MS = 3_000;
+export const OLD_REGION_TIMEOUT_MS = 3_000;
 /** CloudWatch has a data point a minute. */
 const POLL_INTERVAL_S = 3;
 
@@ -21,24 +21,27 @@ export const isAwaitingLastWrites = (context: Context): boolean =>
   context.operation.steps.get('fence')?.status === 'done' &&
   findNewestCall(context, 'switchover')?.acceptedAt === undefined;
 
-export type OldRegionState = 'stopped' | 'restarted' | 'unseen';
+export type OldRegionTaskState = 'stopped' | 'restarted' | 'unseen';
 
 /** Returns whether the old region's tasks are still stopped, or undefined if the call does not depend on that. */
-export async function observeOldRegion(context: StepContext): Promise<OldRegionState | undefined> {
+export async function observeOldRegionTasks(context: StepContext): Promise<OldRegionTaskState | undefined> {
   if (!isAwaitingLastWrites(context)) return undefined;
   const scope = { plan: context.operation.plan, app: context.app, parts: FENCE_STEP_PARTS };
-  const { services } = await observeFence(scope, context.config, OLD_REGION_CALL_MS);
+  const { services } = await observeFence(scope, context.config, OLD_REGION_TIMEOUT_MS);
   if (services.some((service) => service.ok && service.value.running + service.value.desired > 0)) return 'restarted';
   return services.every((service) => service.ok) ? 'stopped' : 'unseen';
 }
 
-const wasRestarted = ({ operation }: Context): boolean =>
+const wasFenceBroken = ({ operation }: Context): boolean =>
   operation.notes.some(({ note }) => note.kind === 'fence-broken');
 
 /** The fence no longer marks the last write, also if people stop the tasks again. So the ledger keeps a restart. */
-export function restartEvents(oldRegion: OldRegionState | undefined, context: Context): readonly NewEvent[] {
+export function listFenceBrokenEvents(
+  oldRegion: OldRegionTaskState | undefined,
+  context: Context,
+): readonly NewEvent[] {
   const wasFenced = getLatestFenceVerdict(context.operation)?.fence === 'fenced';
-  if (oldRegion !== 'restarted' || !wasFenced || wasRestarted(context)) return [];
+  if (oldRegion !== 'restarted' || !wasFenced || wasFenceBroken(context)) return [];
   const data = { step: 'promote-database', note: { kind: 'fence-broken' } } as const;
   return [{ type: 'step-noted', by: 'step:promote-database', data }];
 }
@@ -46,24 +49,28 @@ export function restartEvents(oldRegion: OldRegionState | undefined, context: Co
 /** Waits or asks people if the kind of database holds up the call. Returns undefined if the call can go out. */
 export function decideIfObstructed(
   observation: DatabaseObserved,
-  oldRegion: OldRegionState | undefined,
-  called: RecordedAct | undefined,
+  oldRegion: OldRegionTaskState | undefined,
+  recordedCall: RecordedAct | undefined,
   context: Context,
 ): Decision<never, never> | undefined {
   const { plan } = context.operation;
-  const fence = getLatestFenceVerdict(context.operation);
-  const isRestarted = oldRegion === 'restarted' || wasRestarted(context);
-  const fencedAt = fence?.fence === 'fenced' && !isRestarted ? fence.at : undefined;
-  const unseen = { why: `Muster cannot see whether the tasks in ${plan.from} are still stopped`, isLasting: false };
+  const fenceVerdict = getLatestFenceVerdict(context.operation);
+  const isFenceBroken = oldRegion === 'restarted' || wasFenceBroken(context);
+  const fencedAt = fenceVerdict?.fence === 'fenced' && !isFenceBroken ? fenceVerdict.at : undefined;
+  const unobservedTasksObstacle = {
+    why: `Muster cannot see whether the tasks in ${plan.from} are still stopped`,
+    isLasting: false,
+  };
   const obstacle =
-    getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ?? (oldRegion === 'unseen' ? unseen : undefined);
+    getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ??
+    (oldRegion === 'unseen' ? unobservedTasksObstacle : undefined);
   if (obstacle === undefined)
-    return called?.refusedAt ? escalateIfOutageLasts(context, 'AWS refuses the call') : undefined;
+    return recordedCall?.refusedAt ? escalateIfOutageLasts(context, 'AWS refuses the call') : undefined;
   const { why, isLasting } = obstacle;
   if (!isLasting) {
-    const escalation = escalateIfStuck(context, called, why) ?? escalateIfOutageLasts(context, why);
+    const escalation = escalateIfStuck(context, recordedCall, why) ?? escalateIfOutageLasts(context, why);
     return escalation ?? { do: 'wait', why, every_s: POLL_INTERVAL_S };
   }
-  const next = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/steps.md, section "promote-database"`;
-  return proposeFallback(context, why) ?? { do: 'pause', why: `${why}, so the move could lose writes. ${next}` };
+  const nextSteps = `Abort keeps the application in ${plan.from}. To finish by hand, see docs/steps.md, section "promote-database"`;
+  return proposeFallback(context, why) ?? { do: 'pause', why: `${why}, so the move could lose writes. ${nextSteps}` };
 }

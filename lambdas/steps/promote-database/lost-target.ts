@@ -1,6 +1,6 @@
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
-import { isIdle } from '../../../core/data/database-state.ts';
+import { isDatabaseIdle } from '../../../core/data/database-state.ts';
 import { needsWritesStopped } from '../../../core/data/kinds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -11,7 +11,7 @@ import type { StepContext } from '../../engine/runner/step.ts';
  * Returns the database as the old region has it, if the target of a switchover is lost and AWS has given it up. People can
  * then abort. AWS demotes the old writer first, so that one knows how it ended.
  */
-export async function observeIfGivenUp({
+export async function observeAbandonedSwitchover({
   app,
   operation,
 }: StepContext): Promise<Observed<DatabaseObserved> | undefined> {
@@ -19,8 +19,8 @@ export async function observeIfGivenUp({
   const { database, from, to } = plan;
   if (lostRegion?.region !== to || database.method !== 'switchover' || needsWritesStopped(plan)) return undefined;
   const membership = await getDatabaseClient(app).observeMembers(from, getClientOptions(app, STANDARD_RETRY));
-  const isWriter = membership?.members.some((member) => member.region === from && member.isWriter) === true;
-  if (membership === undefined || !isWriter || !isIdle(membership)) return undefined;
+  const isWriterInOldRegion = membership?.members.some((member) => member.region === from && member.isWriter) === true;
+  if (membership === undefined || !isWriterInOldRegion || !isDatabaseIdle(membership)) return undefined;
   const unobserved = unknown(`${to} does not answer`);
   const { globalCluster } = database;
   return known({ ...membership, globalCluster, standbyCluster: unobserved, homeVersion: unobserved, lag: unobserved });

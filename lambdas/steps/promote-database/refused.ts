@@ -1,13 +1,13 @@
-import { isSameData } from '../../../core/base/same.ts';
+import { isSameIgnoringSays } from '../../../core/base/same.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Note } from '../../../core/engine/notes.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
-import { type Failure, toFailureCause } from '../../base/errors.ts';
-import { isRetryable } from '../../base/retryable.ts';
+import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
+import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { RefusalHandling, StepContext } from '../../engine/runner/step.ts';
-import { findNewestCall, hasSwitchedOver } from './calls.ts';
+import { findNewestCall, hasCalledSwitchover } from './calls.ts';
 import { isAwaitingApproval, proposeFallback, secondsSince } from './stuck.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
@@ -15,7 +15,7 @@ type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
 /** While people decide, Muster retries at this interval. Each try takes its place before or after an abort. */
 const RETRY_INTERVAL_S = 30;
 /** Checks are a second apart, so that one of them falls into this time. */
-const RETRY_WINDOW_S = 2;
+const RETRY_SLOT_S = 2;
 
 /**
  * Decides what follows AWS's refusal. Muster retries one that may pass for some minutes, and a failover over a stuck
@@ -25,7 +25,7 @@ const RETRY_WINDOW_S = 2;
  */
 export function handlePromotionRefusal(
   { plan }: { readonly plan: DatabasePlan },
-  failure: Failure,
+  failure: AwsCallFailure,
   context: Context,
 ): RefusalHandling | undefined {
   if (isAwaitingApproval(context))
@@ -34,19 +34,19 @@ export function handlePromotionRefusal(
       note: { kind: 'move-refused', method: plan.method, ...toFailureCause(failure) },
       abortable: true,
     };
-  if (!isRetryable(failure))
+  if (!isRetryableRefusal(failure))
     return isFailoverRejected(failure) ? handleFinalRefusal(plan, failure, context) : undefined;
   const { operation, state } = context;
   const { noun, retryRefusal_s } = getMoveRules({ database: plan });
-  if (plan.method === 'failover' && hasSwitchedOver(context)) {
+  if (plan.method === 'failover' && hasCalledSwitchover(context)) {
     return { do: 'retry', note: { kind: 'failover-waits-for-switchover' } };
   }
-  const firstAt = findNewestCall(context, plan.method)?.at;
-  const since = [firstAt, state?.resumedAt, getCurrentRound(operation)?.decision?.at]
+  const callAt = findNewestCall(context, plan.method)?.at;
+  const retryingSince = [callAt, state?.resumedAt, getCurrentRound(operation)?.decision?.at]
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
-  if (firstAt === undefined || since === undefined || secondsSince(since, context) < retryRefusal_s) {
+  if (callAt === undefined || retryingSince === undefined || secondsSince(retryingSince, context) < retryRefusal_s) {
     const minutes = retryRefusal_s / 60;
     return { do: 'retry', note: { kind: 'move-refused', method: noun, minutes, ...toFailureCause(failure) } };
   }
@@ -54,12 +54,12 @@ export function handlePromotionRefusal(
 }
 
 /** Refusals of the failover itself, not of who asks or of a name that is wrong. */
-const isFailoverRejected = (failure: Failure): boolean =>
+const isFailoverRejected = (failure: AwsCallFailure): boolean =>
   failure.kind === 'refused' && ['InvalidParameterCombination', 'InvalidParameterValue'].includes(failure.code);
 
 function handleFinalRefusal(
   plan: DatabasePlan,
-  failure: Failure,
+  failure: AwsCallFailure,
   context: Context,
   refusalKind?: 'may pass',
 ): RefusalHandling {
@@ -74,13 +74,17 @@ function handleFinalRefusal(
   const fallbackProposal = canDetach ? proposeFallback(context, `${why}${retryText}`) : undefined;
   if (fallbackProposal?.do === 'ask')
     return refusalKind === undefined
-      ? { ...fallbackProposal, isCertain: false }
-      : { ...fallbackProposal, isCertain: false, abortable: true };
+      ? { ...fallbackProposal, surelyHadNoEffect: false }
+      : { ...fallbackProposal, surelyHadNoEffect: false, abortable: true };
   const versionHint =
-    getMoveRules({ database: plan }).oldSide === 'stale'
+    getMoveRules({ database: plan }).oldDatabaseAfterMove === 'stale'
       ? ''
       : ' If it speaks of engine versions, patch both clusters to the same version first.';
-  return { do: 'pause', why: `${why}.${versionHint} Retry calls it again`, isCertain: refusalKind !== undefined };
+  return {
+    do: 'pause',
+    why: `${why}.${versionHint} Retry calls it again`,
+    surelyHadNoEffect: refusalKind !== undefined,
+  };
 }
 
 /** Returns whether to retry a refused failover now, while people decide about the detach. */
@@ -97,13 +101,16 @@ export function isFailoverRetryDue({ operation, state, now_ms }: Context): boole
   ) {
     return false;
   }
-  return secondsSince(round.askedAt, { now_ms }) % RETRY_INTERVAL_S < RETRY_WINDOW_S;
+  return secondsSince(round.askedAt, { now_ms }) % RETRY_INTERVAL_S < RETRY_SLOT_S;
 }
 
 /**
  * Returns when AWS accepted the failover although people were already asked about the detach. Undefined if it did not.
  */
-export function findLateAcceptance({ operation, state }: Pick<Context, 'operation' | 'state'>): string | undefined {
+export function findLateFailoverAcceptedAt({
+  operation,
+  state,
+}: Pick<Context, 'operation' | 'state'>): string | undefined {
   const detachRound = operation.rounds.find(({ plan }) => plan.database.method === 'detach');
   const acceptedAt = findNewestCall({ state }, 'failover')?.acceptedAt;
   return detachRound !== undefined && acceptedAt !== undefined && acceptedAt > detachRound.askedAt
@@ -114,9 +121,9 @@ export function findLateAcceptance({ operation, state }: Pick<Context, 'operatio
 const LATE_ACCEPTANCE_NOTE: Note = { kind: 'failover-accepted-late' };
 
 /** Tells people once that a question they were asked is obsolete. */
-export function lateAcceptanceEvents(context: Pick<Context, 'operation' | 'state'>): readonly NewEvent[] {
-  const isRecorded = context.operation.notes.some(({ note }) => isSameData(note, LATE_ACCEPTANCE_NOTE));
-  if (isRecorded || findLateAcceptance(context) === undefined) return [];
+export function listLateAcceptanceEvents(context: Pick<Context, 'operation' | 'state'>): readonly NewEvent[] {
+  const isRecorded = context.operation.notes.some(({ note }) => isSameIgnoringSays(note, LATE_ACCEPTANCE_NOTE));
+  if (isRecorded || findLateFailoverAcceptedAt(context) === undefined) return [];
   return [
     { type: 'step-noted', by: 'step:promote-database', data: { step: 'promote-database', note: LATE_ACCEPTANCE_NOTE } },
   ];

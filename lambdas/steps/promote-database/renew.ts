@@ -5,7 +5,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { getTargetDatabase } from '../../../core/plan/direction.ts';
 import { toHomeFacts } from '../../../core/plan/home.ts';
-import { APPROVAL_ALLOWANCE_S, addSeconds, getLatestReplicated, lossBound_s } from '../../../core/plan/loss.ts';
+import { APPROVAL_ALLOWANCE_S, addSeconds, getLatestReplicatedUntil, lossBound_s } from '../../../core/plan/loss.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { toPlacement } from '../../../core/plan/to-placement.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
@@ -21,33 +21,36 @@ import { planAgain } from '../plan-again.ts';
  * plans again. A fallback stays the fallback, because the move that it replaces is still stuck. Only its facts are new.
  */
 export async function renewPromotion(context: StepContext): Promise<RenewalResult> {
-  const { configured, operation } = context;
+  const { configuredApp, operation } = context;
   const { observe } = getPlanner(operation.plan.kind);
-  return replan(context, await observeForNewRound(operation.application, configured, operation.facts, observe));
+  return replanPromotion(
+    context,
+    await observeForNewRound(operation.application, configuredApp, operation.facts, observe),
+  );
 }
 
 /** Pure. */
-export function replan(
-  context: Pick<StepContext, 'configured' | 'operation' | 'state'>,
+export function replanPromotion(
+  context: Pick<StepContext, 'configuredApp' | 'operation' | 'state'>,
   topology: Topology,
 ): RenewalResult {
-  const { configured, operation } = context;
-  const isStranded = !operation.plan.forced && topology.home.verdict === 'lost';
-  if (isUnderWay(context) && !isStranded) {
-    return { ok: true, value: { plan: operation.plan, facts: refreshFacts(operation, configured, topology) } };
+  const { configuredApp, operation } = context;
+  const isHomeLostInPlannedMove = !operation.plan.forced && topology.home.verdict === 'lost';
+  if (hasAcceptedCall(context) && !isHomeLostInPlannedMove) {
+    return { ok: true, value: { plan: operation.plan, facts: refreshFacts(operation, configuredApp, topology) } };
   }
-  const replanned = planAgain(operation, configured, { ...topology, isBegun: true });
+  const replanned = planAgain(operation, configuredApp, { ...topology, isBegun: true });
   if (!replanned.ok) return { ok: false, failure: formatRefusal(replanned.failure) };
   // Unlike a writer that others moved, this one is known to have everything.
-  const isComplete = getStepData(operation, promoteDatabase)?.by === 'switchover';
-  const facts = isComplete ? { ...replanned.value.facts, expectedLoss_s: known(0) } : replanned.value.facts;
+  const hasWriterAllData = getStepData(operation, promoteDatabase)?.by === 'switchover';
+  const facts = hasWriterAllData ? { ...replanned.value.facts, expectedLoss_s: known(0) } : replanned.value.facts;
   // `scale-out` has left the workers to a later step because of these tables.
   const { oneRegion } = operation.steps.has('scale-out') ? operation.plan : {};
   return { ok: true, value: { plan: { ...replanned.value.plan, ...(oneRegion && { oneRegion }) }, facts } };
 }
 
 /** AWS took a call of this operation, and has not given it up. */
-const isUnderWay = ({ state }: Pick<StepContext, 'state'>): boolean =>
+const hasAcceptedCall = ({ state }: Pick<StepContext, 'state'>): boolean =>
   state?.acts.some((call) => call.acceptedAt !== undefined) === true;
 
 /** Pure. */
@@ -64,7 +67,7 @@ function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topolo
     users: summarizeUsers(toPlacement(topology, app)),
     lag,
     expectedLoss_s: lossBound_s(
-      lag.known ? getLatestReplicated(facts, lag, at) : lag,
+      lag.known ? getLatestReplicatedUntil(facts, lag, at) : lag,
       addSeconds(at, APPROVAL_ALLOWANCE_S),
     ),
   };

@@ -3,8 +3,8 @@ import type { Observed } from '../../../core/base/observed.ts';
 import type { DatabasePlan } from '../../../core/data/database-plan.ts';
 import {
   findWriterRegion,
-  getMovement,
   getWriterKind,
+  getWriterMovement,
   isInstanceServing,
   mayBeStandalone,
 } from '../../../core/data/database-state.ts';
@@ -16,7 +16,7 @@ import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { findObservedNoReturn } from '../../../core/engine/no-return.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
-import { getLatestReplicated } from '../../../core/plan/loss.ts';
+import { getLatestReplicatedUntil } from '../../../core/plan/loss.ts';
 import { formatRepeatCommand } from '../../../core/plan/requests.ts';
 import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import {
@@ -24,45 +24,50 @@ import {
   type PromoteDatabaseData,
 } from '../../../core/steps/promote-database/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort, STANDARD_RETRY } from '../../base/clients.ts';
+import { bestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { createInstance, type InstanceAction } from '../add-instance.ts';
-import { type Blocker, decideBlocked, findBlocker } from '../blockers.ts';
+import { type CreateInstanceAction, createInstance } from '../add-instance.ts';
+import { decideBlocked, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { readRecordedShape } from '../stale-home.ts';
-import { findMovingCall, findNewestCall, getCallMethod, hasSwitchedOver, isCallPending } from './calls.ts';
+import { findMovingCall, findNewestCall, getCallMethod, hasCalledSwitchover, mayCallStillTakeEffect } from './calls.ts';
 import { decideIfCancelled, findOtherCancelledMove } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
-import { decideInstance, handleInstanceRefusal, listInstanceEvents } from './headless.ts';
+import { decideHeadlessInstance, handleInstanceRefusal, listInstanceServesEvents } from './headless.ts';
 import {
   decideIfObstructed,
   isAwaitingLastWrites,
-  OLD_REGION_CALL_MS,
-  type OldRegionState,
-  observeOldRegion,
-  restartEvents,
+  listFenceBrokenEvents,
+  OLD_REGION_TIMEOUT_MS,
+  type OldRegionTaskState,
+  observeOldRegionTasks,
 } from './last-writes.ts';
-import { observeIfGivenUp } from './lost-target.ts';
-import { findLateAcceptance, handlePromotionRefusal, isFailoverRetryDue, lateAcceptanceEvents } from './refused.ts';
+import { observeAbandonedSwitchover } from './lost-target.ts';
+import {
+  findLateFailoverAcceptedAt,
+  handlePromotionRefusal,
+  isFailoverRetryDue,
+  listLateAcceptanceEvents,
+} from './refused.ts';
 import { renewPromotion } from './renew.ts';
-import { escalateIfStuck, escalateIfUnobserved, isAwaitingApproval, secondsSince, stuckAfter_s } from './stuck.ts';
+import { escalateIfStuck, escalateIfUnobserved, getStuckAfter_s, isAwaitingApproval, secondsSince } from './stuck.ts';
 
 export interface PromoteAction {
   readonly plan: DatabasePlan;
 }
 
-/** `home` is read only before a fallback's call, because home must no longer be a writer after it. */
+/** `homeFence` is read only before a fallback's call, because home must no longer be a writer after it. */
 interface PromotionObservation {
   readonly database: DatabaseObservation;
-  readonly home: FenceObservation | undefined;
+  readonly homeFence: FenceObservation | undefined;
   /** Searched only right before a switchover's call. */
-  readonly blocker?: Blocker | undefined;
-  readonly oldRegion?: OldRegionState | undefined;
+  readonly blocker?: MoveBlocker | undefined;
+  readonly oldRegion?: OldRegionTaskState | undefined;
 }
 type DatabaseObservation = Observed<DatabaseObserved> | undefined;
 type Context = Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>;
-type PromotionDecision = Decision<PromoteAction | InstanceAction, PromoteDatabaseData>;
+type PromotionDecision = Decision<PromoteAction | CreateInstanceAction, PromoteDatabaseData>;
 
 /** All other steps wait for this call. So a throttled one gets more tries, within the function's own limit. */
 const PROMOTE_RETRY = { timeout_ms: 8_000, attempts: 6, throttledAttempts: 24, bestEffort: false };
@@ -77,7 +82,7 @@ const ARMED_RETRY = { ...PROMOTE_RETRY, attempts: 1, throttledAttempts: 4 };
  */
 export const promoteDatabase: Step<
   PromotionObservation,
-  PromoteAction | InstanceAction | FenceAction,
+  PromoteAction | CreateInstanceAction | FenceAction,
   PromoteDatabaseData
 > = {
   definition,
@@ -87,28 +92,29 @@ export const promoteDatabase: Step<
   pollsWhilePaused: true,
   pollInterval_s: 1,
   observe: async (context) => {
-    const [database, home, blocker, oldRegion] = await Promise.all([
+    const [database, homeFence, blocker, oldRegion] = await Promise.all([
       observeWriter(context),
       observeFallbackFence(context),
       findLateBlocker(context),
-      observeOldRegion(context),
+      observeOldRegionTasks(context),
     ]);
-    return { database, home, blocker, oldRegion };
+    return { database, homeFence, blocker, oldRegion };
   },
   eventsToRecord: ({ database, oldRegion }, context) => [
-    ...databaseEvents(database, context),
-    ...lateAcceptanceEvents(context),
-    ...listInstanceEvents(database, context),
-    ...restartEvents(oldRegion, context),
+    ...listDatabaseEvents(database, context),
+    ...listLateAcceptanceEvents(context),
+    ...listInstanceServesEvents(database, context),
+    ...listFenceBrokenEvents(oldRegion, context),
   ],
-  decide: ({ database, home, blocker, oldRegion }, context) => {
-    const { first, fence } = home === undefined ? {} : decideFallbackFence(home, context);
-    const next = decidePromotion(database, context, fence, oldRegion);
+  decide: ({ database, homeFence, blocker, oldRegion }, context) => {
+    const { priorDecision, fence } = homeFence === undefined ? {} : decideFallbackFence(homeFence, context);
+    const promotionDecision = decidePromotion(database, context, fence, oldRegion);
     // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
-    if (next.do !== 'change' || next.changes.every(({ noReturn }) => noReturn !== true)) return next;
-    return first ?? (blocker === undefined ? next : decideBlocked(blocker, context.elapsed_s));
+    if (promotionDecision.do !== 'change' || promotionDecision.changes.every(({ noReturn }) => noReturn !== true))
+      return promotionDecision;
+    return priorDecision ?? (blocker === undefined ? promotionDecision : decideBlocked(blocker, context.elapsed_s));
   },
-  renew: renewPromotion,
+  replan: renewPromotion,
   needsOldRegion: (operation) => findObservedNoReturn(operation) === undefined,
   handleRefusal: (action, failure, context) => {
     if ('instance' in action) return handleInstanceRefusal(action, failure, context);
@@ -129,11 +135,12 @@ export const promoteDatabase: Step<
 /** What `preflight` found is good for so long. The fence and the scale-out may take minutes after it. */
 const PREFLIGHT_VALID_S = 20;
 
-function findLateBlocker(context: StepContext): Promise<Blocker | undefined> | undefined {
+function findLateBlocker(context: StepContext): Promise<MoveBlocker | undefined> | undefined {
   const { plan, steps } = context.operation;
-  const isDue = plan.database.method === 'switchover' && findPendingPrerequisite(context, plan.database) === undefined;
-  return isDue && secondsSince(steps.get('preflight')?.endedAt ?? '', context) > PREFLIGHT_VALID_S
-    ? findBlocker(context)
+  const isSwitchoverDue =
+    plan.database.method === 'switchover' && findPendingPrerequisite(context, plan.database) === undefined;
+  return isSwitchoverDue && secondsSince(steps.get('preflight')?.endedAt ?? '', context) > PREFLIGHT_VALID_S
+    ? findPlannedMoveBlocker(context)
     : undefined;
 }
 
@@ -141,31 +148,42 @@ async function observeWriter(context: StepContext): Promise<DatabaseObservation>
   const { responseCache, app, now_ms } = context;
   const [client, clientOptions] = [getDatabaseClient(app), getClientOptions(app, STANDARD_RETRY)];
   // After the call nothing more is called, so an answer of the last polls is good enough.
-  if (isAccepted(context)) return (await observeIfGivenUp(context)) ?? client.pollMove(clientOptions, responseCache);
-  const oldWriter = isAwaitingLastWrites(context) ? getClientOptions(app, bestEffort(OLD_REGION_CALL_MS)) : undefined;
-  return client.observe(clientOptions, { now_ms: canStillCall(context) ? now_ms : undefined, oldWriter });
+  if (isMoveCallAccepted(context))
+    return (await observeAbandonedSwitchover(context)) ?? client.pollMove(clientOptions, responseCache);
+  const oldWriterOptions = isAwaitingLastWrites(context)
+    ? getClientOptions(app, bestEffortRetry(OLD_REGION_TIMEOUT_MS))
+    : undefined;
+  return client.observe(clientOptions, {
+    now_ms: canStillCall(context) ? now_ms : undefined,
+    oldWriter: oldWriterOptions,
+  });
 }
 
-const isAccepted = (context: StepContext): boolean =>
+const isMoveCallAccepted = (context: StepContext): boolean =>
   findNewestCall(context, context.operation.plan.database.method)?.acceptedAt !== undefined;
 
 /**
  * Returns an event whenever AWS reports a new place or movement of the writer. Rollbacks and messages depend on it. The
  * place in the approved plan is no news, which saves a write before the call.
  */
-export function databaseEvents(
+export function listDatabaseEvents(
   observation: DatabaseObservation,
   { operation }: Pick<StepContext, 'operation'>,
   step: StepId = 'promote-database',
 ): readonly NewEvent[] {
   if (observation?.known !== true || mayBeStandalone(observation.value, operation.plan.to)) return [];
-  const writer = findWriterRegion(observation.value, operation.plan.to);
-  const movement = getMovement(observation.value);
+  const writerRegion = findWriterRegion(observation.value, operation.plan.to);
+  const movement = getWriterMovement(observation.value);
   const { from, database } = operation.plan;
   const previous =
     operation.database ?? (database.method === 'adopt' ? undefined : { writer: from, movement: 'settled' });
-  if (previous?.writer === writer && previous.movement === movement) return [];
-  const data = { step, writer, movement, says: getMoveRules(operation.plan).formatState(observation.value) } as const;
+  if (previous?.writer === writerRegion && previous.movement === movement) return [];
+  const data = {
+    step,
+    writer: writerRegion,
+    movement,
+    says: getMoveRules(operation.plan).formatState(observation.value),
+  } as const;
   return [{ type: 'database-observed', by: `step:${step}`, data }];
 }
 
@@ -173,8 +191,8 @@ export function decidePromotion(
   observation: DatabaseObservation,
   context: Context,
   /** Home as it was seen right before a fallback's call. */
-  home?: FenceState,
-  oldRegion?: OldRegionState,
+  homeFenceState?: FenceState,
+  oldRegion?: OldRegionTaskState,
 ): PromotionDecision {
   const { plan } = context.operation;
   const { database } = plan;
@@ -192,7 +210,7 @@ export function decidePromotion(
   if (completion !== undefined) return completion;
   const rules = getMoveRules(plan);
   const stateText = rules.formatState(observation.value);
-  const movement = getMovement(observation.value);
+  const movement = getWriterMovement(observation.value);
   const waitOrEscalate = (): PromotionDecision =>
     escalateIfStuck(context, recordedCall, stateText) ?? { do: 'wait', why: stateText };
   if (movement !== 'settled' && !shouldOverrideStuckMove(database, observation.value, recordedCall, context))
@@ -207,19 +225,19 @@ export function decidePromotion(
   }
   // The call was made, but nothing moves yet. The control plane may lag behind its own answer, and would refuse a
   // second call.
-  if (recordedCall !== undefined && isCallPending(recordedCall, context)) return waitOrEscalate();
+  if (recordedCall !== undefined && mayCallStillTakeEffect(recordedCall, context)) return waitOrEscalate();
   if (database.method === 'adopt')
     return {
       do: 'pause',
       why: `the move that was begun before has ended and the writer is not in ${plan.to}: ${stateText}. Abort gives back what was changed; then ${formatRepeatCommand(context.operation.plan)} makes a new plan`,
     };
-  const instanceDecision = decideInstance(observation.value, context);
+  const instanceDecision = decideHeadlessInstance(observation.value, context);
   if (instanceDecision !== undefined) return instanceDecision;
   const prerequisite = findPendingPrerequisite(context, database);
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, waitsForStep: true };
   return (
     decideIfObstructed(observation.value, oldRegion, recordedCall, context) ??
-    planPromotionCall(database, observation.value, context, home)
+    planPromotionCall(database, observation.value, context, homeFenceState)
   );
 }
 
@@ -235,23 +253,23 @@ function planPromotionCall(
   plan: DatabasePlan,
   observation: DatabaseObserved,
   context: Context,
-  home: FenceState | undefined,
+  homeFenceState: FenceState | undefined,
 ): PromotionDecision {
-  const planned = getMoveRules({ database: plan }).call;
-  if (planned === null) throw new Error(`a plan with the method ${plan.method} calls nothing`);
+  const plannedCall = getMoveRules({ database: plan }).call;
+  if (plannedCall === null) throw new Error(`a plan with the method ${plan.method} calls nothing`);
   return {
     do: 'change',
     changes: [
       {
         action: { plan },
-        act: planned.act,
+        act: plannedCall.act,
         change: {
-          resource: planned.resource,
+          resource: plannedCall.resource,
           region: plan.callRegion,
           before: {
             writer: findWriter(observation)?.clusterArn ?? null,
             ...getReplicationBound(plan, observation, context),
-            ...(home === undefined ? {} : { home }),
+            ...(homeFenceState === undefined ? {} : { home: homeFenceState }),
           },
           after: { writer: plan.targetArn },
         },
@@ -276,9 +294,9 @@ function decideIfPromoted(
   const cluster = observation.standbyCluster;
   if (cluster.known && cluster.value.instances.some(isInstanceServing))
     return completePromotion(writerKind, plan, observation, context);
-  const arrivedAt = operation.database?.writer === operation.plan.to ? operation.database.at : undefined;
+  const writerArrivedAt = operation.database?.writer === operation.plan.to ? operation.database.at : undefined;
   const stateText = getMoveRules(operation.plan).formatState(observation);
-  if (arrivedAt === undefined || secondsSince(arrivedAt, context) < stuckAfter_s(app)) {
+  if (writerArrivedAt === undefined || secondsSince(writerArrivedAt, context) < getStuckAfter_s(app)) {
     return { do: 'wait', why: `the writer is in ${operation.plan.to} and settles: ${stateText}` };
   }
   const completed = completePromotion(writerKind, plan, observation, context);
@@ -296,14 +314,18 @@ function shouldOverrideStuckMove(
   recordedCall: RecordedAct | undefined,
   context: Context,
 ): boolean {
-  if (recordedCall !== undefined && (recordedCall.acceptedAt !== undefined || isCallPending(recordedCall, context)))
+  if (
+    recordedCall !== undefined &&
+    (recordedCall.acceptedAt !== undefined || mayCallStillTakeEffect(recordedCall, context))
+  )
     return false;
-  const isStranded = hasSwitchedOver(context) || (observation.failover?.toArn ?? plan.targetArn) !== plan.targetArn;
-  if (plan.method === 'failover') return isStranded && observation.status === 'switching-over';
+  const isSwitchoverInTheWay =
+    hasCalledSwitchover(context) || (observation.failover?.toArn ?? plan.targetArn) !== plan.targetArn;
+  if (plan.method === 'failover') return isSwitchoverInTheWay && observation.status === 'switching-over';
   if (plan.method !== 'detach' || findNewestCall(context, 'failover') === undefined) return false;
   // A failover that AWS accepted during the approval gets its own time first.
-  const acceptedAt = findLateAcceptance(context);
-  return acceptedAt === undefined || secondsSince(acceptedAt, context) >= stuckAfter_s(context.app);
+  const acceptedAt = findLateFailoverAcceptedAt(context);
+  return acceptedAt === undefined || secondsSince(acceptedAt, context) >= getStuckAfter_s(context.app);
 }
 
 /**
@@ -317,8 +339,8 @@ function findPendingPrerequisite(
 ): string | undefined {
   const { facts, steps } = operation;
   const { answeredAt: homeAnsweredAt } = operation.home;
-  const isSilent = facts.verdict === 'lost' && !(homeAnsweredAt !== undefined && homeAnsweredAt > facts.observedAt);
-  if (!isSilent && steps.get('fence')?.status !== 'done') return `${operation.plan.from} is being fenced`;
+  const isHomeSilent = facts.verdict === 'lost' && !(homeAnsweredAt !== undefined && homeAnsweredAt > facts.observedAt);
+  if (!isHomeSilent && steps.get('fence')?.status !== 'done') return `${operation.plan.from} is being fenced`;
   if (plan.method !== 'switchover') return undefined;
   return steps.get('scale-out')?.status === 'done'
     ? findOwnCapacityBlocker(operation)
@@ -340,8 +362,8 @@ function getReplicationBound(
   { operation, now_ms }: Context,
 ): ReplicationBound | undefined {
   if (plan.method === 'switchover') return undefined;
-  const until = getLatestReplicated(operation.facts, observation.lag, new Date(now_ms).toISOString());
-  return { copiedUntil: until.known ? until.value : null };
+  const replicatedUntil = getLatestReplicatedUntil(operation.facts, observation.lag, new Date(now_ms).toISOString());
+  return { copiedUntil: replicatedUntil.known ? replicatedUntil.value : null };
 }
 
 /** The plan also asked for the lag, and had more time for it. */

@@ -4,7 +4,7 @@ import { getDatabaseRules, getMoveRules, needsWritesStopped } from '../../../cor
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import { isOutageLimitExceeded, MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
-import { countRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
+import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import { listUsersObserved } from '../../../core/engine/users.ts';
 import { withoutDrill } from '../../../core/plan/live-drill.ts';
 import { APPROVAL_ALLOWANCE_S, addSeconds, getReplicatedUntil, lossBound_s } from '../../../core/plan/loss.ts';
@@ -22,7 +22,7 @@ export const isAwaitingApproval = ({ operation }: Pick<StepContext, 'operation'>
   return round !== undefined && round.decision === undefined;
 };
 
-export const stuckAfter_s = (app: ApplicationConfig): number => getDatabaseRules(app).stuckAfter_s;
+export const getStuckAfter_s = (app: ApplicationConfig): number => getDatabaseRules(app).stuckAfter_s;
 
 /**
  * Asks people about the declared fallback, in a round of its own, if a move takes too long. If there is no fallback
@@ -34,15 +34,15 @@ export function escalateIfStuck(
   stateText: string,
 ): Escalation | undefined {
   const { app, operation } = context;
-  const limit_s = stuckAfter_s(app);
+  const limit_s = getStuckAfter_s(app);
   if (!hasWaitedFor(limit_s, context, recordedCall)) return undefined;
   const minutes = Math.round(limit_s / 60);
   const { database } = operation.plan;
-  const method = database.method === 'adopt' ? 'move that was begun before' : getMoveRules(operation.plan).noun;
+  const moveNoun = database.method === 'adopt' ? 'move that was begun before' : getMoveRules(operation.plan).noun;
   return (
-    proposeFallback(context, `the ${method} has been stuck for ${formatCount(minutes, 'minute')} (${stateText})`) ?? {
+    proposeFallback(context, `the ${moveNoun} has been stuck for ${formatCount(minutes, 'minute')} (${stateText})`) ?? {
       do: 'pause',
-      why: `the ${method} has not ended after ${formatCount(minutes, 'minute')}: ${stateText}. Retry waits ${formatCount(minutes, 'minute')} more. If you end it by hand (docs/steps.md, section "promote-database"), Muster sees that and continues`,
+      why: `the ${moveNoun} has not ended after ${formatCount(minutes, 'minute')}: ${stateText}. Retry waits ${formatCount(minutes, 'minute')} more. If you end it by hand (docs/steps.md, section "promote-database"), Muster sees that and continues`,
     }
   );
 }
@@ -52,8 +52,8 @@ export function escalateIfOutageLasts(context: Context, obstacle: string): Escal
   const { operation, state, now_ms } = context;
   if (!needsWritesStopped(operation.plan)) return undefined;
   const fencedAt = operation.steps.get('fence')?.endedAt;
-  const wait = state && fencedAt !== undefined ? { ...state, startedAt: fencedAt } : undefined;
-  if (!isOutageLimitExceeded(operation, wait, now_ms)) return undefined;
+  const stateSinceFence = state && fencedAt !== undefined ? { ...state, startedAt: fencedAt } : undefined;
+  if (!isOutageLimitExceeded(operation, stateSinceFence, now_ms)) return undefined;
   const cause = `users have waited for ${formatCount(MAX_OUTAGE_S / 60, 'minute')} (${obstacle})`;
   return proposeFallback(context, cause) ?? { do: 'pause', why: cause };
 }
@@ -69,7 +69,7 @@ export function escalateIfUnobserved(
 ): Escalation | undefined {
   const { app, operation } = context;
   const users = listUsersObserved(operation).findLast(({ canWrite }) => canWrite !== 'unknown');
-  const limit_s = stuckAfter_s(app) + (code === 'silent' ? 0 : UNOBSERVED_GRACE_S);
+  const limit_s = getStuckAfter_s(app) + (code === 'silent' ? 0 : UNOBSERVED_GRACE_S);
   return users !== undefined && isOutage(users) && hasWaitedFor(limit_s, context, recordedCall)
     ? {
         do: 'pause',
@@ -81,13 +81,17 @@ export function escalateIfUnobserved(
 /** Counts from the call, or from the last decision by people. The scale-out before it is not the database's delay. */
 function hasWaitedFor(limit_s: number, context: Context, recordedCall: RecordedAct | undefined): boolean {
   const { operation, state } = context;
-  const instants = [findMoveStart(context, recordedCall), getCurrentRound(operation)?.decision?.at, state?.resumedAt];
+  const startCandidates = [
+    findMoveStart(context, recordedCall),
+    getCurrentRound(operation)?.decision?.at,
+    state?.resumedAt,
+  ];
   if (recordedCall === undefined)
-    instants.push(
+    startCandidates.push(
       state?.startedAt,
       needsWritesStopped(operation.plan) ? operation.steps.get('fence')?.endedAt : undefined,
     );
-  const since = instants
+  const since = startCandidates
     .filter((at) => at !== undefined)
     .toSorted()
     .at(-1);
@@ -107,11 +111,12 @@ export function proposeFallback({ app, operation, now_ms }: Context, cause: stri
   const { plan, facts } = operation;
   const { database } = plan;
   const fallbackRules = getMoveRules(plan).fallback;
-  if (database.targetArn === undefined || fallbackRules === null || countRounds(operation) >= MAX_ROUNDS) return;
+  if (database.targetArn === undefined || fallbackRules === null || countNonRenewalRounds(operation) >= MAX_ROUNDS)
+    return;
   const { method, fallback, why, warnings } = fallbackRules;
   return {
     do: 'ask',
-    why: fallbackRules.formatQuestion(cause, Math.round(stuckAfter_s(app) / 60)),
+    why: fallbackRules.formatQuestion(cause, Math.round(getStuckAfter_s(app) / 60)),
     plan: {
       ...withoutDrill(plan),
       forced: true,

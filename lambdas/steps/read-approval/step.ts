@@ -5,7 +5,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { loadOperation } from '../../engine/ledger.ts';
-import { clearPage, type PagingDependencies, pageIfDue, pageSoloApproval } from '../../engine/page.ts';
+import { type PagingDependencies, pageIfDue, pageSoloApproval, resolvePage } from '../../engine/page.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { recordRoundDecision } from '../../engine/runner/round.ts';
 import { observeForNewRound } from '../../plan/observe.ts';
@@ -20,14 +20,14 @@ export async function readApproval(input: StepInput, deps: PagingDependencies): 
   const loaded = await loadOperation(deps.ledger, input.operation);
   if (loaded === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
   const operation = await recordRoundDecision(deps, loaded);
-  const status = await getApprovalStatus(operation, deps);
+  const status = await resolveApprovalRound(operation, deps);
   if (status === 'again') await pageIfDue(operation, deps);
   if (status === 'done') await pageSoloApproval(operation, deps);
-  if (status === 'done' || status === 'stop') await clearPage(operation, deps);
+  if (status === 'done' || status === 'stop') await resolvePage(operation, deps);
   return { status, wait_s: 1 };
 }
 
-async function getApprovalStatus(operation: Operation, deps: StepDependencies): Promise<StepResult['status']> {
+async function resolveApprovalRound(operation: Operation, deps: StepDependencies): Promise<StepResult['status']> {
   if (operation.ended !== undefined || operation.abort !== undefined) return 'stop';
   switch (getCurrentRound(operation)?.decision?.outcome) {
     case undefined:
@@ -38,12 +38,12 @@ async function getApprovalStatus(operation: Operation, deps: StepDependencies): 
     case 'declined':
       return 'stop';
     case 'expired':
-      return (await repeatRequest(operation, deps)) ? 'ask' : 'stop';
+      return (await tryAskAgain(operation, deps)) ? 'ask' : 'stop';
   }
 }
 
 /** Returns true if people are asked again. After two rounds in a row without an answer, they are not. */
-async function repeatRequest(operation: Operation, deps: StepDependencies): Promise<boolean> {
+async function tryAskAgain(operation: Operation, deps: StepDependencies): Promise<boolean> {
   const [lastRound, previousRound] = operation.rounds.toReversed();
   if (lastRound === undefined || previousRound?.decision?.outcome === 'expired') return false;
   const deadline = new Date(deps.now_ms() + getApprovalRule(operation).expires_minutes * 60_000).toISOString();
@@ -74,9 +74,14 @@ async function repeatRequest(operation: Operation, deps: StepDependencies): Prom
  * checks again after the approval.
  */
 async function replanExpiredRound(operation: Operation, lastRound: ApprovalRound) {
-  const unchanged = { plan: lastRound.plan, planHash: lastRound.planHash, facts: lastRound.facts, observationText: '' };
+  const unchangedRound = {
+    plan: lastRound.plan,
+    planHash: lastRound.planHash,
+    facts: lastRound.facts,
+    observationText: '',
+  };
   const app = getApprovedApp(operation);
-  if (app === undefined) return unchanged;
+  if (app === undefined) return unchangedRound;
   try {
     const topology = await observeForNewRound(
       operation.application,
@@ -84,11 +89,11 @@ async function replanExpiredRound(operation: Operation, lastRound: ApprovalRound
       lastRound.facts,
       getPlanner(operation.plan.kind).observe,
     );
-    const repeated = planRepeatedRound(operation, lastRound, app, topology);
-    return { ...repeated, observationText: `; ${repeated.observationText}` };
+    const repeatedRound = planRepeatedRound(operation, lastRound, app, topology);
+    return { ...repeatedRound, observationText: `; ${repeatedRound.observationText}` };
   } catch (error) {
     return {
-      ...unchanged,
+      ...unchangedRound,
       observationText: `; what is there now could not be observed (${toCallFailure(error).text})`,
     };
   }

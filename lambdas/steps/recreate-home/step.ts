@@ -9,21 +9,26 @@ import { createBuildClient } from '../../aws/code-builds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toFailureCause } from '../../base/errors.ts';
-import { isRetryable } from '../../base/retryable.ts';
+import { isRetryableRefusal } from '../../base/retryable.ts';
 import type { ClusterDetails, RebuildCall } from '../../data/database-client.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { observeActiveDatabase, readRecordedShape, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
-import { type ApplyObservation, applyBuildKey, decideRecreationByCode, LOG_LINES } from './by-code.ts';
+import {
+  type ApplyBuildObservation,
+  BUILD_LOG_TAIL_LINES,
+  decideRecreationByCode,
+  getApplyBuildKey,
+} from './by-code.ts';
 
 export interface RecreationObservation {
   readonly home: ClusterDetails | undefined;
-  readonly active: Observed<DatabaseObserved>;
+  readonly activeDatabase: Observed<DatabaseObserved>;
   readonly shape: DatabaseShape | undefined;
   /** The builds that recreate the cluster. Undefined unless `recreate` names a Terraform project. */
-  readonly apply: ApplyObservation | undefined;
+  readonly apply: ApplyBuildObservation | undefined;
 }
 
-type Context = Pick<StepContext, 'configured' | 'operation' | 'state'>;
+type Context = Pick<StepContext, 'configuredApp' | 'operation' | 'state'>;
 
 /** Recreates home's cluster as a secondary of the writer. Adopts every part that already exists. */
 export const recreateHome: Step<RecreationObservation, RebuildCall, RecreateHomeData> = {
@@ -35,61 +40,64 @@ export const recreateHome: Step<RecreationObservation, RebuildCall, RecreateHome
   pollsWhilePaused: true,
   observe: async (context) => {
     const { operation } = context;
-    const [home, active, shape, apply] = await Promise.all([
+    const [home, activeDatabase, shape, apply] = await Promise.all([
       requireRebuildClient(context).observeHome(),
       observeActiveDatabase(context),
       getStepData(operation, snapshotStale)?.shape ?? readRecordedShape(context),
-      observeApply(context),
+      observeApplyBuild(context),
     ]);
-    return { home, active, shape, apply };
+    return { home, activeDatabase, shape, apply };
   },
   decide: decideRecreation,
   perform: async ({ apply }) => void (await apply()),
   // AWS may not list a new cluster yet right after the call.
   handleRefusal: (_, failure) =>
-    isRetryable(failure) || /AlreadyExists/.test(toFailureCause(failure).code)
+    isRetryableRefusal(failure) || /AlreadyExists/.test(toFailureCause(failure).code)
       ? { do: 'retry', note: { kind: 'recreation-waits' } }
       : undefined,
 };
 
 /** Returns the project that applies the infrastructure code, or undefined if muster.yaml names none. */
-function getProject({ configured, operation }: Context) {
-  const { recreate } = getDatabaseRules(configured);
+function getTerraformProject({ configuredApp, operation }: Context) {
+  const { recreate } = getDatabaseRules(configuredApp);
   if (recreate === null || typeof recreate !== 'object') return undefined;
   const { project, region } = recreate.terraform;
   return {
-    client: createBuildClient(region, getClientOptions(configured, STANDARD_RETRY)),
-    build: applyBuildKey(project, operation.id),
+    client: createBuildClient(region, getClientOptions(configuredApp, STANDARD_RETRY)),
+    build: getApplyBuildKey(project, operation.id),
   };
 }
 
-async function observeApply(context: StepContext): Promise<ApplyObservation | undefined> {
-  const project = getProject(context);
+async function observeApplyBuild(context: StepContext): Promise<ApplyBuildObservation | undefined> {
+  const project = getTerraformProject(context);
   if (project === undefined) return undefined;
   const { client, build } = project;
   const builds = await client.list(build);
   const newest = builds.known ? builds.value[0] : undefined;
-  return { builds, log: newest?.isComplete === true ? await client.readLogTail(newest, LOG_LINES) : undefined };
+  return {
+    builds,
+    log: newest?.isComplete === true ? await client.readLogTail(newest, BUILD_LOG_TAIL_LINES) : undefined,
+  };
 }
 
 function decideRecreation(
   observation: RecreationObservation,
   context: Context,
 ): Decision<RebuildCall, RecreateHomeData> {
-  const active = toActiveDatabase(observation.active);
+  const active = toActiveDatabase(observation.activeDatabase);
   if (!active.known) return { do: 'wait', why: active.why, isUnobserved: true };
   const { home } = observation;
   const client = requireRebuildClient(context);
   const { name } = client;
-  const { recreate } = getDatabaseRules(context.configured);
+  const { recreate } = getDatabaseRules(context.configuredApp);
   const isByCode = recreate === 'by-hand' || typeof recreate === 'object';
-  const prerequisite =
-    client.planSource(active.value) ?? (isByCode ? decideByCode(observation, name, context) : undefined);
-  if (prerequisite !== undefined) return prerequisite;
+  const prerequisiteDecision =
+    client.planReplicationSource(active.value) ?? (isByCode ? decideByCode(observation, name, context) : undefined);
+  if (prerequisiteDecision !== undefined) return prerequisiteDecision;
   const shape = isByCode ? undefined : observation.shape;
   if (home === undefined && shape === undefined) return { do: 'pause', why: formatUnknownShape(name) };
-  const next = client.planFollower(active.value, home, shape, context.operation.application);
-  if (next !== undefined) return next;
+  const followerDecision = client.planFollower(active.value, home, shape, context.operation.application);
+  if (followerDecision !== undefined) return followerDecision;
   const manualSettings = shape?.left ?? [];
   const manualNote = manualSettings.length === 0 ? '' : `. Set up by hand: ${manualSettings.join('; ')}`;
   return {
@@ -105,11 +113,16 @@ function decideByCode(
   name: string,
   context: Context,
 ): Decision<RebuildCall, never> | undefined {
-  const next = decideRecreationByCode(apply, home !== undefined && home.instances.length > 0, name, context.state);
-  if (next?.do !== 'build') return next;
-  const project = getProject(context);
+  const codeDecision = decideRecreationByCode(
+    apply,
+    home !== undefined && home.instances.length > 0,
+    name,
+    context.state,
+  );
+  if (codeDecision?.do !== 'build') return codeDecision;
+  const project = getTerraformProject(context);
   if (project === undefined) throw new Error('muster.yaml names no project that makes home’s database');
-  const act = { kind: 'apply-code', cluster: name, attempt: next.attempt } as const;
+  const act = { kind: 'apply-code', cluster: name, attempt: codeDecision.attempt } as const;
   return {
     do: 'change',
     changes: [{ act, action: { act, apply: () => project.client.start(project.build, act.attempt) } }],

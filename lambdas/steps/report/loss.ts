@@ -5,7 +5,7 @@ import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { type StoreLoss, unmeasuredLoss } from '../../../core/data/store.ts';
-import { findDeclaredStores, largestLoss_s } from '../../../core/data/stores.ts';
+import { findDeclaredStores, getLargestLoss_s } from '../../../core/data/stores.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import {
@@ -24,29 +24,35 @@ import { sampleHome } from '../../plan/observe.ts';
 type Loss = ReportedLoss & { readonly data?: readonly StoreLoss[] };
 
 /** Returns the largest measured loss of the database and the stores. Pure. */
-export function computeLoss(
+export function computeTotalDataLoss(
   operation: Operation,
   database: PromoteDatabaseData | undefined,
   homeNow: HomeResponse,
-  data: readonly StoreLoss[] | undefined,
+  storeLosses: readonly StoreLoss[] | undefined,
 ): Loss {
   const { plan } = operation;
   const databaseLoss =
-    getMoveRules(plan).oldSide === 'unchanged' ? undefined : computeDatabaseLoss(operation, database, homeNow);
-  if (databaseLoss?.rpo_s === null) return { ...databaseLoss, ...(data === undefined ? {} : { data }) };
-  const largest = largestLoss_s(databaseLoss === undefined ? undefined : known(databaseLoss.rpo_s), data);
+    getMoveRules(plan).oldDatabaseAfterMove === 'unchanged'
+      ? undefined
+      : computeDatabaseLoss(operation, database, homeNow);
+  if (databaseLoss?.rpo_s === null)
+    return { ...databaseLoss, ...(storeLosses === undefined ? {} : { data: storeLosses }) };
+  const largestLoss = getLargestLoss_s(databaseLoss === undefined ? undefined : known(databaseLoss.rpo_s), storeLosses);
   return {
-    rpo_s: largest.known ? largest.value : null,
-    how: largest.known ? (databaseLoss?.how ?? 'the largest loss of any store') : `not measured: ${largest.why}`,
-    ...(data === undefined ? {} : { data }),
+    rpo_s: largestLoss.known ? largestLoss.value : null,
+    how: largestLoss.known
+      ? (databaseLoss?.how ?? 'the largest loss of any store')
+      : `not measured: ${largestLoss.why}`,
+    ...(storeLosses === undefined ? {} : { data: storeLosses }),
   };
 }
 
 /** Returns since when home was silent in two checks: around the approval, or for a plan that replaced the first one. */
-export function findSilentSince(operation: Operation): string | undefined {
+export function findConfirmedHomeSilentSince(operation: Operation): string | undefined {
   const { facts, steps } = operation;
-  const isReplaced = operation.lostRegion !== undefined && facts.observedAt > (steps.get('preflight')?.endedAt ?? '');
-  if (!isReplaced) return getStepData(operation, preflight)?.silentSince ?? undefined;
+  const wasPlanReplaced =
+    operation.lostRegion !== undefined && facts.observedAt > (steps.get('preflight')?.endedAt ?? '');
+  if (!wasPlanReplaced) return getStepData(operation, preflight)?.silentSince ?? undefined;
   return findHomeSilentSince(facts, { at: facts.observedAt, lag: facts.lag, home: 'silent' });
 }
 
@@ -61,18 +67,19 @@ function computeDatabaseLoss(
   if (database.by === 'switchover')
     return { rpo_s: 0, how: `${getMoveRules(plan).losslessReason} until everything is copied` };
   const { copiedUntil } = database;
-  const fence = getLatestFenceVerdict(operation);
-  const silentSince = findSilentSince(operation);
+  const fenceVerdict = getLatestFenceVerdict(operation);
+  const silentSince = findConfirmedHomeSilentSince(operation);
   const { answeredAt: homeAnsweredAt } = operation.home;
   const hasAnsweredSince = silentSince !== undefined && homeAnsweredAt !== undefined && homeAnsweredAt > silentSince;
-  const isSilent = homeNow === 'silent' && !hasAnsweredSince && (fence === undefined || fence.fence === 'unreachable');
+  const isHomeStillSilent =
+    homeNow === 'silent' && !hasAnsweredSince && (fenceVerdict === undefined || fenceVerdict.fence === 'unreachable');
   // A data point newer than the silence shows that home was back in between.
-  const wasBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
+  const wasHomeBack = silentSince !== undefined && copiedUntil !== null && copiedUntil > silentSince;
   return computeReportedLoss({
     from: plan.from,
     copiedUntil: copiedUntil === null ? unknown(database.why) : known(copiedUntil),
-    silentSince: isSilent && !wasBack ? silentSince : undefined,
-    fencedAt: fence?.fence === 'fenced' ? fence.at : undefined,
+    silentSince: isHomeStillSilent && !wasHomeBack ? silentSince : undefined,
+    fencedAt: fenceVerdict?.fence === 'fenced' ? fenceVerdict.at : undefined,
     writesAcross: facts.writesAcross ?? undefined,
   });
 }
@@ -87,11 +94,11 @@ export async function observeStoreLoss(operation: Operation, app: ApplicationCon
   const { plan, facts, rounds } = operation;
   const { answeredAt: homeAnsweredAt } = operation.home;
   // The figures of a planned start say nothing about a forced move.
-  const { observedAt, data } = rounds.find((round) => round.plan.forced)?.facts ?? facts;
-  const wasSilent = facts.verdict === 'lost' && (homeAnsweredAt === undefined || homeAnsweredAt < observedAt);
-  if (plan.forced && wasSilent && data !== undefined) return data;
+  const { observedAt, data: storeLossesInPlan } = rounds.find((round) => round.plan.forced)?.facts ?? facts;
+  const wasHomeSilent = facts.verdict === 'lost' && (homeAnsweredAt === undefined || homeAnsweredAt < observedAt);
+  if (plan.forced && wasHomeSilent && storeLossesInPlan !== undefined) return storeLossesInPlan;
   const { home_ms, standby } = INTERACTIVE_LIMITS;
-  const limits = { source_ms: home_ms, targetRetry: standby, until_ms: now_ms + TIMEOUT_MS };
+  const limits = { sourceTimeout_ms: home_ms, targetRetry: standby, deadline_ms: now_ms + STORES_TIMEOUT_MS };
   const [observation, home] = await Promise.all([
     observeStores(stores, app, plan, now_ms, limits),
     plan.forced || plan.from !== app.home || stores.length === 0 ? undefined : sampleHome(app, INTERACTIVE_LIMITS),
@@ -110,9 +117,11 @@ export function assessStoreLoss(
   const losses = estimateStoreLosses(stores, observation, move, facts.data);
   if (steps.get('await-sync')?.outcome !== 'skipped') return losses;
   // S3's metrics do not show the objects that no rule has copied.
-  const skipped = unmeasuredLoss('people did not wait until its objects were copied');
-  return losses.map((loss) => (loss.kind === 's3-bucket' && loss.loss === 'none' ? { ...loss, ...skipped } : loss));
+  const skippedSyncLoss = unmeasuredLoss('people did not wait until its objects were copied');
+  return losses.map((loss) =>
+    loss.kind === 's3-bucket' && loss.loss === 'none' ? { ...loss, ...skippedSyncLoss } : loss,
+  );
 }
 
 /** People wait for the result. */
-const TIMEOUT_MS = 5_000;
+const STORES_TIMEOUT_MS = 5_000;

@@ -12,7 +12,7 @@ import type { Plan } from '../../../core/plan/plan.ts';
 import { mergeChanges } from '../../../core/steps/report/drift.ts';
 import { createWorkerClient } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort } from '../../base/clients.ts';
+import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import { createCapacityClient } from '../../compute/capacity.ts';
@@ -32,8 +32,8 @@ export async function readCurrentValues(
 ): Promise<ReadonlyMap<string, unknown>> {
   const entries = await Promise.all(
     mergeChanges(changes).map(async (change) => {
-      const pending = readCurrentValue(change, app);
-      const result = pending === undefined ? undefined : await tryCall(pending);
+      const pendingValue = readCurrentValue(change, app);
+      const result = pendingValue === undefined ? undefined : await tryCall(pendingValue);
       return result?.ok === true ? [[getResourceKey(change), result.value] as const] : [];
     }),
   );
@@ -42,7 +42,7 @@ export async function readCurrentValues(
 
 /** Reads the present value in the form in which the change was written. Returns undefined if Muster cannot read it. */
 function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unknown> | undefined {
-  const clientOptions = getClientOptions(app, bestEffort(CALL_TIMEOUT_MS));
+  const clientOptions = getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS));
   const target = findRestoreTarget(change, app);
   switch (target?.kind) {
     case 'service':
@@ -55,7 +55,7 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
         .then(({ awsState }) => awsState);
     case 'users':
       return createBlockRuleClient(app[target.side], clientOptions, app)
-        .exists(target.listener)
+        .hasBlockRule(target.listener)
         .then((isClosed) => (isClosed ? LISTENER_CLOSED : LISTENER_OPEN));
     case 'instance':
       return observeAddedInstance(app, change.resource.name).then((found) => found?.size?.class ?? 'absent');
@@ -68,19 +68,22 @@ function readCurrentValue(change: Change, app: ApplicationConfig): Promise<unkno
 }
 
 async function observeAddedInstance(app: ApplicationConfig, id: string): Promise<InstanceObserved | undefined> {
-  const client = getAddedInstanceClient(app, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS)));
+  const client = getAddedInstanceClient(app, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)));
   return client === null ? undefined : findInstance(await client.observeCluster(), id);
 }
 
 /** After a failback, returns how to delete the instance that the move away added, unless it is seen to be gone. */
 export async function listInstanceToDos(
-  since: readonly Operation[],
+  operationsSinceMove: readonly Operation[],
   app: ApplicationConfig,
 ): Promise<readonly string[]> {
-  const id = since.map(({ plan }) => plan.database.addInstance?.id).find((candidate) => candidate !== undefined);
+  const id = operationsSinceMove
+    .map(({ plan }) => plan.database.addInstance?.id)
+    .find((candidate) => candidate !== undefined);
   if (id === undefined) return [];
-  const found = await tryCall(observeAddedInstance(app, id));
-  if (found.ok && (found.value === undefined || found.value.status === 'deleting')) return [];
+  const instanceResult = await tryCall(observeAddedInstance(app, id));
+  if (instanceResult.ok && (instanceResult.value === undefined || instanceResult.value.status === 'deleting'))
+    return [];
   return [
     `When home has proved itself, delete the standby’s added instance with ${formatDeleteInstanceCommand(app.standby, id)}`,
   ];
@@ -88,7 +91,7 @@ export async function listInstanceToDos(
 
 /** Whether the region that was left can take over again. */
 export interface OldSideState {
-  readonly follows: boolean;
+  readonly followsWriter: boolean;
   readonly description: string;
 }
 
@@ -97,19 +100,19 @@ export interface OldSideState {
  * detach, the old cluster stays in the global cluster as its writer. It is connected, but follows no other cluster.
  */
 export async function observeOldSide(plan: Plan, app: ApplicationConfig): Promise<OldSideState | undefined> {
-  if (getMoveRules(plan).oldSide === 'unchanged') return undefined;
-  const global = await tryCall(
-    getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, bestEffort(CALL_TIMEOUT_MS))),
+  if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return undefined;
+  const membership = await tryCall(
+    getDatabaseClient(app).observeMembers(plan.to, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))),
   );
-  if (!global.ok) return undefined;
-  const members = global.value?.members ?? [];
+  if (!membership.ok) return undefined;
+  const members = membership.value?.members ?? [];
   const oldMember = members.find(({ region }) => region === plan.from);
   const hasWriter = members.some(({ region, isWriter }) => isWriter && region === plan.to);
   if (oldMember === undefined || !hasWriter)
-    return { follows: false, description: `${plan.from} does not follow ${plan.to}` };
+    return { followsWriter: false, description: `${plan.from} does not follow ${plan.to}` };
   const { synchronization } = oldMember;
   return {
-    follows: synchronization === 'connected',
+    followsWriter: synchronization === 'connected',
     description: `${plan.from} is ${synchronization ?? 'in the global cluster'}`,
   };
 }

@@ -1,5 +1,5 @@
 import type { Change } from '../../../core/aws/changes.ts';
-import { byTime } from '../../../core/base/order.ts';
+import { compareByTime } from '../../../core/base/order.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
@@ -19,8 +19,8 @@ import { recreateHome } from '../../../core/steps/recreate-home/definition.ts';
 import { findDetectedOutage, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { computeDrift } from '../../../core/steps/report/drift.ts';
 import { listOperationsSinceMove, summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
-import { measureOutage, totalOutage_s, type WatchRecords } from '../../../core/steps/report/outage.ts';
-import { findRescue } from '../../../core/steps/report/rescue.ts';
+import { getTotalOutage_s, measureOutage, type WatchRecords } from '../../../core/steps/report/outage.ts';
+import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
 import { findSpeedHint } from '../../../core/steps/report/speed-hint.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
 import { snapshotStale } from '../../../core/steps/snapshot-stale/definition.ts';
@@ -31,10 +31,10 @@ import { readPlacements } from '../../engine/placement-history.ts';
 import { loadRecentOperations } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { STOP } from '../../engine/runner/entries.ts';
-import { passNoReturn } from '../../engine/runner/no-return.ts';
-import { hasWrittenSince } from '../../plan/home-writes.ts';
+import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
+import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import { sampleHome } from '../../plan/observe.ts';
-import { computeLoss, findSilentSince, observeStoreLoss } from './loss.ts';
+import { computeTotalDataLoss, findConfirmedHomeSilentSince, observeStoreLoss } from './loss.ts';
 import { listInstanceToDos, type OldSideState, observeOldSide, readCurrentValues } from './read-back.ts';
 
 /** Writes the report and ends the operation. Runs only if `verify` is done and there was no abort. */
@@ -45,7 +45,7 @@ export async function report(input: StepInput, deps: StepDependencies): Promise<
     return operation.ended === undefined ? STOP : { status: 'done', wait_s: 1 };
   }
   const { to: region } = operation.plan;
-  if (!(await passNoReturn(deps, operation, 'report', { kind: 'end-operation' }, 'ended'))) return STOP;
+  if (!(await tryPassNoReturn(deps, operation, 'report', { kind: 'end-operation' }, 'ended'))) return STOP;
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some((record) => record.event.type === 'step-started' && record.event.data.step === 'report')
       ? undefined
@@ -95,7 +95,7 @@ interface FinalObservation {
   /** The present value of everything that these operations changed (read-back.ts). */
   readonly currentValues: ReadonlyMap<string, unknown>;
   /** The loss of each store beside the database. Left out if muster.yaml names none. */
-  readonly data?: readonly StoreLoss[];
+  readonly storeLosses?: readonly StoreLoss[];
   readonly watchRecords?: WatchRecords;
   readonly instanceToDos?: readonly string[];
 }
@@ -110,7 +110,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   const operationsSinceMove = isReturningHome
     ? listOperationsSinceMove((await loadRecentOperations(deps.ledger, application, 10)).recent, operation)
     : [];
-  const [oldSideState, currentValues, watchRecords, data, instanceToDos] = await Promise.all([
+  const [oldSideState, currentValues, watchRecords, storeLosses, instanceToDos] = await Promise.all([
     observeOldSide(plan, app),
     readCurrentValues(listRecordedChanges([...operationsSinceMove, operation]), app),
     readWatchRecords(operation, deps),
@@ -124,7 +124,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
     currentValues,
     watchRecords,
     instanceToDos,
-    ...(data && { data }),
+    ...(storeLosses && { storeLosses }),
   };
 }
 
@@ -146,7 +146,7 @@ async function readWatchRecords(
 const listRecordedChanges = (operations: readonly Operation[]): readonly Change[] =>
   operations
     .flatMap(({ steps, home: { fenceActs } }) => [...[...steps.values()].flatMap(({ acts }) => acts), ...fenceActs])
-    .toSorted(byTime)
+    .toSorted(compareByTime)
     .flatMap(({ change }) => change ?? []);
 
 /**
@@ -155,22 +155,26 @@ const listRecordedChanges = (operations: readonly Operation[]): readonly Change[
  */
 async function recheckHome(operation: Operation, { now_ms }: StepDependencies): Promise<HomeResponse> {
   const app = getApprovedApp(operation);
-  const silentSince = findSilentSince(operation);
+  const silentSince = findConfirmedHomeSilentSince(operation);
   if (app === undefined || silentSince === undefined) return 'not-asked';
-  const [{ verdict }, isAlive] = await Promise.all([sampleHome(app), hasWrittenSince(silentSince, app, now_ms())]);
-  return verdict === 'lost' && !isAlive ? 'silent' : 'answered';
+  const [{ verdict }, hasHomeWritten] = await Promise.all([
+    sampleHome(app),
+    hasHomeWrittenSince(silentSince, app, now_ms()),
+  ]);
+  return verdict === 'lost' && !hasHomeWritten ? 'silent' : 'answered';
 }
 
 /** Returns the operation's figures from its ledger events. A figure that was not measured says so. Pure. */
 function buildReport(operation: Operation, observation: FinalObservation): Report {
   const database = getStepData(operation, promoteDatabase);
-  const loss = computeLoss(operation, database, observation.home, observation.data);
+  const loss = computeTotalDataLoss(operation, database, observation.home, observation.storeLosses);
   const outage = measureOutage(operation, observation.watchRecords);
   const fence = operation.steps.get('fence');
   const { forced, from } = operation.plan;
-  const { changesEndpoint, oldSide, standbyCommands } = getMoveRules(operation.plan);
+  const { changesEndpoint, oldDatabaseAfterMove, standbyCommands } = getMoveRules(operation.plan);
   const [firstMoveAway] = observation.operationsSinceMove;
-  const rescue = firstMoveAway && findRescue(firstMoveAway, getStepData(operation, rescueSnapshot)?.copy ?? null);
+  const rescue =
+    firstMoveAway && findRescueSnapshot(firstMoveAway, getStepData(operation, rescueSnapshot)?.copy ?? null);
   const promotedAt = operation.steps.get('promote-database')?.endedAt ?? null;
   const { instanceToDos = [] } = observation;
   const toDo = [
@@ -180,23 +184,25 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     ...listWorkerFollowUps(operation),
     ...instanceToDos,
     // After a forced move, the reconciler disables them as soon as it can.
-    ...(forced ? [] : listStrandedWorkers(operation).map((item) => `disable ${item}`)),
-    ...(changesEndpoint && (oldSide === 'stale' || database?.standalone === true)
+    ...(forced ? [] : describeStrandedWorkers(operation).map((item) => `disable ${item}`)),
+    ...(changesEndpoint && (oldDatabaseAfterMove === 'stale' || database?.standalone === true)
       ? [
           `give the application its new database address ${database?.endpoint ?? '(the standby cluster’s own endpoint)'}; the global writer endpoint still leads to ${from}`,
         ]
       : []),
   ];
   return {
-    rto_s: outage === null ? null : totalOutage_s(outage),
+    rto_s: outage === null ? null : getTotalOutage_s(outage),
     outage,
     rpo_s: loss.rpo_s,
     ...(loss.isUnbounded === true ? { isUnbounded: true } : {}),
     rpoHow: loss.how,
     ...(loss.data === undefined ? {} : { data: loss.data }),
-    ...(forced ? { lag: getPlannedLag(operation) } : {}),
+    ...(forced ? { lag: getLagAtPlanTime(operation) } : {}),
     drift: computeDrift(
-      listRecordedChanges([...observation.operationsSinceMove, operation]).filter(createNotBakingFilter(operation)),
+      listRecordedChanges([...observation.operationsSinceMove, operation]).filter(
+        createFilterWithoutBakeChanges(operation),
+      ),
       observation.currentValues,
     ),
     ...getStandbyStatus(operation, observation, promotedAt),
@@ -210,7 +216,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
       ...operation.notes.map(({ note }) => formatNote(note)),
       ...toDo,
       ...standbyCommands.map((command, index) => `for a standby in ${from}, command ${index + 1}: ${command}`),
-      ...(forced ? listStrandedWorkers(operation).map((item) => `may still work: ${item}`) : []),
+      ...(forced ? describeStrandedWorkers(operation).map((item) => `may still work: ${item}`) : []),
       ...(forced && formatStoreLosses(loss.data) !== '' ? [formatLateDelivery(from, loss.data)] : []),
       ...(forced ? [`${from} may wake up with its tasks and its old writer: check it before anyone uses it`] : []),
     ],
@@ -219,7 +225,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
 }
 
 /** After a planned move, the old side keeps its capacity for the bake. That is no drift. */
-const createNotBakingFilter =
+const createFilterWithoutBakeChanges =
   ({ plan }: Operation) =>
   ({ region, after }: Change): boolean =>
     plan.forced || region !== plan.from || typeof after !== 'object' || after === null || !('desired' in after);
@@ -233,22 +239,23 @@ function getStandbyStatus(
   { oldSide }: FinalObservation,
   promotedAt: string | null,
 ): Pick<Report, 'noStandbySince' | 'standby'> {
-  if (getMoveRules(plan).oldSide === 'unchanged') return { noStandbySince: null };
+  if (getMoveRules(plan).oldDatabaseAfterMove === 'unchanged') return { noStandbySince: null };
   if (oldSide === undefined)
-    return { noStandbySince: plan.forced || getMoveRules(plan).oldSide === 'stale' ? promotedAt : null };
-  return { noStandbySince: oldSide.follows ? null : promotedAt, standby: oldSide.description };
+    return { noStandbySince: plan.forced || getMoveRules(plan).oldDatabaseAfterMove === 'stale' ? promotedAt : null };
+  return { noStandbySince: oldSide.followsWriter ? null : promotedAt, standby: oldSide.description };
 }
 
 const MAX_LIKELY_LAG_AGE_S = 420;
 
 /** Returns the replication lag as it was seen for the plan in force, or null if it is unknown. */
-function getPlannedLag({ facts: { lag, lostSince, observedAt } }: Operation): NonNullable<Report['lag']> | null {
+function getLagAtPlanTime({ facts: { lag, lostSince, observedAt } }: Operation): NonNullable<Report['lag']> | null {
   if (!lag.known) return null;
   const { age_s, lag_ms, newest_ms } = lag.value;
   const at = addSeconds(observedAt, -age_s);
   // Such a metric goes on while a replica follows. So its replication ended at that point, and its value says nothing.
-  const isBroken = newest_ms !== undefined && addSeconds(at, MAX_LIKELY_LAG_AGE_S) < (lostSince ?? observedAt);
-  return isBroken ? null : { lag_s: (newest_ms ?? lag_ms) / 1000, at };
+  const hadReplicationEnded =
+    newest_ms !== undefined && addSeconds(at, MAX_LIKELY_LAG_AGE_S) < (lostSince ?? observedAt);
+  return hadReplicationEnded ? null : { lag_s: (newest_ms ?? lag_ms) / 1000, at };
 }
 
 /**
@@ -256,16 +263,23 @@ function getPlannedLag({ facts: { lag, lostSince, observedAt } }: Operation): No
  * check.
  */
 function listCapacityFollowUps(operation: Operation): string[] {
-  const { starting = [], unseen = [], silent = [], bounds = [] } = getStepData(operation, verify) ?? {};
+  const {
+    starting: startingServices = [],
+    unseen: uncheckedParts = [],
+    silent: silentResolvers = [],
+    bounds: boundsProblems = [],
+  } = getStepData(operation, verify) ?? {};
   return [
     // Only a repeated call shows that capacity was taken away.
     ...(operation.steps.get('verify')?.acts ?? []).flatMap(({ act }) => ('again' in act ? [formatAct(act)] : [])),
-    ...(bounds.length === 0
+    ...(boundsProblems.length === 0
       ? []
-      : [`Muster could not set the scaling bounds of ${bounds.join(', ')} yet. It tries again every minute`]),
-    ...starting.map((item) => `not all of it is up yet in ${operation.plan.to}: ${item}`),
-    ...unseen.map((item) => `Muster could not check ${item} at the end`),
-    ...silent.map((item) => `the resolver ${item} did not always answer: the others lead to ${operation.plan.to}`),
+      : [`Muster could not set the scaling bounds of ${boundsProblems.join(', ')} yet. It tries again every minute`]),
+    ...startingServices.map((item) => `not all of it is up yet in ${operation.plan.to}: ${item}`),
+    ...uncheckedParts.map((item) => `Muster could not check ${item} at the end`),
+    ...silentResolvers.map(
+      (item) => `the resolver ${item} did not always answer: the others lead to ${operation.plan.to}`,
+    ),
   ];
 }
 
@@ -273,12 +287,12 @@ function listCapacityFollowUps(operation: Operation): string[] {
 function listWorkerFollowUps(operation: Operation): string[] {
   const step = operation.steps.get('switch-workers');
   if (step?.outcome === 'unconfirmed' && step.data === undefined) return [`workers: ${step.detail}`];
-  const { idle = [] } = getStepData(operation, switchWorkers) ?? {};
-  return idle.map(({ worker, why }) => `start the worker ${worker} in ${operation.plan.to} (${why})`);
+  const { idle: idleWorkers = [] } = getStepData(operation, switchWorkers) ?? {};
+  return idleWorkers.map(({ worker, why }) => `start the worker ${worker} in ${operation.plan.to} (${why})`);
 }
 
 /** Lists workers that may still run in the region that was left. */
-const listStrandedWorkers = (operation: Operation): readonly string[] =>
+const describeStrandedWorkers = (operation: Operation): readonly string[] =>
   (getStepData(operation, switchWorkers)?.stranded ?? []).map(
     ({ worker, why }) => `the worker ${worker} in ${operation.plan.from} (${why})`,
   );

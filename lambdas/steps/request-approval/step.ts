@@ -16,11 +16,11 @@ import { pollVetoWindow } from './veto-window.ts';
  */
 export async function requestApproval(input: StepInput, deps: PagingDependencies): Promise<StepResult> {
   const { config, environment, ledger } = deps;
-  const started_ms = deps.now_ms();
+  const startedAt_ms = deps.now_ms();
   await ledger.append(ledger.op(input.operation), (records) => {
-    const wasRequested = records.some((record) => record.event.type === 'approval-asked');
+    const wasApprovalAsked = records.some((record) => record.event.type === 'approval-asked');
     const draft = readDraft(toEvents(records));
-    if (wasRequested || draft === undefined) return undefined;
+    if (wasApprovalAsked || draft === undefined) return undefined;
     const request = records.find((record) => record.event.type === 'operation-requested')?.event;
     const choice = request?.type === 'operation-requested' ? request.data.choice : 'proposed';
     const chosen = draft.choices.find((candidate) => candidate.choice === choice) ?? draft.choices[0];
@@ -59,7 +59,7 @@ export async function requestApproval(input: StepInput, deps: PagingDependencies
     if (isDecided || operation.ended !== undefined) await wakeExecution(environment, token);
     else {
       await pageIfDue(operation, deps);
-      if (operation.request.requester === MUSTER_IDENTITY) await pollVetoWindow(deps, operation.id, started_ms);
+      if (operation.request.requester === MUSTER_IDENTITY) await pollVetoWindow(deps, operation.id, startedAt_ms);
     }
   }
   return { status: 'again', wait_s: 1 };

@@ -4,7 +4,7 @@ import { invokeFunction } from '../../aws/functions.ts';
 import { sleep } from '../../aws/web.ts';
 import { toCallFailure } from '../../base/errors.ts';
 import { logError } from '../../base/log.ts';
-import { recordAnnouncement } from '../../engine/page.ts';
+import { recordArmedAnnouncement } from '../../engine/page.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { requireOperation } from '../../engine/runner/entries.ts';
 import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
@@ -16,25 +16,28 @@ const POLL_INTERVAL_MS = 3_000;
 const APPROVE_RETRY = { timeout_ms: 10_000, attempts: 1, bestEffort: false };
 
 /** Has `approve` judge Muster's own request every few seconds, and when the veto window ends. Only it may vote. */
-export async function pollVetoWindow(deps: StepDependencies, id: string, started_ms: number): Promise<void> {
+export async function pollVetoWindow(deps: StepDependencies, operationId: string, startedAt_ms: number): Promise<void> {
   const { environment, ledger } = deps;
   for (;;) {
-    const operation = await requireOperation(deps, id);
+    const operation = await requireOperation(deps, operationId);
     const [window, app] = [findVetoWindow(operation), getApprovedApp(operation)];
     if (window === undefined || app === undefined) return;
     if (window.round.announcedAt === undefined) {
-      const posted = (await ledger.read(ledger.view(id))).find(({ event }) => event.type === 'message-posted');
-      if (posted !== undefined) await recordAnnouncement(deps, id, { via: 'slack', at: posted.event.at });
+      const postedRecord = (await ledger.read(ledger.view(operationId))).find(
+        ({ event }) => event.type === 'message-posted',
+      );
+      if (postedRecord !== undefined)
+        await recordArmedAnnouncement(deps, operationId, { via: 'slack', at: postedRecord.event.at });
     }
     // The watch's next run may be a minute away.
     const answer = await probeHealth(app, 'home', INTERACTIVE_LIMITS.home_ms);
-    const poll: VetoPoll = { armed: id, hasHomeAnswered: answer.known && answer.value.result !== 'silent' };
+    const poll: VetoPoll = { armed: operationId, hasHomeAnswered: answer.known && answer.value.result !== 'silent' };
     await invokeFunction(environment, 'approve', poll, 'RequestResponse', APPROVE_RETRY).catch((error: unknown) =>
       logError('approve did not judge the veto window', { failure: toCallFailure(error) }),
     );
-    const left_ms = Date.parse(window.endsAt) - deps.now_ms();
-    const wait_ms = left_ms > 0 ? Math.min(left_ms, POLL_INTERVAL_MS) : 1_000;
-    if (deps.now_ms() + wait_ms > started_ms + POLL_FOR_MS) return;
+    const windowRemaining_ms = Date.parse(window.endsAt) - deps.now_ms();
+    const wait_ms = windowRemaining_ms > 0 ? Math.min(windowRemaining_ms, POLL_INTERVAL_MS) : 1_000;
+    if (deps.now_ms() + wait_ms > startedAt_ms + POLL_FOR_MS) return;
     await sleep(wait_ms);
   }
 }

@@ -1,8 +1,8 @@
-import { getRescueState, rescueCopyName, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
+import { getRescueCopyName, getRescueState, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { rescueSnapshot as definition, type RescueData } from '../../../core/steps/rescue-snapshot/definition.ts';
 import { digest } from '../../base/digest.ts';
-import type { RescueClient } from '../../data/database-client.ts';
+import type { RescueSnapshotClient } from '../../data/database-client.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { requireRebuildClient } from '../stale-home.ts';
 
@@ -21,20 +21,25 @@ export const rescueSnapshot: Step<readonly SnapshotObserved[], string, RescueDat
   observe: (context) => requireRescueClient(context).list(),
   decide: decideRescue,
   perform: (rescue, context) =>
-    requireRescueClient(context).keep(rescue, rescueCopyName(rescue, digest), context.operation.id),
+    requireRescueClient(context).copySnapshot(rescue, getRescueCopyName(rescue, digest), context.operation.id),
 };
 
-function requireRescueClient(context: Pick<StepContext, 'configured'>): RescueClient {
-  const client = requireRebuildClient(context).rescue?.('home');
+function requireRescueClient(context: Pick<StepContext, 'configuredApp'>): RescueSnapshotClient {
+  const client = requireRebuildClient(context).getRescueClient?.('home');
   if (client === undefined) throw new Error('there is no database to keep a snapshot of');
   return client;
 }
 
 function decideRescue(
   snapshots: readonly SnapshotObserved[],
-  { configured, operation, elapsed_s, state }: Pick<StepContext, 'configured' | 'operation' | 'elapsed_s' | 'state'>,
+  {
+    configuredApp,
+    operation,
+    elapsed_s,
+    state,
+  }: Pick<StepContext, 'configuredApp' | 'operation' | 'elapsed_s' | 'state'>,
 ): Decision<string, RescueData> {
-  const { cluster, within_days } = requireRescueClient({ configured });
+  const { cluster, within_days } = requireRescueClient({ configuredApp });
   const { to } = operation.plan;
   const rescue = getRescueState(cluster, snapshots, digest);
   switch (rescue.state) {
@@ -44,10 +49,10 @@ function decideRescue(
       return { do: 'done', outcome, detail: `${rescue.id} ${statusText} in ${to}`, data: { copy: rescue.id } };
     }
     case 'to-copy': {
-      const copy = rescueCopyName(rescue.id, digest);
-      const resource = { kind: 'snapshot', name: copy } as const;
+      const copyName = getRescueCopyName(rescue.id, digest);
+      const resource = { kind: 'snapshot', name: copyName } as const;
       const change = { resource, region: to, before: 'absent', after: { copyOf: rescue.id } };
-      const act = { kind: 'copy-snapshot', snapshot: rescue.id, copy, region: to } as const;
+      const act = { kind: 'copy-snapshot', snapshot: rescue.id, copy: copyName, region: to } as const;
       return { do: 'change', changes: [{ action: rescue.id, act, change }] };
     }
     case 'unfinished':

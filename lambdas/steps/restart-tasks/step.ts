@@ -3,8 +3,8 @@ import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { isSameResource, type Resource } from '../../../core/base/resources.ts';
 import { getComputeRules } from '../../../core/compute/kinds.ts';
-import { getStartingStep } from '../../../core/plan/capacity-calls.ts';
-import { getAwaitedCount } from '../../../core/plan/load.ts';
+import { findServiceStartStep } from '../../../core/plan/capacity-calls.ts';
+import { getAwaitedTaskCount } from '../../../core/plan/load.ts';
 import { restartTasks as definition } from '../../../core/steps/restart-tasks/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -30,7 +30,7 @@ export const restartTasks: Step<readonly Observed<TasksObserved>[], TaskAction> 
   delaysUsers: true,
   atLimit: 'go-on',
   observe: async (context) => {
-    if (promotedAt_ms(context) === undefined) return [];
+    if (getPromotedAt_ms(context) === undefined) return [];
     return Promise.all(
       listRestartableServices(context).map(async (service): Promise<Observed<TasksObserved>> => {
         const result = await tryCall(requireTaskClient(service, context).observe());
@@ -64,21 +64,21 @@ const listRestartableServices = ({
 }: Pick<StepContext, 'app' | 'operation'>): readonly ServiceConfig[] =>
   app.services
     .filter((service) => getComputeRules(service).calls.restart.length > 0)
-    .filter((service) => getStartingStep(service, operation.plan) !== undefined);
+    .filter((service) => findServiceStartStep(service, operation.plan) !== undefined);
 
 /** Returns since when connections are good, in Unix milliseconds. Undefined if the database was not moved. */
-function promotedAt_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
+function getPromotedAt_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
   const promotion = operation.steps.get('promote-database');
-  const isMoved = promotion?.outcome === 'done' || promotion?.outcome === 'adopted';
-  return isMoved && promotion.endedAt !== undefined ? Date.parse(promotion.endedAt) : undefined;
+  const wasWriterMoved = promotion?.outcome === 'done' || promotion?.outcome === 'adopted';
+  return wasWriterMoved && promotion.endedAt !== undefined ? Date.parse(promotion.endedAt) : undefined;
 }
 
 export function decideRestart(
   observation: readonly Observed<TasksObserved>[],
   context: Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>,
 ): Decision<TaskAction> {
-  const since_ms = promotedAt_ms(context);
-  if (since_ms === undefined) return { do: 'done', outcome: 'not-needed', detail: 'the database was not moved' };
+  const promotionEnd_ms = getPromotedAt_ms(context);
+  if (promotionEnd_ms === undefined) return { do: 'done', outcome: 'not-needed', detail: 'the database was not moved' };
   const changes: StepChange<TaskAction>[] = [];
   const waitReasons: string[] = [];
   for (const [index, service] of listRestartableServices(context).entries()) {
@@ -87,10 +87,10 @@ export function decideRestart(
       waitReasons.push(`${service.name} cannot be seen (${serviceObservation?.why ?? 'not asked'})`);
       continue;
     }
-    const next = planTaskReplacement(service, serviceObservation.value, since_ms, context);
-    if (next === undefined) continue;
-    if (typeof next === 'string') waitReasons.push(next);
-    else changes.push(next);
+    const changeOrWaitReason = planTaskReplacement(service, serviceObservation.value, promotionEnd_ms, context);
+    if (changeOrWaitReason === undefined) continue;
+    if (typeof changeOrWaitReason === 'string') waitReasons.push(changeOrWaitReason);
+    else changes.push(changeOrWaitReason);
   }
   if (changes.length > 0) return { do: 'change', changes };
   if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
@@ -103,51 +103,52 @@ export function decideRestart(
 function planTaskReplacement(
   service: ServiceConfig,
   observation: TasksObserved,
-  since_ms: number,
+  promotionEnd_ms: number,
   context: Pick<StepContext, 'operation' | 'state' | 'now_ms'>,
 ): StepChange<TaskAction> | string | undefined {
-  const awaitedCount = getAwaitedCount(service, context.operation);
-  const staleTasks = observation.tasks.filter((task) => isStartedBefore(task, since_ms));
-  const running = observation.tasks.filter((task) => task.running).length;
-  const oldest = [...staleTasks].sort((a, b) => (a.startedAt_ms ?? 0) - (b.startedAt_ms ?? 0))[0];
-  const progressText = `${service.name}: ${staleTasks.length} older than the promotion, ${running} of ${awaitedCount} running`;
-  if (oldest === undefined) {
-    return running >= awaitedCount || !wasRestarted(service, context) ? undefined : progressText;
+  const awaitedCount = getAwaitedTaskCount(service, context.operation);
+  const staleTasks = observation.tasks.filter((task) => isStartedBefore(task, promotionEnd_ms));
+  const runningCount = observation.tasks.filter((task) => task.running).length;
+  const oldestStaleTask = [...staleTasks].sort((a, b) => (a.startedAt_ms ?? 0) - (b.startedAt_ms ?? 0))[0];
+  const progressText = `${service.name}: ${staleTasks.length} older than the promotion, ${runningCount} of ${awaitedCount} running`;
+  if (oldestStaleTask === undefined) {
+    return runningCount >= awaitedCount || !wasRestarted(service, context) ? undefined : progressText;
   }
   const change =
     observation.controller === 'ECS'
-      ? createRedeployChange(service, since_ms, context)
-      : createStopChange(service, oldest, context);
+      ? createRedeployChange(service, promotionEnd_ms, context)
+      : createStopChange(service, oldestStaleTask, context);
   const lastAttempt = context.state?.acts.findLast((entry) => isSameAct(entry.act, change.act));
   if (lastAttempt !== undefined && context.now_ms - Date.parse(lastAttempt.at) < DEPLOYMENT_VISIBLE_MS)
     return progressText;
   // Any deployment since the promotion replaces all tasks, even if Muster did not start it.
-  if (observation.controller === 'ECS') return (observation.deployedAt_ms ?? 0) >= since_ms ? progressText : change;
+  if (observation.controller === 'ECS')
+    return (observation.deployedAt_ms ?? 0) >= promotionEnd_ms ? progressText : change;
   // One by one: the next only when the one before is replaced.
-  return running >= awaitedCount ? change : progressText;
+  return runningCount >= awaitedCount ? change : progressText;
 }
 
-const isStartedBefore = (task: TaskObserved, since_ms: number): boolean =>
-  task.startedAt_ms !== undefined && task.startedAt_ms < since_ms;
+const isStartedBefore = (task: TaskObserved, promotionEnd_ms: number): boolean =>
+  task.startedAt_ms !== undefined && task.startedAt_ms < promotionEnd_ms;
 
-const tasksResource = ({ name }: ServiceConfig): Resource => ({ kind: 'tasks', name });
+const toTasksResource = ({ name }: ServiceConfig): Resource => ({ kind: 'tasks', name });
 
 const wasRestarted = (service: ServiceConfig, context: Pick<StepContext, 'state'>): boolean =>
   context.state?.acts.some(
-    ({ change }) => change !== undefined && isSameResource(change.resource, tasksResource(service)),
+    ({ change }) => change !== undefined && isSameResource(change.resource, toTasksResource(service)),
   ) === true;
 
 function createRedeployChange(
   service: ServiceConfig,
-  since_ms: number,
+  promotionEnd_ms: number,
   { operation }: Pick<StepContext, 'operation'>,
 ): StepChange<TaskAction> {
-  const since = new Date(since_ms).toISOString();
+  const since = new Date(promotionEnd_ms).toISOString();
   return {
     action: { kind: 'redeploy', service: service.name },
     act: { kind: 'replace-tasks', service: service.name, region: operation.plan.to, startedBefore: since },
     change: {
-      resource: tasksResource(service),
+      resource: toTasksResource(service),
       region: operation.plan.to,
       before: { startedBefore: since },
       after: 'redeployed',
@@ -164,6 +165,6 @@ function createStopChange(
   return {
     action: { kind: 'stop', service: service.name, task: task.arn },
     act: { kind: 'stop-task', service: service.name, region: operation.plan.to, task: task.arn },
-    change: { resource: tasksResource(service), region: operation.plan.to, before: task.arn, after: 'replaced' },
+    change: { resource: toTasksResource(service), region: operation.plan.to, before: task.arn, after: 'replaced' },
   };
 }

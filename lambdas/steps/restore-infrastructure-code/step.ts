@@ -13,9 +13,9 @@ import type { Decision, Step, StepChange, StepContext } from '../../engine/runne
 const TIME_LIMIT_S = 65 * 60;
 const POLL_INTERVAL_S = 15;
 /** The reconciler gives back a held minimum within a minute. If it does not, the plan shows the difference. */
-const AWAIT_MINIMUM_S = 180;
+const MINIMUM_RELEASE_WAIT_S = 180;
 /** The end of a plan says what it would change. */
-const LOG_LINES = 40;
+const BUILD_LOG_TAIL_LINES = 40;
 
 interface BuildProject {
   readonly project: string;
@@ -28,7 +28,7 @@ export interface CodePlanObservation extends BuildProject {
 }
 type StartBuildAction = BuildProject & { readonly attempt: number };
 
-const planBuildKey = ({ project }: BuildProject, { id }: Operation): BuildKey => ({
+const getPlanBuildKey = ({ project }: BuildProject, { id }: Operation): BuildKey => ({
   project,
   operation: id,
   purpose: 'plan',
@@ -44,35 +44,35 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
   atLimit: 'pause',
   // Users are served meanwhile, so slow polling is enough.
   pollInterval_s: 15,
-  observe: ({ configured, operation }) =>
+  observe: ({ configuredApp, operation }) =>
     Promise.all(
-      (configured.infrastructureCode?.plans ?? []).map(async ({ project, region }): Promise<CodePlanObservation> => {
-        const client = createBuildClient(region, getClientOptions(configured, STANDARD_RETRY));
-        const builds = await client.list(planBuildKey({ project, region }, operation));
+      (configuredApp.infrastructureCode?.plans ?? []).map(async ({ project, region }): Promise<CodePlanObservation> => {
+        const client = createBuildClient(region, getClientOptions(configuredApp, STANDARD_RETRY));
+        const builds = await client.list(getPlanBuildKey({ project, region }, operation));
         const newest = builds.known ? builds.value[0] : undefined;
-        const log = newest?.isComplete === true ? await client.readLogTail(newest, LOG_LINES) : undefined;
+        const log = newest?.isComplete === true ? await client.readLogTail(newest, BUILD_LOG_TAIL_LINES) : undefined;
         return { project, region, builds, log };
       }),
     ),
   decide: (observation, context) => {
     const { operation, now_ms, elapsed_s } = context;
     const hasHeldMinimum = observation.length > 0 && listHeldMinimums(operation, [operation], now_ms, true).length > 0;
-    return hasHeldMinimum && elapsed_s < AWAIT_MINIMUM_S
+    return hasHeldMinimum && elapsed_s < MINIMUM_RELEASE_WAIT_S
       ? { do: 'wait', why: 'the services get the minimum of muster.yaml back first', every_s: POLL_INTERVAL_S }
       : decideCodeRestore(observation, context);
   },
-  perform: ({ attempt, ...target }, { configured, operation }) =>
-    createBuildClient(target.region, getClientOptions(configured, STANDARD_RETRY)).start(
-      planBuildKey(target, operation),
+  perform: ({ attempt, ...target }, { configuredApp, operation }) =>
+    createBuildClient(target.region, getClientOptions(configuredApp, STANDARD_RETRY)).start(
+      getPlanBuildKey(target, operation),
       attempt,
     ),
 };
 
 export function decideCodeRestore(
   observation: readonly CodePlanObservation[],
-  { configured, operation, state }: Pick<StepContext, 'configured' | 'operation' | 'state'>,
+  { configuredApp, operation, state }: Pick<StepContext, 'configuredApp' | 'operation' | 'state'>,
 ): Decision<StartBuildAction> {
-  const variables = listCodeVariables(configured, operation.plan.to);
+  const variables = listCodeVariables(configuredApp, operation.plan.to);
   const variablesHint =
     variables.length === 0
       ? ''
@@ -91,22 +91,26 @@ export function decideCodeRestore(
       why: `the infrastructure code still says what was.${variablesHint} Retry says that it is applied`,
     };
   }
-  const unobserved = observation.flatMap(({ builds, ...target }) =>
+  const unobservedReasons = observation.flatMap(({ builds, ...target }) =>
     builds.known ? [] : [`${formatProject(target)}: ${builds.why}`],
   );
-  if (unobserved.length > 0) return { do: 'wait', why: unobserved.join('; '), every_s: POLL_INTERVAL_S };
+  if (unobservedReasons.length > 0) return { do: 'wait', why: unobservedReasons.join('; '), every_s: POLL_INTERVAL_S };
   const buildStarts = observation.flatMap((stack) => planBuildStart(stack, state?.resumedAt));
   if (buildStarts.length > 0) return { do: 'change', changes: buildStarts };
   const verdicts = observation.map((stack) => ({ place: formatProject(stack), ...evaluateNewestPlan(stack) }));
-  const running = verdicts.filter(({ verdict }) => verdict === 'running');
-  if (running.length > 0) {
-    return { do: 'wait', why: `planning: ${running.map(({ place }) => place).join(', ')}`, every_s: POLL_INTERVAL_S };
+  const runningPlans = verdicts.filter(({ verdict }) => verdict === 'running');
+  if (runningPlans.length > 0) {
+    return {
+      do: 'wait',
+      why: `planning: ${runningPlans.map(({ place }) => place).join(', ')}`,
+      every_s: POLL_INTERVAL_S,
+    };
   }
-  const differing = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
-  if (differing.length === 0) {
+  const differingPlans = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
+  if (differingPlans.length === 0) {
     return { do: 'done', outcome: 'done', detail: `no changes: ${verdicts.map(({ place }) => place).join(', ')}` };
   }
-  const differences = differing.map(({ place, summary }) => `${place}: ${summary}`).join('; ');
+  const differences = differingPlans.map(({ place, summary }) => `${place}: ${summary}`).join('; ');
   return {
     do: 'pause',
     why: `the infrastructure code does not say what is there. ${differences}.${variablesHint} Retry plans again`,
@@ -128,9 +132,10 @@ function planBuildStart(
   const { project, region, builds } = stack;
   const existingBuilds = builds.known ? builds.value : [];
   const [newest] = existingBuilds;
-  const isBeforeRetry = resumedAt !== undefined && newest?.startedAt !== undefined && newest.startedAt < resumedAt;
+  const isBuildOlderThanRetry =
+    resumedAt !== undefined && newest?.startedAt !== undefined && newest.startedAt < resumedAt;
   const { verdict } = evaluateNewestPlan(stack);
-  if (newest !== undefined && (!isBeforeRetry || verdict === 'running' || verdict === 'no-changes')) return [];
+  if (newest !== undefined && (!isBuildOlderThanRetry || verdict === 'running' || verdict === 'no-changes')) return [];
   const attempt = existingBuilds.length + 1;
   return [{ action: { project, region, attempt }, act: { kind: 'plan-code', project, region, attempt } }];
 }

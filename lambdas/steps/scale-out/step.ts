@@ -1,8 +1,8 @@
 import { formatScalingProgress, getMinimumHealthy, isServiceUp } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import { isNotFound, type Observed } from '../../../core/base/observed.ts';
-import { getStartingStep, isWorker } from '../../../core/plan/capacity-calls.ts';
-import { getAwaitedCount } from '../../../core/plan/load.ts';
+import { findServiceStartStep, isWorkerService } from '../../../core/plan/capacity-calls.ts';
+import { getAwaitedTaskCount } from '../../../core/plan/load.ts';
 import { scaleOut as definition, type ScaleOutData } from '../../../core/steps/scale-out/definition.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { type CapacityAction, findCapacityGap, formatUnsetBounds } from '../capacity-change.ts';
@@ -12,10 +12,10 @@ import { observeStandbyServices, setStandbyCapacity } from '../prewarm/step.ts';
 const HEALTH_TIMEOUT_S = 90;
 
 /** So long the count is set again where old scaling bounds may hold it down. Some tasks serve users better than a lost region. */
-const RETRY_HELD_COUNT_S = 120;
+const RETRY_CAPPED_COUNT_S = 120;
 
 /** So long a forced move waits for a count that followed the load. Then the count of muster.yaml is enough. */
-const AWAIT_GROWTH_S = 120;
+const LOAD_BASED_COUNT_WAIT_S = 120;
 
 /**
  * Sets the standby's services to the plan's capacity, and waits until enough of it runs and is healthy behind its load
@@ -32,39 +32,40 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
     const changes = [];
     const waitReasons: string[] = [];
     const missingServices: string[] = [];
-    const starting: string[] = [];
+    const startingNotes: string[] = [];
     let waitsForFence = false;
-    const running: string[] = [];
-    const bounds: string[] = [];
+    const runningNotes: string[] = [];
+    const boundsProblems: string[] = [];
     for (const [index, service] of app.services.entries()) {
-      if (getStartingStep(service, operation.plan) !== 'scale-out') continue;
+      if (findServiceStartStep(service, operation.plan) !== 'scale-out') continue;
       const required = service.active;
       // Two regions must not do the same work. So these workers start only after home's had their time to stop.
-      if (isWorker(service) && operation.steps.get('fence')?.status !== 'done') {
+      if (isWorkerService(service) && operation.steps.get('fence')?.status !== 'done') {
         waitReasons.push(`${service.name}: workers wait until ${operation.plan.from} is fenced`);
         waitsForFence = true;
         continue;
       }
-      const current = observation[index];
-      if (isNotFound(current)) missingServices.push(service.name);
-      if (current === undefined || !current.known) {
-        waitReasons.push(`${service.name} cannot be seen (${current?.why ?? 'not asked'})`);
+      const serviceObservation = observation[index];
+      if (isNotFound(serviceObservation)) missingServices.push(service.name);
+      if (serviceObservation === undefined || !serviceObservation.known) {
+        waitReasons.push(`${service.name} cannot be seen (${serviceObservation?.why ?? 'not asked'})`);
         continue;
       }
-      const gap = findCapacityGap(service, current.value, required, context.state);
-      const isCappedByBounds = gap.isHeld === true && context.elapsed_s >= RETRY_HELD_COUNT_S;
+      const gap = findCapacityGap(service, serviceObservation.value, required, context.state);
+      const isCappedByBounds = gap.mayBeCappedByBounds === true && context.elapsed_s >= RETRY_CAPPED_COUNT_S;
       if (gap.change !== undefined && !isCappedByBounds) changes.push(gap.change);
-      if (gap.boundsProblem !== undefined) bounds.push(gap.boundsProblem);
-      const progress = formatScalingProgress(current.value, required.desired);
-      const { health } = current.value.unreadParts ?? {};
-      const awaitedCount = context.elapsed_s < AWAIT_GROWTH_S ? required.desired : getAwaitedCount(service, operation);
-      if (isCappedByBounds && !isServiceUp(current.value, required.desired)) starting.push(progress);
-      else if (!isServiceUp(current.value, getMinimumHealthy(awaitedCount, app.enough_percent)))
+      if (gap.boundsProblem !== undefined) boundsProblems.push(gap.boundsProblem);
+      const progress = formatScalingProgress(serviceObservation.value, required.desired);
+      const { health: healthReadProblem } = serviceObservation.value.unreadParts ?? {};
+      const awaitedCount =
+        context.elapsed_s < LOAD_BASED_COUNT_WAIT_S ? required.desired : getAwaitedTaskCount(service, operation);
+      if (isCappedByBounds && !isServiceUp(serviceObservation.value, required.desired)) startingNotes.push(progress);
+      else if (!isServiceUp(serviceObservation.value, getMinimumHealthy(awaitedCount, app.enough_percent)))
         waitReasons.push(progress);
-      else if (health !== undefined && context.elapsed_s < HEALTH_TIMEOUT_S)
-        waitReasons.push(`${progress}, health unknown (${health})`);
-      else if (!isServiceUp(current.value, required.desired)) starting.push(progress);
-      running.push(`${service.name} ${current.value.running} running`);
+      else if (healthReadProblem !== undefined && context.elapsed_s < HEALTH_TIMEOUT_S)
+        waitReasons.push(`${progress}, health unknown (${healthReadProblem})`);
+      else if (!isServiceUp(serviceObservation.value, required.desired)) startingNotes.push(progress);
+      runningNotes.push(`${service.name} ${serviceObservation.value.running} running`);
     }
     if (changes.length > 0) return { do: 'change', changes };
     // The service existed when the plan was made, and waiting does not bring it back.
@@ -75,12 +76,12 @@ export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction
     if (waitReasons.length > 0)
       return { do: 'wait', why: waitReasons.join('; '), ...(waitsForFence ? { waitsForStep: true } : {}) };
     const hasActed = (context.state?.acts.length ?? 0) > 0 || wasPrewarmed(context);
-    const startingNote = starting.length === 0 ? '' : `; the rest is starting: ${starting.join('; ')}`;
+    const startingNote = startingNotes.length === 0 ? '' : `; the rest is starting: ${startingNotes.join('; ')}`;
     return {
       do: 'done',
       outcome: hasActed ? 'done' : 'adopted',
-      detail: `${running.join(', ')}${startingNote}${formatUnsetBounds(bounds)}`,
-      ...(bounds.length === 0 ? {} : { data: { bounds } }),
+      detail: `${runningNotes.join(', ')}${startingNote}${formatUnsetBounds(boundsProblems)}`,
+      ...(boundsProblems.length === 0 ? {} : { data: { bounds: boundsProblems } }),
     };
   },
   perform: setStandbyCapacity,

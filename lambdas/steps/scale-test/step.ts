@@ -1,4 +1,4 @@
-import { formatScalingProgress, isServiceUp, planRaise } from '../../../core/aws/capacity.ts';
+import { formatScalingProgress, isServiceUp, planCapacityRaise } from '../../../core/aws/capacity.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import {
   failedCheck,
@@ -9,7 +9,7 @@ import {
 } from '../../../core/base/check-results.ts';
 import type { CapacityConfig, ServiceConfig } from '../../../core/base/config/schema.ts';
 import type { Observed } from '../../../core/base/observed.ts';
-import { isWorker } from '../../../core/plan/capacity-calls.ts';
+import { isWorkerService } from '../../../core/plan/capacity-calls.ts';
 import { scaleTest as definition } from '../../../core/steps/scale-test/definition.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type CapacityAction, createCapacityChange } from '../capacity-change.ts';
@@ -38,24 +38,26 @@ export function decideScaleTest(
   observation: readonly Observed<ServiceObserved>[],
   { app, elapsed_s, state }: Pick<StepContext, 'app' | 'elapsed_s' | 'state'>,
 ): Decision<CapacityAction, StepCheckData> {
-  const tested = app.services.flatMap((service, index) => {
+  const testedServices = app.services.flatMap((service, index) => {
     const serviceObservation = observation[index];
-    return isWorker(service) || serviceObservation === undefined
+    return isWorkerService(service) || serviceObservation === undefined
       ? []
       : [{ service, one: serviceObservation, share: computeCapacityShare(service, app.drill?.scaleOut_percent ?? 0) }];
   });
-  const unobserved = tested.flatMap(({ one }) => (one.known ? [] : [one.why]));
-  if (unobserved.length > 0)
-    return { do: 'wait', why: `services cannot be seen (${unobserved.join('; ')})`, isUnobserved: true };
-  const changes = tested.flatMap(({ service, one, share }) => {
-    const next = one.known ? planRaise(one.value, share) : undefined;
-    return one.known && next !== undefined ? [createCapacityChange(service, one.value, next)] : [];
+  const unobservedReasons = testedServices.flatMap(({ one }) => (one.known ? [] : [one.why]));
+  if (unobservedReasons.length > 0)
+    return { do: 'wait', why: `services cannot be seen (${unobservedReasons.join('; ')})`, isUnobserved: true };
+  const changes = testedServices.flatMap(({ service, one, share }) => {
+    const raisedCapacity = one.known ? planCapacityRaise(one.value, share) : undefined;
+    return one.known && raisedCapacity !== undefined ? [createCapacityChange(service, one.value, raisedCapacity)] : [];
   });
   if (changes.length > 0 && (state?.acts ?? []).length === 0) return { do: 'change', changes };
-  const waiting = tested.filter(({ one, share }) => one.known && !isServiceUp(one.value, share.desired));
-  if (waiting.length > 0 && elapsed_s < START_TIMEOUT_S) return { do: 'wait', why: 'the share is starting' };
+  const startingServices = testedServices.filter(
+    ({ one, share }) => one.known && !isServiceUp(one.value, share.desired),
+  );
+  if (startingServices.length > 0 && elapsed_s < START_TIMEOUT_S) return { do: 'wait', why: 'the share is starting' };
   const duration = { value: Math.round(elapsed_s), unit: 's' } as const;
-  const checks = tested.flatMap(({ service, one, share }): StepCheck[] => {
+  const checks = testedServices.flatMap(({ service, one, share }): StepCheck[] => {
     if (!one.known) return [];
     const name = `start of ${service.name}`;
     const says = `${formatScalingProgress(one.value, share.desired)} after ${duration.value} s`;

@@ -10,7 +10,7 @@ import type { SmokeTestConfig } from '../../../core/base/config/drill.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
 import { smokeTests as definition } from '../../../core/steps/smoke-tests/definition.ts';
-import { invokeUserFunction } from '../../aws/user-function.ts';
+import { invokeTeamFunction } from '../../aws/user-function.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
@@ -57,7 +57,7 @@ async function runSmokeTest(
   if (test.kind === 'lambda') {
     const clientOptions = getClientOptions(app, { timeout_ms: test.within_ms + 1_000, attempts: 1, bestEffort: false });
     const answer = await tryCall(
-      invokeUserFunction(app.standby, clientOptions, test.function, { drill: operation.id }),
+      invokeTeamFunction(app.standby, clientOptions, test.function, { drill: operation.id }),
     );
     return answer.ok ? evaluateSmokeTest(test, answer.value) : failedCheck(name, answer.failure.text);
   }

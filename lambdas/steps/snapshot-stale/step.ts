@@ -1,6 +1,6 @@
-import { findSnapshotProblem, type SnapshotObserved, staleSnapshotName } from '../../../core/aws/snapshots.ts';
+import { findSnapshotProblem, getStaleSnapshotName, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { getRebuild } from '../../../core/data/rebuild.ts';
-import { snapshotStale as definition, type SnapshotData } from '../../../core/steps/snapshot-stale/definition.ts';
+import { snapshotStale as definition, type StaleSnapshotData } from '../../../core/steps/snapshot-stale/definition.ts';
 import { digest } from '../../base/digest.ts';
 import { toFailureCause } from '../../base/errors.ts';
 import type { ClusterDetails } from '../../data/database-client.ts';
@@ -22,12 +22,12 @@ export interface StaleClusterObservation {
   readonly snapshot: SnapshotObserved | undefined;
   readonly keyState: string | undefined;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
-  readonly obstacle?: string | undefined;
-  readonly earlierResults: StaleHomeHistory;
+  readonly rebuildBlocker?: string | undefined;
+  readonly staleHomeHistory: StaleHomeHistory;
 }
 
 /** Keeps the data that only home's old cluster has. Done only when the snapshot can be restored. */
-export const snapshotStale: Step<StaleClusterObservation, string, SnapshotData> = {
+export const snapshotStale: Step<StaleClusterObservation, string, StaleSnapshotData> = {
   definition,
   limit_s: () => TIME_LIMIT_S,
   atLimit: 'pause',
@@ -36,17 +36,17 @@ export const snapshotStale: Step<StaleClusterObservation, string, SnapshotData> 
   observe: async (context) => {
     const { ledger, operation } = context;
     const client = requireRebuildClient(context);
-    const [home, snapshot, earlierResults, writer] = await Promise.all([
+    const [home, snapshot, staleHomeHistory, writer] = await Promise.all([
       client.observeHome(),
       client.observeSnapshot(getSnapshotName(context)),
       loadStaleHomeHistory(ledger, operation),
       client.observeWriter(),
     ]);
     const [keyState, rebuildBlocker] = await Promise.all([
-      client.observeKey(snapshot),
+      client.observeKeyState(snapshot),
       home && findRebuildBlocker(context, home, writer.engineVersion),
     ]);
-    return { home, snapshot, keyState, obstacle: rebuildBlocker, earlierResults };
+    return { home, snapshot, keyState, rebuildBlocker, staleHomeHistory };
   },
   decide: decideSnapshot,
   perform: (name, context) => requireRebuildClient(context).takeSnapshot(name, context.operation.id),
@@ -57,41 +57,48 @@ export const snapshotStale: Step<StaleClusterObservation, string, SnapshotData> 
       : undefined,
 };
 
-const getSnapshotName = (context: Pick<StepContext, 'configured' | 'operation' | 'state'>): string =>
-  staleSnapshotName(requireRebuildClient(context).name, context.operation.id, context.state?.retries ?? 0, digest);
+const getSnapshotName = (context: Pick<StepContext, 'configuredApp' | 'operation' | 'state'>): string =>
+  getStaleSnapshotName(requireRebuildClient(context).name, context.operation.id, context.state?.retries ?? 0, digest);
 
 function decideSnapshot(
-  { home, snapshot, keyState, obstacle, earlierResults: { copiedUntil, keptSnapshot } }: StaleClusterObservation,
-  context: Pick<StepContext, 'configured' | 'operation' | 'state' | 'elapsed_s'>,
-): Decision<string, SnapshotData> {
+  {
+    home,
+    snapshot,
+    keyState,
+    rebuildBlocker,
+    staleHomeHistory: { copiedUntil, keptSnapshot },
+  }: StaleClusterObservation,
+  context: Pick<StepContext, 'configuredApp' | 'operation' | 'state' | 'elapsed_s'>,
+): Decision<string, StaleSnapshotData> {
   const { operation } = context;
   const { to } = operation.plan;
-  const stale = getRebuild(operation.plan)?.stale;
-  if (stale == null) return adoptEarlierSnapshot(keptSnapshot);
+  const staleDatabase = getRebuild(operation.plan)?.stale;
+  if (staleDatabase == null) return adoptEarlierSnapshot(keptSnapshot);
   const nextSteps = `Abort, and type /dr failback ${operation.application} for a plan that fits`;
-  if (home === undefined) return { do: 'pause', why: `${stale.arn} is not there any more. ${nextSteps}` };
-  if (home.id !== stale.id)
-    return { do: 'pause', why: `${stale.arn} was created again, so it is another database. ${nextSteps}` };
-  const name = getSnapshotName(context);
-  if (obstacle !== undefined) {
+  if (home === undefined) return { do: 'pause', why: `${staleDatabase.arn} is not there any more. ${nextSteps}` };
+  if (home.id !== staleDatabase.id)
+    return { do: 'pause', why: `${staleDatabase.arn} was created again, so it is another database. ${nextSteps}` };
+  const snapshotName = getSnapshotName(context);
+  if (rebuildBlocker !== undefined) {
     return {
       do: 'pause',
-      why: `nothing is deleted: ${obstacle}, then press Retry`,
+      why: `nothing is deleted: ${rebuildBlocker}, then press Retry`,
     };
   }
   if (snapshot === undefined) {
-    if (home.status !== 'available') return { do: 'wait', why: `${stale.arn} is ${home.status}: no snapshot is taken` };
-    const act = { kind: 'take-snapshot', snapshot: name, cluster: stale.arn } as const;
-    return { do: 'change', changes: [{ action: name, act }] };
+    if (home.status !== 'available')
+      return { do: 'wait', why: `${staleDatabase.arn} is ${home.status}: no snapshot is taken` };
+    const act = { kind: 'take-snapshot', snapshot: snapshotName, cluster: staleDatabase.arn } as const;
+    return { do: 'change', changes: [{ action: snapshotName, act }] };
   }
   const problem = findSnapshotProblem(snapshot, home, operation);
   if (problem !== undefined)
     return { do: 'pause', why: `${problem}. Nothing was deleted. Retry takes one of another name` };
   if (snapshot.status !== 'available') {
-    return { do: 'wait', why: `${name} is ${snapshot.status}`, every_s: POLL_INTERVAL_S };
+    return { do: 'wait', why: `${snapshotName} is ${snapshot.status}`, every_s: POLL_INTERVAL_S };
   }
   if (snapshot.encrypted === true && keyState !== 'Enabled') {
-    const why = `the key ${snapshot.key} of the snapshot ${name} is ${keyState ?? 'unknown'}`;
+    const why = `the key ${snapshot.key} of the snapshot ${snapshotName} is ${keyState ?? 'unknown'}`;
     return {
       do: 'pause',
       why: `${why}: it could not be restored. Enable the key, then press Retry for another snapshot`,
@@ -100,13 +107,13 @@ function decideSnapshot(
   return {
     do: 'done',
     outcome: 'done',
-    detail: `${name} is kept in ${to}`,
-    data: { snapshot: name, at: snapshot.at ?? null, since: copiedUntil, shape: home.shape },
+    detail: `${snapshotName} is kept in ${to}`,
+    data: { snapshot: snapshotName, at: snapshot.at ?? null, since: copiedUntil, shape: home.shape },
   };
 }
 
 /** The old cluster no longer exists. An earlier failback may have kept its data. */
-function adoptEarlierSnapshot(keptSnapshot: SnapshotData | undefined): Decision<string, SnapshotData> {
+function adoptEarlierSnapshot(keptSnapshot: StaleSnapshotData | undefined): Decision<string, StaleSnapshotData> {
   if (keptSnapshot !== undefined) {
     return {
       do: 'done',

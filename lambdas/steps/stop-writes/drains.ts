@@ -2,24 +2,24 @@ import { formatDuration } from '../../../core/engine/format/text.ts';
 import { MAX_OUTAGE_S } from '../../../core/engine/outage-limit.ts';
 import { readDeregistrationDelay_s } from '../../aws/targets.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort } from '../../base/clients.ts';
+import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 /** The switchover and the copy of the last writes need the rest of an outage's limit. */
 const MAX_DRAIN_S = MAX_OUTAGE_S - 180;
 
 /** Returns why users would wait for too long until the tasks of the region that is left have stopped. */
-export async function findLongDrain({ app, operation: { plan } }: StepContext): Promise<string | undefined> {
+export async function findLongDrainProblem({ app, operation: { plan } }: StepContext): Promise<string | undefined> {
   if (plan.oneRegion === undefined) return undefined;
-  const clientOptions = getClientOptions(app, bestEffort(CALL_MS));
+  const clientOptions = getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS));
   const problems = await Promise.all(
     app.services.map(async ({ name, home: { targetGroupArn: group } }) => {
       if (group === undefined) return undefined;
-      const delay_s = await tryCall(readDeregistrationDelay_s(plan.from, clientOptions, group));
-      return delay_s.ok && delay_s.value > MAX_DRAIN_S
-        ? `Users would wait ${formatDuration(delay_s.value)} while ${name} drains in ${plan.from}. Set the deregistration delay to ${MAX_DRAIN_S} s or less on ${group}`
+      const delayResult = await tryCall(readDeregistrationDelay_s(plan.from, clientOptions, group));
+      return delayResult.ok && delayResult.value > MAX_DRAIN_S
+        ? `Users would wait ${formatDuration(delayResult.value)} while ${name} drains in ${plan.from}. Set the deregistration delay to ${MAX_DRAIN_S} s or less on ${group}`
         : undefined;
     }),
   );

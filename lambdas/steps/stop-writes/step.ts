@@ -1,4 +1,4 @@
-import { replicationDrainTime_s } from '../../../core/data/dynamodb-table/last-writes.ts';
+import { getReplicationDrainTime_s } from '../../../core/data/dynamodb-table/last-writes.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import { decideFence, type FenceAction } from '../../../core/engine/fence/decide.ts';
 import type { FenceObservation } from '../../../core/engine/fence/observation.ts';
@@ -10,7 +10,7 @@ import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { renewPromotion } from '../promote-database/renew.ts';
-import { listTableBlockers, observeTables, type TableObservations } from './tables.ts';
+import { listTableBlockers, observeOneRegionTables, type TableObservations } from './tables.ts';
 
 interface StopWritesObservation {
   readonly oldRegion: FenceObservation;
@@ -36,15 +36,15 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   // Users are cut off, so it goes on as soon as the last task has ended.
   pollsWhilePaused: true,
   observe: async (context) => {
-    const [sourceRegion, tables] = await Promise.all([
+    const [oldRegion, tables] = await Promise.all([
       observeFence(getFenceScope(context), context.config, CALL_TIMEOUT_MS),
-      observeTables(context),
+      observeOneRegionTables(context),
     ]);
-    return { oldRegion: sourceRegion, tables };
+    return { oldRegion, tables };
   },
   eventsToRecord: ({ oldRegion }, context) => {
     const isStopped = decideFence(oldRegion, getFenceScope(context)).fence === 'fenced';
-    if (isStopped === (stoppedSince_ms(context) !== undefined)) return [];
+    if (isStopped === (getWritesStoppedAt_ms(context) !== undefined)) return [];
     const at = new Date(context.now_ms).toISOString();
     const note = isStopped ? ({ kind: 'writes-stopped', since: at } as const) : ({ kind: 'writes-again' } as const);
     return [{ type: 'step-noted', by: 'step:stop-writes', data: { step: 'stop-writes', note } }];
@@ -55,7 +55,7 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   handleRefusal: (_, failure) => handleFenceRefusal(failure),
   // Until then `promote-database` asks.
   needsOldRegion: hasWriterMoved,
-  renew: renewPromotion,
+  replan: renewPromotion,
 };
 
 function hasWriterMoved({ plan, steps }: Operation): boolean {
@@ -70,7 +70,7 @@ const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'
 });
 
 /** Since when nothing has run there, Unix milliseconds. */
-function stoppedSince_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
+function getWritesStoppedAt_ms({ operation }: Pick<StepContext, 'operation'>): number | undefined {
   const lastNote = operation.notes.findLast(({ step }) => step === 'stop-writes')?.note;
   return lastNote?.kind === 'writes-stopped' ? Date.parse(lastNote.since) : undefined;
 }
@@ -82,7 +82,7 @@ export function decideStopWrites(
   const { operation, state, now_ms } = context;
   const { plan } = operation;
   const waitOrPause = (why: string): Decision<FenceAction> =>
-    waited_s(context) > MAX_WAIT_S
+    getWaited_s(context) > MAX_WAIT_S
       ? { do: 'pause', why: `not finished after ${formatDuration(MAX_WAIT_S)}: ${why}` }
       : { do: 'wait', why };
   if (!hasWriterMoved(operation)) {
@@ -90,26 +90,26 @@ export function decideStopWrites(
   }
   const ownStepBlocker = findOwnCapacityBlocker(operation);
   if (ownStepBlocker !== undefined) return { do: 'wait', why: ownStepBlocker, waitsForStep: true };
-  const isStopping = (state?.acts.length ?? 0) > 0;
-  const laggingTables = listTableBlockers(tables, plan);
-  if (!isStopping && laggingTables.length > 0)
-    return waitOrPause(`${plan.from} still serves users: ${laggingTables.join('; ')}`);
+  const hasBegunStopping = (state?.acts.length ?? 0) > 0;
+  const tableBlockers = listTableBlockers(tables, plan);
+  if (!hasBegunStopping && tableBlockers.length > 0)
+    return waitOrPause(`${plan.from} still serves users: ${tableBlockers.join('; ')}`);
   const { changes, fence, detail } = decideFence(oldRegion, getFenceScope(context));
   if (changes.length > 0) return { do: 'change', changes };
   if (fence !== 'fenced') return waitOrPause(detail);
-  const drainTime_s = Math.max(...tables.map(replicationDrainTime_s));
-  const stopped_s = (now_ms - (stoppedSince_ms(context) ?? now_ms)) / 1000;
-  if (stopped_s < drainTime_s)
+  const drainTime_s = Math.max(...tables.map(getReplicationDrainTime_s));
+  const stoppedFor_s = (now_ms - (getWritesStoppedAt_ms(context) ?? now_ms)) / 1000;
+  if (stoppedFor_s < drainTime_s)
     return waitOrPause(`${detail}; its last writes are copied within ${formatDuration(drainTime_s)}`);
   return {
     do: 'done',
-    outcome: isStopping ? 'done' : 'adopted',
-    detail: `${detail}, and its last writes had ${formatDuration(stopped_s)} to arrive`,
+    outcome: hasBegunStopping ? 'done' : 'adopted',
+    detail: `${detail}, and its last writes had ${formatDuration(stoppedFor_s)} to arrive`,
   };
 }
 
 /** Seconds since the step could begin, began to stop the region, or was last told to go on. */
-function waited_s({
+function getWaited_s({
   operation: { steps },
   state,
   now_ms,

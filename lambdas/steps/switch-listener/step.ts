@@ -1,20 +1,20 @@
 import type { ListenerConfig } from '../../../core/base/config/schema.ts';
-import { getOtherGroupOwners } from '../../../core/plan/neighbours.ts';
+import { getOtherTargetGroupOwners } from '../../../core/plan/neighbours.ts';
 import { switchListener as definition } from '../../../core/steps/switch-listener/definition.ts';
 import { createListenerClient, type ListenerObserved } from '../../aws/listener.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { type ActiveGroup, observeActiveGroup } from '../../plan/active-group.ts';
+import { type ActiveTargetGroup, observeActiveTargetGroup } from '../../plan/active-group.ts';
 
 export interface ListenerAction {
   readonly arn: string;
-  readonly group: ActiveGroup;
+  readonly group: ActiveTargetGroup;
 }
 
 export interface ListenerSwitchObservation {
   readonly listener: ListenerObserved;
-  readonly active: ActiveGroup;
+  readonly activeGroup: ActiveTargetGroup;
 }
 
 /** Points the standby's listener to the application, and no longer to its target while it stood by. */
@@ -27,11 +27,11 @@ export const switchListener: Step<ListenerSwitchObservation | undefined, Listene
     if (app.listener === undefined) return undefined;
     const { to } = operation.plan;
     const clientOptions = getClientOptions(app, STANDARD_RETRY);
-    const [listener, active] = await Promise.all([
+    const [listener, activeGroup] = await Promise.all([
       createListenerClient(to, clientOptions).observe(app.listener.arn),
-      observeActiveGroup(app, app.listener, to, clientOptions),
+      observeActiveTargetGroup(app, app.listener, to, clientOptions),
     ]);
-    return { listener, active };
+    return { listener, activeGroup };
   },
   decide: (observation, context) => decideListener(observation, context.app.listener, context),
   perform: async ({ arn, group }, { app, operation }) =>
@@ -44,18 +44,22 @@ export const switchListener: Step<ListenerSwitchObservation | undefined, Listene
 
 export function decideListener(
   observation: ListenerSwitchObservation | undefined,
-  configured: ListenerConfig | undefined,
+  listenerConfig: ListenerConfig | undefined,
   context: Pick<StepContext, 'config' | 'operation' | 'state'>,
 ): Decision<ListenerAction> {
-  if (configured === undefined || observation === undefined) throw new Error('there is no listener to switch');
-  const { arn } = configured;
-  const { active, listener } = observation;
-  if (listener.targetGroupArn === active.arn) {
+  if (listenerConfig === undefined || observation === undefined) throw new Error('there is no listener to switch');
+  const { arn } = listenerConfig;
+  const { activeGroup, listener } = observation;
+  if (listener.targetGroupArn === activeGroup.arn) {
     const hasActed = (context.state?.acts.length ?? 0) > 0;
-    return { do: 'done', outcome: hasActed ? 'done' : 'adopted', detail: `the listener forwards to ${active.arn}` };
+    return {
+      do: 'done',
+      outcome: hasActed ? 'done' : 'adopted',
+      detail: `the listener forwards to ${activeGroup.arn}`,
+    };
   }
-  const neighbours = getOtherGroupOwners(context.config, context.operation.application);
-  const otherApplication = listener.targetGroups?.flatMap((group) => neighbours.get(group) ?? [])[0];
+  const ownersByTargetGroup = getOtherTargetGroupOwners(context.config, context.operation.application);
+  const otherApplication = listener.targetGroups?.flatMap((group) => ownersByTargetGroup.get(group) ?? [])[0];
   if (otherApplication !== undefined) {
     const why = `the default action of the listener ${arn} leads to ${otherApplication}: forwarding it would take the users of ${otherApplication} away`;
     return { do: 'pause', why: `${why}. Give ${otherApplication} a listener rule of its own, then retry` };
@@ -64,13 +68,13 @@ export function decideListener(
     do: 'change',
     changes: [
       {
-        action: { arn, group: active },
-        act: { kind: 'forward-listener', listener: arn, targetGroup: active.arn },
+        action: { arn, group: activeGroup },
+        act: { kind: 'forward-listener', listener: arn, targetGroup: activeGroup.arn },
         change: {
           resource: { kind: 'listener', name: arn },
           region: context.operation.plan.to,
           before: listener.leads,
-          after: `forward to ${active.arn}`,
+          after: `forward to ${activeGroup.arn}`,
           ...(listener.action && { listenerAction: listener.action }),
         },
       },

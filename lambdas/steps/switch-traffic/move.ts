@@ -1,20 +1,24 @@
-import { listNewestMoves, type RecordSetChange, retarget } from '../../../core/aws/record-moves.ts';
+import {
+  listNewestRecordMoves,
+  type RecordSetChange,
+  rebaseMoveOnCurrentHome,
+} from '../../../core/aws/record-moves.ts';
 import { summarizeRecordSet } from '../../../core/aws/record-sets.ts';
-import { secondsBetween } from '../../../core/engine/format/text.ts';
-import { hasMoved } from '../../../core/engine/intent.ts';
+import { getElapsed_s } from '../../../core/engine/format/text.ts';
+import { isSuccessfulMove } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { listRecordMoves } from '../../../core/engine/record-moves.ts';
+import { listRecordSetChanges } from '../../../core/engine/record-moves.ts';
 import { getApprovedAppOr } from '../../../core/engine/terms.ts';
 import { getLastDecisionTime } from '../../../core/engine/waiting.ts';
-import { PROPAGATION_S } from '../../aws/records.ts';
+import { DNS_PROPAGATION_S } from '../../aws/records.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { StepChange, StepContext } from '../../engine/runner/step.ts';
 import type { SwitchChange, UserMove } from '../../traffic/client.ts';
 
 /** Returns what a strategy may know of the operation. */
 export const getUserMove = (context: StepContext): UserMove => ({
-  operation: context.operation.id,
-  configured: context.configured,
+  operationId: context.operation.id,
+  configuredApp: context.configuredApp,
   isWayHome: isReturningHome(context),
   readEarlierMoves: () => loadMovesSinceLeavingHome(context),
 });
@@ -25,14 +29,15 @@ export const toStepChange = (change: SwitchChange): StepChange<SwitchChange> => 
   change: change.change,
 });
 
-const isReturningHome = ({ operation, configured }: StepContext): boolean => operation.plan.to === configured.home;
+const isReturningHome = ({ operation, configuredApp }: StepContext): boolean =>
+  operation.plan.to === configuredApp.home;
 
 /** Returns when Route 53 last accepted a change of this operation, or undefined if it has accepted none. */
-export const findAcceptedAt = ({ notes }: Operation): string | undefined =>
+export const findRecordChangeAcceptedAt = ({ notes }: Operation): string | undefined =>
   notes.findLast(({ note }) => note.kind === 'record-change-accepted')?.at;
 
 /** Records that Route 53 took a change, so that no later round asks it for a known answer. */
-export async function recordAccepted({ ledger, operation }: StepContext, change: string): Promise<void> {
+export async function recordRoute53Acceptance({ ledger, operation }: StepContext, change: string): Promise<void> {
   await ledger.append(ledger.op(operation.id), () => ({
     type: 'step-noted',
     by: 'step:switch-traffic',
@@ -41,7 +46,7 @@ export async function recordAccepted({ ledger, operation }: StepContext, change:
 }
 
 /** Muster asks this API for as long as it takes: nothing else can move the users whom no health check has moved. */
-export const waitForRoute53 = (why: string) =>
+export const createRoute53WaitDecision = (why: string) =>
   ({
     do: 'wait',
     why: `the Route 53 API does not answer (${why}), and no health check has moved users. Muster tries again every minute`,
@@ -50,26 +55,26 @@ export const waitForRoute53 = (why: string) =>
   }) as const;
 
 /** Returns for how long the step had to wait until Route 53 took its change. Users can arrive only after that. */
-export function waitedForRoute53_s(operation: Operation): number {
+export function getRoute53Wait_s(operation: Operation): number {
   const state = operation.steps.get('switch-traffic');
-  const since = [state?.startedAt ?? '', getLastDecisionTime(operation, state)].toSorted().at(-1) ?? '';
-  const accepted = findAcceptedAt(operation) ?? '';
-  return accepted > since && since !== '' ? secondsBetween(since, accepted) : 0;
+  const waitingSince = [state?.startedAt ?? '', getLastDecisionTime(operation, state)].toSorted().at(-1) ?? '';
+  const acceptedAt = findRecordChangeAcceptedAt(operation) ?? '';
+  return acceptedAt > waitingSince && waitingSince !== '' ? getElapsed_s(waitingSince, acceptedAt) : 0;
 }
 
 /**
  * Returns whether users of a failback have arrived although some are led to the region that was left. Latency, weighted and
  * similar record sets may do that, as they did before the move. The change has had its time to reach all resolvers.
  */
-export function isSharedAgain(context: StepContext): boolean {
+export function isTrafficSharedAgain(context: StepContext): boolean {
   const { operation, app, state, now_ms } = context;
-  const at = findAcceptedAt(operation);
-  if (at === undefined || !isReturningHome(context)) return false;
+  const acceptedAt = findRecordChangeAcceptedAt(operation);
+  if (acceptedAt === undefined || !isReturningHome(context)) return false;
   const sets = (state?.acts ?? []).flatMap(({ change }) => change?.sets ?? []);
   const hasSharedRouting = sets.some(
     ({ after }) => !/^(undefined|failover .*)$/.test(`${summarizeRecordSet(after).routing}`),
   );
-  return hasSharedRouting && now_ms - Date.parse(at) > (app.traffic.ttl_s + PROPAGATION_S) * 1000;
+  return hasSharedRouting && now_ms - Date.parse(acceptedAt) > (app.traffic.ttl_s + DNS_PROPAGATION_S) * 1000;
 }
 
 /**
@@ -77,20 +82,20 @@ export function isSharedAgain(context: StepContext): boolean {
  * load balancer since, the old sets lead to that one.
  */
 async function loadMovesSinceLeavingHome({
-  configured,
+  configuredApp,
   ledger,
   operation,
 }: StepContext): Promise<readonly RecordSetChange[]> {
   const { to } = operation.plan;
-  const isReturn = (candidate: Operation): boolean => hasMoved(candidate) && candidate.plan.to === to;
+  const isReturn = (candidate: Operation): boolean => isSuccessfulMove(candidate) && candidate.plan.to === to;
   const { recent } = await loadOperationsBackTo(ledger, operation.application, isReturn);
   const returnIndex = recent.findIndex(isReturn);
   const movesAway = (returnIndex < 0 ? recent : recent.slice(0, returnIndex)).filter(
     (candidate) => candidate.plan.from === to,
   );
   const listRetargetedMoves = (candidate: Operation): readonly RecordSetChange[] =>
-    listRecordMoves(candidate).map((move) =>
-      retarget(move, getApprovedAppOr(configured, candidate).traffic.home, configured.traffic),
+    listRecordSetChanges(candidate).map((move) =>
+      rebaseMoveOnCurrentHome(move, getApprovedAppOr(configuredApp, candidate).traffic.home, configuredApp.traffic),
     );
-  return listNewestMoves(movesAway.map(listRetargetedMoves));
+  return listNewestRecordMoves(movesAway.map(listRetargetedMoves));
 }

@@ -9,20 +9,20 @@ import { getTrafficMove } from '../../../core/traffic/kinds.ts';
 import type { Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 import type { SwitchChange, SwitchProgress, SwitchState } from '../../traffic/client.ts';
 import { getTrafficClient } from '../../traffic/kinds.ts';
-import { observeUsers } from '../users.ts';
+import { observeUserRouting } from '../users.ts';
 import {
-  findAcceptedAt,
+  createRoute53WaitDecision,
+  findRecordChangeAcceptedAt,
+  getRoute53Wait_s,
   getUserMove,
-  isSharedAgain,
-  recordAccepted,
+  isTrafficSharedAgain,
+  recordRoute53Acceptance,
   toStepChange,
-  waitedForRoute53_s,
-  waitForRoute53,
 } from './move.ts';
 
 /** The state of the strategy's own switch, and the resolvers' answers. */
 export interface SwitchObservation extends SwitchState {
-  readonly answer: Observed<TrafficObserved>;
+  readonly routing: Observed<TrafficObserved>;
 }
 
 /**
@@ -30,41 +30,42 @@ export interface SwitchObservation extends SwitchState {
  */
 export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> = {
   definition,
-  limit_s: (_, operation) => 15 * 60 + waitedForRoute53_s(operation),
+  limit_s: (_, operation) => 15 * 60 + getRoute53Wait_s(operation),
   delaysUsers: true,
   atLimit: 'pause',
   observe: async (context, previous) => {
     const { app, operation, state, now_ms } = context;
-    const pendingRouting = observeUsers(context);
-    const acceptedAt = findAcceptedAt(operation);
+    const pendingRouting = observeUserRouting(context);
+    const acceptedAt = findRecordChangeAcceptedAt(operation);
     const progress: SwitchProgress = {
       attemptedActs: (state?.acts ?? []).map(({ act }) => act),
-      wasSet: previous?.observation.isSet === true,
-      wereRoutedEarly: (operation.steps.get('early-traffic')?.acts.length ?? 0) > 0,
+      wasSetAtLastPoll: previous?.observation.isSet === true,
+      wereUsersRoutedEarly: (operation.steps.get('early-traffic')?.acts.length ?? 0) > 0,
       acceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
       changedAgo_s: (before) => {
         const at = state?.acts.findLast(({ change }) => change?.before === before)?.at;
         return at === undefined ? undefined : (now_ms - Date.parse(at)) / 1000;
       },
-      hasArrived: () => pendingRouting.then((answer) => answer.known && answer.value.answer === 'standby'),
-      recordAccepted: (change) => recordAccepted(context, change),
+      haveUsersArrived: () => pendingRouting.then((answer) => answer.known && answer.value.answer === 'standby'),
+      recordChangeAccepted: (change) => recordRoute53Acceptance(context, change),
     };
-    const [answer, switchState] = await Promise.all([
+    const [routing, switchState] = await Promise.all([
       pendingRouting,
       getTrafficClient(app).observe(getUserMove(context), progress),
     ]);
-    return { answer, ...switchState };
+    return { routing, ...switchState };
   },
   decide: (observation, context) => {
     if (observation.fault !== undefined) return { do: 'pause', why: `${observation.fault}, then choose Retry` };
-    if (observation.apiProblem !== undefined && !isRouted(observation)) return waitForRoute53(observation.apiProblem);
-    const pending = observation.changes.filter((change) => !(change.isBestEffort && wasTried(context, change)));
-    if (pending.length > 0)
-      return { do: 'change', changes: pending.map((change) => withAbortOrdering(change, context)) };
+    if (observation.apiProblem !== undefined && !areUsersFullyRouted(observation))
+      return createRoute53WaitDecision(observation.apiProblem);
+    const pendingChanges = observation.changes.filter((change) => !(change.isBestEffort && wasTried(context, change)));
+    if (pendingChanges.length > 0)
+      return { do: 'change', changes: pendingChanges.map((change) => withAbortOrdering(change, context)) };
     if (observation.isSettling) return { do: 'wait', why: 'Route 53 has no new result of the health check yet' };
-    if (!observation.answer.known) return { do: 'wait', why: observation.answer.why };
-    const { answer, addresses } = observation.answer.value;
-    if (answer !== 'standby' && isSharedAgain(context)) {
+    if (!observation.routing.known) return { do: 'wait', why: observation.routing.why };
+    const { answer, addresses } = observation.routing.value;
+    if (answer !== 'standby' && isTrafficSharedAgain(context)) {
       const detail = `the record sets are as before the move, and lead users to both regions (${addresses.join(', ')})`;
       return { do: 'done', outcome: 'done', detail, data: { pinned: false, isShared: true } };
     }
@@ -78,7 +79,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     return {
       do: 'done',
       outcome: hasActed ? 'done' : 'adopted',
-      detail: `${listRecordNames(context.app.traffic).join(', ')} answers ${addresses.join(', ')} in ${context.operation.plan.to}${observation.note}`,
+      detail: `${listRecordNames(context.app.traffic).join(', ')} answers ${addresses.join(', ')} in ${context.operation.plan.to}${observation.detailSuffix}`,
       data: {
         pinned:
           getTrafficMove(context.operation.plan)?.needsPin === true &&
@@ -90,7 +91,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
   },
   handleRefusal: (change, failure, { elapsed_s }) => {
     const why = change.explainRefusal?.(failure, elapsed_s);
-    return why === undefined ? undefined : { do: 'pause', why, isCertain: true };
+    return why === undefined ? undefined : { do: 'pause', why, surelyHadNoEffect: true };
   },
   perform: (change) => change.apply(),
 };
@@ -113,8 +114,8 @@ function formatCurrentRouting(
   }
 }
 
-const isRouted = ({ answer }: SwitchObservation): boolean =>
-  answer.known && answer.value.answer === 'standby' && !answer.value.isIncomplete;
+const areUsersFullyRouted = ({ routing }: SwitchObservation): boolean =>
+  routing.known && routing.value.answer === 'standby' && !routing.value.isIncomplete;
 
 /**
  * Without a database that was moved before, only this change decides which region serves. If an abort comes first, home

@@ -5,8 +5,8 @@ import type { Side } from '../../../core/base/side.ts';
 import { switchWorkers as definition, type WorkersData } from '../../../core/steps/switch-workers/definition.ts';
 import { createWorkerClient, type WorkerObserved } from '../../aws/workers.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort, STANDARD_RETRY } from '../../base/clients.ts';
-import { type Failure, toObserved, tryCall } from '../../base/errors.ts';
+import { bestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
+import { type AwsCallFailure, toObserved, tryCall } from '../../base/errors.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 import type { CapacityAction } from '../capacity-change.ts';
 import { setStandbyCapacity } from '../prewarm/step.ts';
@@ -15,7 +15,7 @@ import { decideWorkerServices, observeWorkerServices, type WorkerServiceObservat
 /** Home's answer about a worker. `not-asked` means that home's time is used up. */
 export type HomeWorkerResult =
   | { readonly kind: 'seen'; readonly value: WorkerObserved }
-  | { readonly kind: 'failed'; readonly failure: Failure }
+  | { readonly kind: 'failed'; readonly failure: AwsCallFailure }
   | { readonly kind: 'not-asked' };
 
 export interface WorkerPairObservation {
@@ -66,7 +66,7 @@ export const switchWorkers: Step<
     if (worker === undefined) throw new Error(`muster.yaml no longer has the worker ${action.worker}`);
     const { from, to } = context.operation.plan;
     if (action.side === 'standby') {
-      await createWorkerClient(to, 'standby', getClientOptions(context.app, STANDARD_RETRY)).set(
+      await createWorkerClient(to, 'standby', getClientOptions(context.app, STANDARD_RETRY)).setEnabled(
         worker,
         action.enabled,
         context.now_ms,
@@ -74,8 +74,8 @@ export const switchWorkers: Step<
       return;
     }
     // Best effort, because home must not delay the standby. The next check shows the result.
-    const home = createWorkerClient(from, 'home', getClientOptions(context.app, bestEffort(HOME_TIMEOUT_MS)));
-    await tryCall(home.set(worker, action.enabled, context.now_ms));
+    const home = createWorkerClient(from, 'home', getClientOptions(context.app, bestEffortRetry(HOME_TIMEOUT_MS)));
+    await tryCall(home.setEnabled(worker, action.enabled, context.now_ms));
   },
 };
 
@@ -85,40 +85,43 @@ async function observeWorkers(context: StepContext): Promise<readonly WorkerPair
     'standby',
     getClientOptions(context.app, STANDARD_RETRY),
   );
-  const timeout_ms = homeTimeout_ms(context);
+  const timeout_ms = homeCallTimeout_ms(context);
   const home = createWorkerClient(
     context.operation.plan.from,
     'home',
-    getClientOptions(context.app, bestEffort(timeout_ms)),
+    getClientOptions(context.app, bestEffortRetry(timeout_ms)),
   );
   return Promise.all(
     context.app.workers.map(async (worker) => {
-      const [inStandby, homeResult] = await Promise.all([
+      const [standbyResult, homeResult] = await Promise.all([
         tryCall(standby.observe(worker)),
         timeout_ms === 0 ? undefined : tryCall(home.observe(worker)),
       ]);
       return {
         worker,
-        standby: toObserved(inStandby),
+        standby: toObserved(standbyResult),
         home: toHomeWorkerResult(homeResult),
       };
     }),
   );
 }
 
-type AnyDecision = Decision<WorkerAction | CapacityAction, WorkersData>;
+type WorkerOrServiceDecision = Decision<WorkerAction | CapacityAction, WorkersData>;
 
 /** Makes the changes of both at once. Done when both are done. */
-function mergeDecisions(workers: AnyDecision | undefined, services: AnyDecision | undefined): AnyDecision {
-  const decisions = [workers, services].flatMap((decision) => decision ?? []);
+function mergeDecisions(
+  workersDecision: WorkerOrServiceDecision | undefined,
+  servicesDecision: WorkerOrServiceDecision | undefined,
+): WorkerOrServiceDecision {
+  const decisions = [workersDecision, servicesDecision].flatMap((decision) => decision ?? []);
   const changes = decisions.flatMap((entry) => (entry.do === 'change' ? entry.changes : []));
   if (changes.length > 0) return { do: 'change', changes };
   const [first, second] = decisions;
-  const unfinished = decisions.find((entry) => entry.do !== 'done') ?? first;
-  if (unfinished === undefined) throw new Error('there are no workers to start');
-  if (unfinished.do !== 'done' || second?.do !== 'done') return unfinished;
-  const outcome = unfinished.outcome === 'adopted' ? second.outcome : unfinished.outcome;
-  return { ...unfinished, outcome, detail: `${unfinished.detail}; ${second.detail}` };
+  const leadingDecision = decisions.find((entry) => entry.do !== 'done') ?? first;
+  if (leadingDecision === undefined) throw new Error('there are no workers to start');
+  if (leadingDecision.do !== 'done' || second?.do !== 'done') return leadingDecision;
+  const outcome = leadingDecision.outcome === 'adopted' ? second.outcome : leadingDecision.outcome;
+  return { ...leadingDecision, outcome, detail: `${leadingDecision.detail}; ${second.detail}` };
 }
 
 function toHomeWorkerResult(result: Awaited<ReturnType<typeof tryCall<WorkerObserved>>> | undefined): HomeWorkerResult {
@@ -127,7 +130,7 @@ function toHomeWorkerResult(result: Awaited<ReturnType<typeof tryCall<WorkerObse
 }
 
 /** Returns how long one call to home may take. 0 means that home is no longer asked. */
-export function homeTimeout_ms(context: Pick<StepContext, 'state' | 'elapsed_s' | 'operation'>): number {
+export function homeCallTimeout_ms(context: Pick<StepContext, 'state' | 'elapsed_s' | 'operation'>): number {
   const remaining_s = HOME_BUDGET_S - context.elapsed_s;
   if (remaining_s > 0) return Math.round(Math.max(0.5, remaining_s) * 1000);
   return isHomeWorthCalling(context) ? HOME_TIMEOUT_MS : 0;
@@ -143,40 +146,40 @@ export function decideWorkers(
 ): Decision<WorkerAction, WorkersData> {
   const { from, to } = context.operation.plan;
   const homeChanges = observation.flatMap(({ worker, home }) =>
-    home.kind === 'seen' && mustChange('enabled', home.value)
+    home.kind === 'seen' && canChangeFrom('enabled', home.value)
       ? [createWorkerChange(worker, 'home', from, home.value)]
       : [],
   );
   const wasTried = (change: StepChange<WorkerAction>): boolean =>
     context.state?.acts.some((recorded) => isSameAct(recorded.act, change.act)) === true;
-  const untried = homeChanges.filter((change) => !wasTried(change));
-  const isInTime = context.elapsed_s < HOME_BUDGET_S;
+  const untriedHomeChanges = homeChanges.filter((change) => !wasTried(change));
+  const isWithinHomeBudget = context.elapsed_s < HOME_BUDGET_S;
   // Disable home's first, once. So a worker runs in only one region if home answers.
-  if (isInTime && untried.length > 0) return { do: 'change', changes: untried };
-  const inStandby = observation.flatMap(({ worker, standby }) =>
-    standby.known && mustChange('disabled', standby.value)
+  if (isWithinHomeBudget && untriedHomeChanges.length > 0) return { do: 'change', changes: untriedHomeChanges };
+  const standbyChanges = observation.flatMap(({ worker, standby }) =>
+    standby.known && canChangeFrom('disabled', standby.value)
       ? [createWorkerChange(worker, 'standby', to, standby.value)]
       : [],
   );
-  if (inStandby.length > 0) return { do: 'change', changes: isInTime ? [...inStandby, ...homeChanges] : inStandby };
+  if (standbyChanges.length > 0)
+    return { do: 'change', changes: isWithinHomeBudget ? [...standbyChanges, ...homeChanges] : standbyChanges };
   const waitReasons = observation.flatMap(({ worker, standby }) => {
     if (!standby.known) return [`${worker.name} in ${to} cannot be seen (${standby.why})`];
     const isSettled = standby.value.state === 'enabled' || standby.value.blocker !== undefined;
     return isSettled ? [] : [`${worker.name} in ${to} is ${standby.value.awsState}`];
   });
   if (waitReasons.length > 0) return { do: 'wait', why: waitReasons.join('; ') };
-  return completeSwitch(observation, context);
+  return buildDoneDecision(observation, context);
 }
 
-/** Returns whether the worker is in the state that has to change, and can be changed. */
-const mustChange = (state: WorkerObserved['state'], observation: WorkerObserved): boolean =>
+const canChangeFrom = (state: WorkerObserved['state'], observation: WorkerObserved): boolean =>
   observation.state === state && observation.blocker === undefined;
 
 /**
  * Ends the step when the standby's workers are enabled, except those that only people can fix. It reports the last
  * known state of home's workers.
  */
-function completeSwitch(
+function buildDoneDecision(
   observation: readonly WorkerPairObservation[],
   context: Pick<StepContext, 'operation' | 'state'>,
 ): Decision<WorkerAction, WorkersData> {
@@ -190,8 +193,8 @@ function completeSwitch(
       ? [{ worker: worker.name, why: standby.value.blocker ?? standby.value.awsState }]
       : [],
   );
-  const enabled = observation.filter(({ worker }) => !idle.some((entry) => entry.worker === worker.name));
-  const enabledText = `${enabled.map(({ worker }) => worker.name).join(', ') || 'none'} enabled in ${to}`;
+  const enabledWorkers = observation.filter(({ worker }) => !idle.some((entry) => entry.worker === worker.name));
+  const enabledText = `${enabledWorkers.map(({ worker }) => worker.name).join(', ') || 'none'} enabled in ${to}`;
   const formatWorkers = (list: typeof idle): string => list.map(({ worker, why }) => `${worker} (${why})`).join(', ');
   if (stranded.length > 0 || idle.length > 0) {
     const idleText = idle.length === 0 ? '' : `; NOT WORKING in ${to}: ${formatWorkers(idle)}`;

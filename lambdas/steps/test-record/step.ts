@@ -9,7 +9,7 @@ import {
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { testRecord as definition } from '../../../core/steps/test-record/definition.ts';
 import { createTestRecord, isTestRecord, observeTestRecordSets } from '../../aws/test-record.ts';
-import { resolveWith } from '../../aws/web.ts';
+import { resolveAddresses } from '../../aws/web.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 
 const RESOLVE_TIMEOUT_MS = 3_000;
@@ -17,11 +17,11 @@ const RESOLVE_TIMEOUT_MS = 3_000;
  * "Changes generally propagate to all Route 53 name servers within 60 seconds" (API reference, ChangeResourceRecordSets). A
  * resolver that asks earlier remembers that there is no such name, for a quarter of an hour by the zone's own SOA record.
  */
-const PUBLISH_DELAY_S = 65;
+const PROPAGATION_DELAY_S = 65;
 
 export interface TestRecordObservation {
   readonly sets: readonly RecordSetSummary[];
-  /** Each resolver's addresses, or undefined if it does not answer. Empty until `PUBLISH_DELAY_S` has passed. */
+  /** Each resolver's addresses, or undefined if it does not answer. Empty until `PROPAGATION_DELAY_S` has passed. */
   readonly answers: readonly { readonly resolver: string; readonly addresses: readonly string[] | undefined }[];
 }
 
@@ -38,10 +38,10 @@ export const testRecord: Step<TestRecordObservation, string, StepCheckData> = {
     const name = app.drill?.record;
     if (name === undefined) return { sets: [], answers: [] };
     const sets = await observeTestRecordSets(app, name);
-    if (!isPublished(sets, context)) return { sets, answers: [] };
+    if (!isTestRecordPropagated(sets, context)) return { sets, answers: [] };
     const answers = app.verify.resolvers.map(async (resolver) => ({
       resolver,
-      addresses: await resolveWith(resolver, name, RESOLVE_TIMEOUT_MS).catch(() => undefined),
+      addresses: await resolveAddresses(resolver, name, RESOLVE_TIMEOUT_MS).catch(() => undefined),
     }));
     return { sets, answers: await Promise.all(answers) };
   },
@@ -50,12 +50,12 @@ export const testRecord: Step<TestRecordObservation, string, StepCheckData> = {
 };
 
 /** Returns whether the record exists, and has had the time to reach every name server. Pure. */
-export function isPublished(
+export function isTestRecordPropagated(
   sets: readonly RecordSetSummary[],
   { state, operation, now_ms }: Pick<StepContext, 'state' | 'operation' | 'now_ms'>,
 ): boolean {
   const createdAt = state?.acts.at(-1)?.at ?? operation.request.draftedAt;
-  return sets.length > 0 && now_ms >= Date.parse(createdAt) + PUBLISH_DELAY_S * 1000;
+  return sets.length > 0 && now_ms >= Date.parse(createdAt) + PROPAGATION_DELAY_S * 1000;
 }
 
 /** Pure. */
@@ -70,26 +70,26 @@ export function decideTestRecord(
     );
   }
   const checkName = `test record ${name}`;
-  const foreign = sets.find((set) => !isTestRecord(set, app));
-  if (foreign !== undefined) {
+  const foreignSet = sets.find((set) => !isTestRecord(set, app));
+  if (foreignSet !== undefined) {
     return completeWith(
       failedCheck(
         checkName,
-        `the name is in use (${foreign.type} to ${foreign.target}): nothing was changed; name another`,
+        `the name is in use (${foreignSet.type} to ${foreignSet.target}): nothing was changed; name another`,
       ),
     );
   }
   if (sets.length === 0) return { do: 'change', changes: [createRecordChange(name, app, operation.plan.to)] };
   const silentResolvers = answers.filter(({ addresses }) => addresses === undefined).map(({ resolver }) => resolver);
-  const answered = answers.filter(({ addresses }) => (addresses ?? []).length > 0);
-  if (answered.length === 0 || answered.length + silentResolvers.length < answers.length) {
+  const answersWithAddresses = answers.filter(({ addresses }) => (addresses ?? []).length > 0);
+  if (answersWithAddresses.length === 0 || answersWithAddresses.length + silentResolvers.length < answers.length) {
     return { do: 'wait', why: `resolvers do not answer ${name} yet` };
   }
   const changedAt = state?.acts.at(-1)?.at;
   const silentNote = silentResolvers.length === 0 ? '' : `; no answer from ${silentResolvers.join(', ')}`;
-  const says = `${answered.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
+  const resultText = `${answersWithAddresses.map(({ resolver }) => resolver).join(', ')} lead to ${app.traffic.standby.target}${silentNote}`;
   return completeWith(
-    passedCheck(checkName, changedAt === undefined ? `${says}; an earlier rehearsal had left it` : says),
+    passedCheck(checkName, changedAt === undefined ? `${resultText}; an earlier rehearsal had left it` : resultText),
   );
 }
 

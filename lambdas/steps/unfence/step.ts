@@ -6,7 +6,7 @@ import { unfence as definition } from '../../../core/steps/unfence/definition.ts
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { PollDependencies } from '../../engine/runner/dependencies.ts';
 import { requireOperation, STOP } from '../../engine/runner/entries.ts';
-import { passNoReturn } from '../../engine/runner/no-return.ts';
+import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { pollStep } from '../../engine/runner/poll.ts';
 import type { Step } from '../../engine/runner/step.ts';
 import { renewPromotion } from '../promote-database/renew.ts';
@@ -39,7 +39,7 @@ const endFence: Step<Operation | undefined, Operation> = {
         : { type: 'fence-lifted', by: operation.request.requester, data: { cause: 'said-so', why, restores: true } },
     );
   },
-  renew: renewPromotion,
+  replan: renewPromotion,
 };
 
 /** The last step of an unfence. The operation ends together with the fence. */
@@ -47,7 +47,7 @@ export async function unfence(input: StepInput, deps: PollDependencies): Promise
   const result = await pollStep(endFence, input, deps);
   if (result.status !== 'done') return result;
   const operation = await requireOperation(deps, input.operation);
-  if (!(await passNoReturn(deps, operation, 'unfence', { kind: 'end-operation' }, 'ended'))) return STOP;
+  if (!(await tryPassNoReturn(deps, operation, 'unfence', { kind: 'end-operation' }, 'ended'))) return STOP;
   const why = operation.steps.get('unfence')?.detail ?? '';
   await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')

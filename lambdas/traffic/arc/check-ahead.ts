@@ -7,52 +7,57 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { ArcTraffic } from '../../../core/traffic/arc/rules.ts';
 import {
   findRefusingRule,
-  getControlPanel,
+  getControlPanelArn,
   listRulesOfMove,
   type SafetyRule,
 } from '../../../core/traffic/arc/safety-rules.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort, createClientConfig } from '../../base/clients.ts';
+import { bestEffortRetry, createClientConfig } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { SwitchCheck } from '../client.ts';
 import { readControlState } from './controls.ts';
 
 /** ARC's configuration API is in this region only. */
 const CONFIG_REGION = 'us-west-2';
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 
 /** Finds a control that cannot be read, and a safety rule that would refuse the move. */
 export const createArcCheck =
   (traffic: ArcTraffic, app: ApplicationConfig): SwitchCheck =>
   async () => {
-    const own = [traffic.controls.home, traffic.controls.standby];
+    const appControls = [traffic.controls.home, traffic.controls.standby];
     const readStates = (controls: readonly string[]) =>
       Promise.all(
         controls.map(async (control) => ({ control, state: await tryCall(readControlState(app, traffic, control)) })),
       );
-    const [ownStates, listed] = await Promise.all([readStates(own), tryCall(readSafetyRules(app, own))]);
-    for (const { control, state } of ownStates) {
+    const [appControlStates, rulesResult] = await Promise.all([
+      readStates(appControls),
+      tryCall(readSafetyRules(app, appControls)),
+    ]);
+    for (const { control, state } of appControlStates) {
       if (state.ok) continue;
       const { failure } = state;
       if (failure.kind !== 'refused') return { why: 'No endpoint of the routing controls answers', isTransient: true };
       if (failure.code === 'ResourceNotFoundException')
         return { why: `A routing control does not exist. Correct traffic.controls in muster.yaml: ${control}` };
     }
-    const rules = listRulesOfMove(listed.ok ? listed.value : [], traffic.controls);
-    const others = new Set(rules.flatMap(({ controls }) => controls.filter((control) => !own.includes(control))));
-    const known = [...ownStates, ...(await readStates([...others]))].flatMap(({ control, state }) =>
-      state.ok ? [[control, state.value === 'On'] as const] : [],
+    const rules = listRulesOfMove(rulesResult.ok ? rulesResult.value : [], traffic.controls);
+    const otherControls = new Set(
+      rules.flatMap(({ controls }) => controls.filter((control) => !appControls.includes(control))),
     );
-    const rule = findRefusingRule(rules, traffic.controls, new Map(known));
+    const knownStates = [...appControlStates, ...(await readStates([...otherControls]))].flatMap(
+      ({ control, state }) => (state.ok ? [[control, state.value === 'On'] as const] : []),
+    );
+    const rule = findRefusingRule(rules, traffic.controls, new Map(knownStates));
     return rule && { why: `The safety rule ${rule.name} would refuse it. Change the rule or its controls in ARC` };
   };
 
 async function readSafetyRules(app: ApplicationConfig, controls: readonly string[]): Promise<readonly SafetyRule[]> {
   const client = new Route53RecoveryControlConfigClient(
-    createClientConfig(CONFIG_REGION, getClientOptions(app, bestEffort(CALL_MS))),
+    createClientConfig(CONFIG_REGION, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))),
   );
   const rules: Rule[] = [];
-  for (const ControlPanelArn of new Set(controls.map(getControlPanel))) {
+  for (const ControlPanelArn of new Set(controls.map(getControlPanelArn))) {
     for await (const { SafetyRules = [] } of paginateListSafetyRules({ client }, { ControlPanelArn }))
       rules.push(...SafetyRules);
   }
@@ -64,6 +69,6 @@ function toSafetyRule({ ASSERTION, GATING }: Rule): readonly SafetyRule[] {
   if (RuleConfig === undefined || Status === 'PENDING_DELETION') return [];
   const { Type = 'ATLEAST', Threshold = 1, Inverted: isInverted = false } = RuleConfig;
   const controls = ASSERTION?.AssertedControls ?? GATING?.GatingControls ?? [];
-  const minOn = { ATLEAST: Threshold, AND: controls.length, OR: 1 }[Type];
-  return [{ name, controls, minOn, isInverted, ...(GATING && { targets: GATING.TargetControls ?? [] }) }];
+  const minControlsOn = { ATLEAST: Threshold, AND: controls.length, OR: 1 }[Type];
+  return [{ name, controls, minControlsOn, isInverted, ...(GATING && { targets: GATING.TargetControls ?? [] }) }];
 }

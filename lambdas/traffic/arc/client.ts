@@ -1,7 +1,7 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { type ArcTraffic, reverseControls } from '../../../core/traffic/arc/rules.ts';
 import { tryCall } from '../../base/errors.ts';
-import { isRetryable } from '../../base/retryable.ts';
+import { isRetryableRefusal } from '../../base/retryable.ts';
 import {
   blockedSwitchState,
   pendingSwitchState,
@@ -9,25 +9,25 @@ import {
   type SwitchState,
   type TrafficClient,
 } from '../client.ts';
-import { previewSets } from '../preview.ts';
-import { isRoutedToStandby, setRoutingControls } from './controls.ts';
+import { previewWithUnchangedSets } from '../preview.ts';
+import { areControlsSetToStandby, setRoutingControls } from './controls.ts';
 
 export const createArcClient = (traffic: ArcTraffic, app: ApplicationConfig): TrafficClient => ({
   observe: () => observeControls(traffic, app),
-  observeEarly: () => observeControls(traffic, app),
+  observeEarlySwitch: () => observeControls(traffic, app),
   routeHome: () => setRoutingControls({ ...app, home: app.standby }, reverseControls(traffic)),
-  preview: async (sets, move) => previewSets(sets, traffic, move),
+  preview: async (sets, move) => previewWithUnchangedSets(sets, traffic, move),
   readBack: () => undefined,
   reversal: null,
   pin: null,
-  observeLeft: null,
+  observeDeferredChanges: null,
 });
 
 /** A safety rule may answer with the same error as a conflict that passes. Users wait meanwhile, so people are asked soon. */
 const RETRY_CONFLICT_S = 45;
 
 async function observeControls(traffic: ArcTraffic, app: ApplicationConfig): Promise<SwitchState> {
-  const isRouted = await tryCall(isRoutedToStandby(app, traffic));
+  const isRouted = await tryCall(areControlsSetToStandby(app, traffic));
   if (!isRouted.ok) {
     const { text } = isRouted.failure;
     return blockedSwitchState(
@@ -41,7 +41,7 @@ async function observeControls(traffic: ArcTraffic, app: ApplicationConfig): Pro
     change: { resource: { kind: 'routing-control', name: standby }, region: 'global', before: 'Off', after: 'On' },
     apply: () => setRoutingControls(app, traffic),
     explainRefusal: (failure, elapsed_s) =>
-      isRetryable(failure) && elapsed_s < RETRY_CONFLICT_S
+      isRetryableRefusal(failure) && elapsed_s < RETRY_CONFLICT_S
         ? undefined
         : `AWS did not change the routing controls (${failure.text})`,
   });

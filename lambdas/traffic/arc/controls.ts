@@ -8,10 +8,10 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { SIDES } from '../../../core/base/side.ts';
 import type { ArcTraffic } from '../../../core/traffic/arc/rules.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort, createClientConfig } from '../../base/clients.ts';
+import { bestEffortRetry, createClientConfig } from '../../base/clients.ts';
 import { toCallFailure } from '../../base/errors.ts';
 
-type Owner = Pick<ApplicationConfig, 'account' | 'home'>;
+type AppLocation = Pick<ApplicationConfig, 'account' | 'home'>;
 
 /** Any endpoint of the cluster can do everything, so a silent one costs no more than this. */
 const ENDPOINT_TIMEOUT_MS = 3_000;
@@ -21,18 +21,18 @@ const ENDPOINT_TIMEOUT_MS = 3_000;
  * is an answer. Throws the last failure if all five fail.
  */
 async function callAnyEndpoint<T>(
-  app: Owner,
+  app: AppLocation,
   { endpoints }: ArcTraffic,
   call: (client: Route53RecoveryClusterClient) => Promise<T>,
 ): Promise<T> {
   const isInSourceRegion = (endpoint: string): boolean => parseArcEndpointRegion(endpoint) === app.home;
-  const inOrder = [
+  const orderedEndpoints = [
     ...endpoints.filter((endpoint) => !isInSourceRegion(endpoint)),
     ...endpoints.filter(isInSourceRegion),
   ];
   let lastError: unknown;
-  for (const endpoint of inOrder) {
-    const clientOptions = getClientOptions(app, bestEffort(ENDPOINT_TIMEOUT_MS));
+  for (const endpoint of orderedEndpoints) {
+    const clientOptions = getClientOptions(app, bestEffortRetry(ENDPOINT_TIMEOUT_MS));
     const client = new Route53RecoveryClusterClient({
       ...createClientConfig(parseArcEndpointRegion(endpoint), clientOptions),
       endpoint,
@@ -48,7 +48,7 @@ async function callAnyEndpoint<T>(
 }
 
 export const readControlState = (
-  app: Owner,
+  app: AppLocation,
   traffic: ArcTraffic,
   RoutingControlArn: string,
 ): Promise<string | undefined> =>
@@ -58,7 +58,7 @@ export const readControlState = (
   });
 
 /** Returns whether users are led to the standby: its control is On, and home's is Off. */
-export async function isRoutedToStandby(app: Owner, traffic: ArcTraffic): Promise<boolean> {
+export async function areControlsSetToStandby(app: AppLocation, traffic: ArcTraffic): Promise<boolean> {
   const [home, standby] = await Promise.all(
     SIDES.map((side) => readControlState(app, traffic, traffic.controls[side])),
   );
@@ -66,7 +66,7 @@ export async function isRoutedToStandby(app: Owner, traffic: ArcTraffic): Promis
 }
 
 /** Sets both controls in one call, and overrides no safety rule. The states are absolute, so a repeated call has no effect. */
-export async function setRoutingControls(app: Owner, traffic: ArcTraffic): Promise<void> {
+export async function setRoutingControls(app: AppLocation, traffic: ArcTraffic): Promise<void> {
   const UpdateRoutingControlStateEntries = [
     { RoutingControlArn: traffic.controls.standby, RoutingControlState: 'On' as const },
     { RoutingControlArn: traffic.controls.home, RoutingControlState: 'Off' as const },

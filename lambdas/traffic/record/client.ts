@@ -10,15 +10,15 @@ import { type RecordSet, type RecordSetSummary, summarizeRecordSet } from '../..
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { swapSides } from '../../../core/base/side.ts';
 import type { RecordTraffic } from '../../../core/traffic/record/rules.ts';
-import { findRecordProblem } from '../../../core/traffic/record/sets.ts';
+import { findUnwritableSetsProblem } from '../../../core/traffic/record/sets.ts';
 import {
+  DNS_PROPAGATION_S,
   getRoute53Retry,
-  PROPAGATION_S,
   ROUTE_53_TIMEOUT_MS,
   readRecordSets,
   writeRecordSets,
 } from '../../aws/records.ts';
-import { bestEffort } from '../../base/clients.ts';
+import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
   blockedSwitchState,
@@ -30,17 +30,17 @@ import {
   type TrafficClient,
   type UserMove,
 } from '../client.ts';
-import { previewSets } from '../preview.ts';
+import { previewWithUnchangedSets } from '../preview.ts';
 
 type WriteRecordSets = (moves: readonly RecordSetChange[]) => Promise<unknown>;
 
 export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfig): TrafficClient {
   const retry = getRoute53Retry(app.home);
   const toState = (moves: readonly RecordSetChange[], write: WriteRecordSets): SwitchState =>
-    moves.length === 0 ? SETTLED_SWITCH_STATE : pendingSwitchState(toChange(moves, traffic, write));
+    moves.length === 0 ? SETTLED_SWITCH_STATE : pendingSwitchState(toSwitchChange(moves, traffic, write));
 
   function decideMoveAway(sets: readonly RecordSet[], write: WriteRecordSets): SwitchState {
-    const fault = findRecordProblem(traffic, sets.map(summarizeRecordSet));
+    const fault = findUnwritableSetsProblem(traffic, sets.map(summarizeRecordSet));
     return fault === undefined
       ? toState(planRecordMoves(sets, traffic), write)
       : blockedSwitchState(`${fault}: move it by hand`);
@@ -53,31 +53,33 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
   async function observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     const { acceptedAgo_s, attemptedActs } = progress;
     // The first try needs the API, so no resolver may delay it.
-    if (attemptedActs.length > 0 && (await progress.hasArrived())) return SETTLED_SWITCH_STATE;
+    if (attemptedActs.length > 0 && (await progress.haveUsersArrived())) return SETTLED_SWITCH_STATE;
     // Once Route 53 has accepted the change, the resolvers decide. The API may be down afterwards, or have no news.
-    if (acceptedAgo_s !== undefined && acceptedAgo_s <= traffic.ttl_s + PROPAGATION_S) return SETTLED_SWITCH_STATE;
+    if (acceptedAgo_s !== undefined && acceptedAgo_s <= traffic.ttl_s + DNS_PROPAGATION_S) return SETTLED_SWITCH_STATE;
     const sets = await tryCall(readRecordSets(app, retry));
     if (sets.ok) {
-      const write: WriteRecordSets = async (moves) => progress.recordAccepted(await writeRecordSets(app, moves, retry));
+      const write: WriteRecordSets = async (moves) =>
+        progress.recordChangeAccepted(await writeRecordSets(app, moves, retry));
       if (!move.isWayHome) return decideMoveAway(sets.value, write);
       const { moves, fault } = await planFailbackRestore(sets.value, move);
       if (fault === undefined) return toState(moves, write);
       return blockedSwitchState(`${fault}. Lead it to ${traffic.standby.target} in Route 53`);
     }
     const { kind, text } = sets.failure;
-    if (acceptedAgo_s !== undefined) return { ...SETTLED_SWITCH_STATE, note: `; not looked at in Route 53 (${text})` };
+    if (acceptedAgo_s !== undefined)
+      return { ...SETTLED_SWITCH_STATE, detailSuffix: `; not looked at in Route 53 (${text})` };
     if (kind === 'refused')
       throw new Error(`Route 53 does not say where ${listRecordNames(traffic).join(', ')} leads: ${text}`);
     return {
       ...SETTLED_SWITCH_STATE,
-      note: '; its record sets are moved once the Route 53 API answers',
+      detailSuffix: '; its record sets are moved once the Route 53 API answers',
       apiProblem: text,
     };
   }
 
   return {
     observe,
-    observeEarly: async () => {
+    observeEarlySwitch: async () => {
       const sets = await tryCall(readRecordSets(app, retry));
       if (!sets.ok) return blockedSwitchState(`Route 53 does not answer (${sets.failure.text})`);
       return decideMoveAway(sets.value, (moves) => writeRecordSets(app, moves, retry));
@@ -88,7 +90,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
       if (moves.length > 0) await writeRecordSets(app, moves);
     },
     preview: async (sets, move) => {
-      const preview = previewSets(sets, traffic, move, isHealthChecked);
+      const preview = previewWithUnchangedSets(sets, traffic, move, isHealthChecked);
       const { moves, fault } = move.isWayHome
         ? await planFailbackRestore(sets, move)
         : { moves: planRecordMoves(sets, traffic), fault: preview.fault };
@@ -97,8 +99,8 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     readBack: () => undefined,
     reversal: null,
     pin: null,
-    observeLeft: async () => {
-      const shortRetry = bestEffort(ROUTE_53_TIMEOUT_MS);
+    observeDeferredChanges: async () => {
+      const shortRetry = bestEffortRetry(ROUTE_53_TIMEOUT_MS);
       const sets = await tryCall(readRecordSets(app, shortRetry));
       const state = sets.ok
         ? decideMoveAway(sets.value, (moves) => writeRecordSets(app, moves, shortRetry))
@@ -112,7 +114,11 @@ const isHealthChecked = ({ evaluatesHealth, healthCheckId }: RecordSetSummary): 
   evaluatesHealth === true || healthCheckId !== undefined;
 
 /** Writing these record sets, as the ledger has it: one change for all names. */
-function toChange(moves: readonly RecordSetChange[], { standby }: RecordTraffic, write: WriteRecordSets): SwitchChange {
+function toSwitchChange(
+  moves: readonly RecordSetChange[],
+  { standby }: RecordTraffic,
+  write: WriteRecordSets,
+): SwitchChange {
   const summaries = moves.map(({ after }) => summarizeRecordSet(after));
   const names = [...new Set(summaries.map(({ name }) => name))].map((name) => ({
     name,

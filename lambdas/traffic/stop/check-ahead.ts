@@ -2,18 +2,18 @@ import { HeadBucketCommand, S3Client } from '@aws-sdk/client-s3';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort, createClientConfig } from '../../base/clients.ts';
+import { bestEffortRetry, createClientConfig } from '../../base/clients.ts';
 import { findOtherBucketRegion, isNotFoundError } from '../../base/errors.ts';
 import type { SwitchCheck } from '../client.ts';
 
-const CALL_MS = 3_000;
+const CALL_TIMEOUT_MS = 3_000;
 
 /** Finds a flag that could not be written. To read the flag tells nothing: S3 answers 404 with and without its bucket. */
 export const createStopCheck =
   ({ flag: { bucket } }: StopTraffic, app: ApplicationConfig): SwitchCheck =>
-  async ({ configured: { standby }, isWayHome }) => {
+  async ({ configuredApp: { standby }, isWayHome }) => {
     if (isWayHome) return undefined;
-    const s3 = new S3Client(createClientConfig(standby, getClientOptions(app, bestEffort(CALL_MS))));
+    const s3 = new S3Client(createClientConfig(standby, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))));
     try {
       await s3.send(new HeadBucketCommand({ Bucket: bucket }));
       return undefined;

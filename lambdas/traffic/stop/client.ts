@@ -1,7 +1,7 @@
 import { isSameAct } from '../../../core/aws/acts.ts';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { flagUri, isSameResource } from '../../../core/base/resources.ts';
-import { getSettleTime_s, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
+import { getHealthCheckSettleTime_s, type StopTraffic } from '../../../core/traffic/stop/pair.ts';
 import { tryCall } from '../../base/errors.ts';
 import {
   blockedSwitchState,
@@ -14,9 +14,15 @@ import {
   type TrafficReader,
   type UserMove,
 } from '../client.ts';
-import { previewSets } from '../preview.ts';
+import { previewWithUnchangedSets } from '../preview.ts';
 import { deleteFlag, flagExists, setFlag } from './flag.ts';
-import { countCheckersSeeingFlag, isPinned, pinHealthCheck, readCheckMode, unpinHealthCheck } from './pin.ts';
+import {
+  countCheckersSeeingFlag,
+  isHealthCheckPinned,
+  pinHealthCheck,
+  readHealthCheckMode,
+  unpinHealthCheck,
+} from './pin.ts';
 
 /** The pin is only mentioned in the step's result, so reading it must not delay that. */
 const PIN_READ_TIMEOUT_MS = 1_000;
@@ -25,22 +31,22 @@ const USERS_OVERDUE_S = 150;
 
 export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): TrafficClient {
   const { flag, healthCheckId: healthCheck } = traffic;
-  const address = flagUri(flag);
-  const flagResource = { kind: 'flag', name: address } as const;
+  const flagAddress = flagUri(flag);
+  const flagResource = { kind: 'flag', name: flagAddress } as const;
   const checkResource = { kind: 'health-check', name: healthCheck } as const;
   // The flag is in the standby's bucket, for both directions.
-  const hasFlag = ({ configured }: UserMove): Promise<boolean> => flagExists(app, configured.standby, flag);
+  const hasFlag = ({ configuredApp }: UserMove): Promise<boolean> => flagExists(app, configuredApp.standby, flag);
 
-  const planPutFlag = ({ configured: { standby: region }, operation }: UserMove): SwitchState =>
+  const planPutFlag = ({ configuredApp: { standby: region }, operationId }: UserMove): SwitchState =>
     pendingSwitchState({
-      act: { kind: 'put-flag', flag: address },
+      act: { kind: 'put-flag', flag: flagAddress },
       change: { resource: flagResource, region, before: 'absent', after: 'present' },
-      apply: () => setFlag(app, region, flag, operation),
+      apply: () => setFlag(app, region, flag, operationId),
     });
 
   async function observeMoveAway(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
     // The step waits for the resolvers' answers. It need not read a flag every second that stood a moment ago.
-    if (!progress.wasSet && !(await hasFlag(move))) return planPutFlag(move);
+    if (!progress.wasSetAtLastPoll && !(await hasFlag(move))) return planPutFlag(move);
     const pinChange: SwitchChange = {
       act: { kind: 'pin-health-check', healthCheck },
       change: { resource: checkResource, region: 'global', before: 'watching', after: 'pinned' },
@@ -48,23 +54,28 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       // A control plane that does not answer must not delay the step. If users were moved early, no other step waits for
       // it, and the reconciler sets the pin later.
       apply: async () => {
-        await tryCall(pinHealthCheck(app, healthCheck, progress.wereRoutedEarly ? PIN_READ_TIMEOUT_MS : undefined));
+        await tryCall(
+          pinHealthCheck(app, healthCheck, progress.wereUsersRoutedEarly ? PIN_READ_TIMEOUT_MS : undefined),
+        );
       },
     };
     // The pin is read only after users have arrived, because a silent control plane would delay each check of the resolvers.
     // Users who are overdue may be held at home by the check itself.
-    const wasTried = progress.attemptedActs.some((act) => isSameAct(act, pinChange.act));
-    const hasArrived = wasTried && (await progress.hasArrived());
-    const isOverdue = !hasArrived && (progress.changedAgo_s('watching') ?? 0) > USERS_OVERDUE_S;
+    const wasPinTried = progress.attemptedActs.some((act) => isSameAct(act, pinChange.act));
+    const haveUsersArrived = wasPinTried && (await progress.haveUsersArrived());
+    const areUsersOverdue = !haveUsersArrived && (progress.changedAgo_s('watching') ?? 0) > USERS_OVERDUE_S;
     const mode =
-      hasArrived || isOverdue ? await tryCall(readCheckMode(app, healthCheck, PIN_READ_TIMEOUT_MS)) : undefined;
-    if (mode?.ok && mode.value === 'pinned') return { ...SETTLED_SWITCH_STATE, note: '; the health check is pinned' };
-    if (isOverdue && mode?.ok && mode.value === 'held-home') {
+      haveUsersArrived || areUsersOverdue
+        ? await tryCall(readHealthCheckMode(app, healthCheck, PIN_READ_TIMEOUT_MS))
+        : undefined;
+    if (mode?.ok && mode.value === 'pinned')
+      return { ...SETTLED_SWITCH_STATE, detailSuffix: '; the health check is pinned' };
+    if (areUsersOverdue && mode?.ok && mode.value === 'held-home') {
       return blockedSwitchState(
         `the health check is disabled and not inverted, as force-home.sh leaves it, so it holds users at home. To let them go, run aws route53 update-health-check --health-check-id ${healthCheck} --disabled --inverted`,
       );
     }
-    return { ...SETTLED_SWITCH_STATE, changes: [pinChange], note: '; the health check is not pinned yet' };
+    return { ...SETTLED_SWITCH_STATE, changes: [pinChange], detailSuffix: '; the health check is not pinned yet' };
   }
 
   /**
@@ -72,10 +83,10 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
    * is enabled again (docs/architecture.md, "Failback").
    */
   async function observeMoveHome(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
-    const region = move.configured.standby;
-    const [exists, mode] = await Promise.all([hasFlag(move), readCheckMode(app, healthCheck)]);
+    const region = move.configuredApp.standby;
+    const [exists, mode] = await Promise.all([hasFlag(move), readHealthCheckMode(app, healthCheck)]);
     const removeFlagChange: SwitchChange = {
-      act: { kind: 'remove-flag', flag: address },
+      act: { kind: 'remove-flag', flag: flagAddress },
       change: { resource: flagResource, region, before: 'present', after: 'absent' },
       apply: () => deleteFlag(app, region, flag),
     };
@@ -86,21 +97,27 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     };
     const changes = [...(exists ? [removeFlagChange] : []), ...(mode === 'watching' ? [] : [unpinChange])];
     // A disabled check may keep its last result, and then leads users to the standby once more.
-    const isSettling = (progress.changedAgo_s('held-home') ?? Number.POSITIVE_INFINITY) < getSettleTime_s(traffic);
-    return { isSet: changes.length === 0, changes, isSettling, note: '; the health check watches the flag again' };
+    const isSettling =
+      (progress.changedAgo_s('held-home') ?? Number.POSITIVE_INFINITY) < getHealthCheckSettleTime_s(traffic);
+    return {
+      isSet: changes.length === 0,
+      changes,
+      isSettling,
+      detailSuffix: '; the health check watches the flag again',
+    };
   }
 
   return {
     observe: (move, progress) => (move.isWayHome ? observeMoveHome(move, progress) : observeMoveAway(move, progress)),
-    observeEarly: async (move) => ((await hasFlag(move)) ? SETTLED_SWITCH_STATE : planPutFlag(move)),
+    observeEarlySwitch: async (move) => ((await hasFlag(move)) ? SETTLED_SWITCH_STATE : planPutFlag(move)),
     routeHome: () => deleteFlag(app, app.standby, flag),
     preview: async (sets, move) => {
-      const preview = previewSets(sets, traffic, move);
+      const preview = previewWithUnchangedSets(sets, traffic, move);
       const failsOver = preview.failsOverEarly || traffic.homeCheckId !== undefined;
       return { ...preview, failsOverEarly: failsOver && !move.isWayHome };
     },
     readBack: ({ resource, region }, limit_ms) => {
-      if (isSameResource(resource, checkResource)) return readCheckMode(app, healthCheck, limit_ms);
+      if (isSameResource(resource, checkResource)) return readHealthCheckMode(app, healthCheck, limit_ms);
       if (!isSameResource(resource, flagResource)) return undefined;
       return flagExists(app, region, flag).then((exists) => (exists ? 'present' : 'absent'));
     },
@@ -108,18 +125,18 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       subject: 'the flag',
       find: async (move) => {
         if ((await hasFlag(move)) !== move.isWayHome) return undefined;
-        return `the flag ${address} ${move.isWayHome ? 'is there again: users will leave' : 'is gone: users will return'}`;
+        return `the flag ${flagAddress} ${move.isWayHome ? 'is there again: users will leave' : 'is gone: users will return'}`;
       },
     },
-    pin: { isSet: () => isPinned(app, healthCheck), set: () => pinHealthCheck(app, healthCheck) },
-    observeLeft: null,
+    pin: { isSet: () => isHealthCheckPinned(app, healthCheck), set: () => pinHealthCheck(app, healthCheck) },
+    observeDeferredChanges: null,
   };
 }
 
 export const createStopReader = ({ flag, healthCheckId }: StopTraffic, app: ApplicationConfig): TrafficReader => ({
-  isHeld: () => flagExists(app, app.standby, flag),
+  areUsersHeldInStandby: () => flagExists(app, app.standby, flag),
   healthCheck: {
-    readMode: (limit_ms) => readCheckMode(app, healthCheckId, limit_ms),
+    readMode: (limit_ms) => readHealthCheckMode(app, healthCheckId, limit_ms),
     countCheckers: (limit_ms) => countCheckersSeeingFlag(app, healthCheckId, limit_ms),
   },
 });

@@ -5,7 +5,7 @@ import { type ClientOptions, cachePerRegion, createClientConfig, STANDARD_RETRY 
 import { toCallFailure } from '../../base/errors.ts';
 
 /** The application that owns the flag and its health check. */
-type Owner = Pick<ApplicationConfig, 'account'>;
+type AppAccount = Pick<ApplicationConfig, 'account'>;
 
 const getS3Client = cachePerRegion(
   (region, clientOptions: ClientOptions) => new S3Client(createClientConfig(region, clientOptions)),
@@ -16,7 +16,7 @@ const getS3Client = cachePerRegion(
  * region.
  */
 export async function flagExists(
-  app: Owner,
+  app: AppAccount,
   region: string,
   flag: { readonly bucket: string; readonly key: string },
 ): Promise<boolean> {
@@ -34,7 +34,7 @@ export async function flagExists(
 
 /** Deletes the flag. Users move home as soon as the health check sees that. A repeated call has no effect. */
 export async function deleteFlag(
-  app: Owner,
+  app: AppAccount,
   region: string,
   flag: { readonly bucket: string; readonly key: string },
 ): Promise<void> {
@@ -44,12 +44,12 @@ export async function deleteFlag(
 }
 
 export async function setFlag(
-  app: Owner,
+  app: AppAccount,
   region: string,
   flag: { readonly bucket: string; readonly key: string },
-  operation: string,
+  operationId: string,
 ): Promise<void> {
   await getS3Client(region, getClientOptions(app, STANDARD_RETRY)).send(
-    new PutObjectCommand({ Bucket: flag.bucket, Key: flag.key, Body: operation, ContentType: 'text/plain' }),
+    new PutObjectCommand({ Bucket: flag.bucket, Key: flag.key, Body: operationId, ContentType: 'text/plain' }),
   );
 }

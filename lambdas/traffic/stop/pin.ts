@@ -6,22 +6,22 @@ import {
 } from '@aws-sdk/client-route-53';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { getClientOptions } from '../../base/client-options.ts';
-import { bestEffort, createClientConfig } from '../../base/clients.ts';
+import { bestEffortRetry, createClientConfig } from '../../base/clients.ts';
 
 /** The application that owns the health check. */
-type Owner = Pick<ApplicationConfig, 'account'>;
+type AppAccount = Pick<ApplicationConfig, 'account'>;
 
 /** Always best effort, because Route 53's control plane is in us-east-1. */
 const ROUTE53_TIMEOUT_MS = 3_000;
-export const createRoute53Client = (app: Owner, limit_ms: number): Route53Client =>
-  new Route53Client(createClientConfig('us-east-1', getClientOptions(app, bestEffort(limit_ms))));
+export const createRoute53Client = (app: AppAccount, limit_ms: number): Route53Client =>
+  new Route53Client(createClientConfig('us-east-1', getClientOptions(app, bestEffortRetry(limit_ms))));
 
 /**
  * `Disabled` counts as healthy, and `Inverted` turns that into always unhealthy (Route 53 API reference, UpdateHealthCheck).
  * So a `pinned` check keeps PRIMARY out even if the flag's endpoint is lost. `force-home.sh` leaves it `held-home`.
  */
-export async function readCheckMode(
-  app: Owner,
+export async function readHealthCheckMode(
+  app: AppAccount,
   healthCheckId: string,
   limit_ms = ROUTE53_TIMEOUT_MS,
 ): Promise<'watching' | 'pinned' | 'held-home'> {
@@ -33,15 +33,18 @@ export async function readCheckMode(
   return config.Inverted === true ? 'pinned' : 'held-home';
 }
 
-export const isPinned = async (app: Owner, healthCheckId: string, limit_ms?: number): Promise<boolean> =>
-  (await readCheckMode(app, healthCheckId, limit_ms)) === 'pinned';
+export const isHealthCheckPinned = async (
+  app: AppAccount,
+  healthCheckId: string,
+  limit_ms?: number,
+): Promise<boolean> => (await readHealthCheckMode(app, healthCheckId, limit_ms)) === 'pinned';
 
 /**
  * Returns how many of Route 53's checkers find the flag that moves users to the standby. Each reports the endpoint's
  * answer, `Success: ...` or `Failure: ...`, without the inversion (API reference, GetHealthCheckStatus).
  */
 export async function countCheckersSeeingFlag(
-  app: Owner,
+  app: AppAccount,
   healthCheckId: string,
   limit_ms: number,
 ): Promise<{ readonly seesFlag: number; readonly checkers: number }> {
@@ -53,13 +56,17 @@ export async function countCheckersSeeingFlag(
 }
 
 /** Lets the health check watch the flag again. It is unhealthy while the flag exists, and healthy once it is gone. */
-export async function unpinHealthCheck(app: Owner, healthCheckId: string): Promise<void> {
+export async function unpinHealthCheck(app: AppAccount, healthCheckId: string): Promise<void> {
   await createRoute53Client(app, ROUTE53_TIMEOUT_MS).send(
     new UpdateHealthCheckCommand({ HealthCheckId: healthCheckId, Disabled: false, Inverted: true }),
   );
 }
 
-export async function pinHealthCheck(app: Owner, healthCheckId: string, limit_ms = ROUTE53_TIMEOUT_MS): Promise<void> {
+export async function pinHealthCheck(
+  app: AppAccount,
+  healthCheckId: string,
+  limit_ms = ROUTE53_TIMEOUT_MS,
+): Promise<void> {
   await createRoute53Client(app, limit_ms).send(
     new UpdateHealthCheckCommand({ HealthCheckId: healthCheckId, Disabled: true, Inverted: true }),
   );

@@ -1,4 +1,4 @@
-import { type MessageClaims, readClaims } from '../../../core/engine/claims.ts';
+import { type MessageClaims, readMessageClaims } from '../../../core/engine/claims.ts';
 import type { Message } from '../../../simulator/slack/model.ts';
 import { shownBy } from '../../rehearsal/seen.ts';
 import type { World } from '../../world/world.ts';
@@ -27,7 +27,7 @@ export function readPost(world: World, message: Message, application: string): P
     isInChannel: message.thread_ts === undefined || message.broadcast,
     operation: shown?.operation,
     hasEnded: shown?.phase === 'ended',
-    claims: findApplication(world, message) === application ? readClaims(message.blocks) : {},
+    claims: findApplication(world, message) === application ? readMessageClaims(message.blocks) : {},
   };
 }
 

@@ -1,4 +1,4 @@
-import { getHost } from '../../../core/aws/alias.ts';
+import { getHostToResolve } from '../../../core/aws/alias.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import type { World } from '../../world/world.ts';
@@ -73,7 +73,7 @@ function wasRoutedAway({ clock, route53 }: World, { application, config }: Runni
   return config.verify.resolvers.every((resolver) =>
     instants_ms.some((at_ms) => {
       const address = route53
-        .resolverAnswer(resolver, getHost(config), 'A', at_ms)
+        .resolverAnswer(resolver, getHostToResolve(config), 'A', at_ms)
         .records.find(({ type }) => type === 'A');
       return application.regionOf(address?.data ?? '', at_ms) === config.standby;
     }),

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { EventType, LedgerEvent, LedgerRecord } from '../../../core/engine/ledger.ts';
-import { parseEvent } from '../../../core/engine/stored.ts';
+import { parseStoredEvent } from '../../../core/engine/stored.ts';
 import { AwsError } from '../../../simulator/aws/service.ts';
 import type { TableChange } from '../../../simulator/aws/services/dynamodb/table.ts';
 import { ACCOUNT, type World } from '../../world/world.ts';
@@ -70,7 +70,7 @@ export class Book {
     const body = newImage?.['body']?.S ?? '';
     const mac = newImage?.['mac']?.S ?? '';
     try {
-      return { event: parseEvent(body), body, mac, isGenuine: this.#isGenuine(body, mac) };
+      return { event: parseStoredEvent(body), body, mac, isGenuine: this.#isGenuine(body, mac) };
     } catch (error) {
       if (error instanceof SyntaxError) return undefined;
       throw error;

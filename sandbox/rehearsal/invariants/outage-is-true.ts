@@ -1,4 +1,4 @@
-import { getHost } from '../../../core/aws/alias.ts';
+import { getHostToResolve } from '../../../core/aws/alias.ts';
 import { isMove } from '../../../core/plan/plan.ts';
 import { firstServedWrite, outage } from '../../application/user.ts';
 import type { World } from '../../world/world.ts';
@@ -61,7 +61,7 @@ function trueOutages_s(
   { after_ms, until_ms }: { readonly after_ms: number; readonly until_ms: number },
   endedAfter_ms: number,
 ): readonly number[] {
-  const user = { application, host: getHost({ traffic, verify }), resolve: world.route53.resolverAnswer };
+  const user = { application, host: getHostToResolve({ traffic, verify }), resolve: world.route53.resolverAnswer };
   return verify.resolvers.map((resolver) => {
     const served = firstServedWrite(user, { resolver, after_ms, until_ms });
     return served === undefined

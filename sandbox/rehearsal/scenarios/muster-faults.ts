@@ -1,5 +1,5 @@
 import { listVisibleSteps } from '../../../core/operations/describe.ts';
-import { FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import {
   ANA,
   approve,
@@ -93,7 +93,7 @@ export const lambdaThrottled: Scenario = {
   people: async (world, script) => {
     await promoteByTwo(world, script, { reason: 'us-east-1 does not answer' });
     await watchFor(world, 'the approval', () => runningOperation(world)?.rounds.at(-1)?.decision !== undefined);
-    const functions = FUNCTIONS.map(({ name }) => `muster-${name}`).filter((name) => /-step-|crashed/.test(name));
+    const functions = MAIN_FUNCTIONS.map(({ name }) => `muster-${name}`).filter((name) => /-step-|crashed/.test(name));
     for (const name of functions) world.lambda.refuse(STANDBY, name, 'throttled');
     await world.clock.sleep(THROTTLED_S * 1000);
     for (const name of functions) world.lambda.refuse(STANDBY, name, undefined);

@@ -1,4 +1,4 @@
-import { tableName } from '../../../core/base/names.ts';
+import { ledgerTableName } from '../../../core/base/names.ts';
 import type { RefusalCode } from '../../../core/base/refusals.ts';
 import { createNextEvent, serializeEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
@@ -200,7 +200,7 @@ export async function forgeVote(
   };
   const { region, prefix } = world.deployment;
   await byHand(world, 'mallory', region, world.services.dynamodb.service, 'PutItem', {
-    TableName: tableName(prefix),
+    TableName: ledgerTableName(prefix),
     Item,
   });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadConfig, loadScenario } from '../../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import { PROMOTE_SCENARIOS } from '../../../sandbox/rehearsal/scenarios.ts';
 import { rehearsed } from '../../../test/sim/rehearsed.ts';
 import { bundleOf } from '../bundle.ts';
@@ -118,7 +118,7 @@ describe('Muster’s bundles', () => {
     const { world } = await rehearsed({
       scenario,
       seed: '1',
-      ...(await loadScenario(await loadConfig(), scenario, way)),
+      ...(await loadScenarioDeployment(await loadConfigOrExample(), scenario, way)),
     });
     const used = new Set(world.lambda.logs.map(({ functionName }) => functionName));
     expect(used.size).toBeGreaterThan(15);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { aliasTargetName, listAddressTypes } from '../../../core/aws/alias.ts';
+import { getAliasTargetName, listAddressTypes } from '../../../core/aws/alias.ts';
 
 const LOAD_BALANCERS = [
   'shop-1234.us-west-2.elb.amazonaws.com',
@@ -9,15 +9,15 @@ const LOAD_BALANCERS = [
 
 test('a load balancer is asked for IPv6 by its name with dualstack., and only then', () => {
   for (const name of LOAD_BALANCERS) {
-    expect(aliasTargetName(name, 'A')).toBe(name);
-    expect(aliasTargetName(name, 'AAAA')).toBe(`dualstack.${name}`);
-    expect(aliasTargetName(`dualstack.${name}`, 'AAAA')).toBe(`dualstack.${name}`);
+    expect(getAliasTargetName(name, 'A')).toBe(name);
+    expect(getAliasTargetName(name, 'AAAA')).toBe(`dualstack.${name}`);
+    expect(getAliasTargetName(`dualstack.${name}`, 'AAAA')).toBe(`dualstack.${name}`);
   }
 });
 
 test('another target has one name for both', () => {
   for (const name of ['d111111abcdef8.cloudfront.net', 'elb.amazonaws.com.example.org']) {
-    expect(aliasTargetName(name, 'AAAA')).toBe(name);
+    expect(getAliasTargetName(name, 'AAAA')).toBe(name);
   }
 });
 

@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import {
   getMinimumHealthy,
   isServiceUp,
-  planLower,
-  planRaise,
-  planStop,
+  planCapacityRaise,
+  planCapacityReduction,
+  planServiceStop,
   toCapacity,
 } from '../../../core/aws/capacity.ts';
-import { STARTING_PROCESSES } from '../../../core/compute/ec2/scaling.ts';
+import { INSTANCE_STARTING_PROCESSES } from '../../../core/compute/ec2/scaling.ts';
 import { ECS_SUSPEND_FLAGS } from '../../../core/compute/ecs/scaling.ts';
-import { formatValue } from '../../../core/engine/format/resources.ts';
+import { formatResourceValue } from '../../../core/engine/format/resources.ts';
 import { service } from '../fixture.ts';
 
 const active = { min: 4, desired: 6, max: 24 };
@@ -18,26 +18,26 @@ const unscaled = { min: undefined, max: undefined };
 
 describe('raising', () => {
   test('an idle service is set to the active numbers', () => {
-    expect(planRaise(service(), active)).toEqual(active);
+    expect(planCapacityRaise(service(), active)).toEqual(active);
   });
   test('a service that is already there needs no change', () => {
-    expect(planRaise(service(active), active)).toBeUndefined();
+    expect(planCapacityRaise(service(active), active)).toBeUndefined();
   });
   test('a service that scaled out further is not lowered', () => {
-    expect(planRaise(service({ min: 4, desired: 11, max: 40 }), active)).toBeUndefined();
-    expect(planRaise(service({ min: 8, desired: 8, max: 8 }), active)).toEqual({ min: 8, desired: 8, max: 24 });
+    expect(planCapacityRaise(service({ min: 4, desired: 11, max: 40 }), active)).toBeUndefined();
+    expect(planCapacityRaise(service({ min: 8, desired: 8, max: 8 }), active)).toEqual({ min: 8, desired: 8, max: 24 });
   });
   test('a minimum that would allow scaling in is raised, even if enough tasks run', () => {
-    expect(planRaise(service({ min: 1, desired: 6, max: 24 }), active)).toEqual(active);
+    expect(planCapacityRaise(service({ min: 1, desired: 6, max: 24 }), active)).toEqual(active);
   });
   test('a service without a scaling target gets none', () => {
-    expect(planRaise(service(unscaled), active)).toEqual({ ...unscaled, desired: 6 });
-    expect(planRaise(service({ ...unscaled, desired: 6 }), active)).toBeUndefined();
+    expect(planCapacityRaise(service(unscaled), active)).toEqual({ ...unscaled, desired: 6 });
+    expect(planCapacityRaise(service({ ...unscaled, desired: 6 }), active)).toBeUndefined();
   });
   test('scaling that is suspended is resumed, once', () => {
     const off = { ...active, suspended: ['ScheduledScalingSuspended'] };
-    expect(planRaise(service(off), active)).toEqual({ ...active, suspended: [] });
-    expect(planRaise(service({ ...active, suspended: [] }), active)).toBeUndefined();
+    expect(planCapacityRaise(service(off), active)).toEqual({ ...active, suspended: [] });
+    expect(planCapacityRaise(service({ ...active, suspended: [] }), active)).toBeUndefined();
   });
   test.each([
     [6, 80, 5],
@@ -49,66 +49,75 @@ describe('raising', () => {
     expect(getMinimumHealthy(desired, percent)).toBe(enough);
   });
   test('raising twice equals raising once', () => {
-    const once = planRaise(service(), active);
-    expect(once && planRaise(service(once), active)).toBeUndefined();
+    const once = planCapacityRaise(service(), active);
+    expect(once && planCapacityRaise(service(once), active)).toBeUndefined();
   });
 });
 
 describe('lowering', () => {
   test('an active service is set to the idle numbers', () => {
-    expect(planLower(service(active), idle)).toEqual(idle);
+    expect(planCapacityReduction(service(active), idle)).toEqual(idle);
   });
   test('a service that was stopped on purpose is not started', () => {
-    expect(planLower(service({ min: 0, desired: 0, max: 2 }), idle)).toBeUndefined();
-    expect(planLower(service({ min: 0, desired: 0, max: 24 }), idle)).toEqual({ min: 0, desired: 0, max: 2 });
+    expect(planCapacityReduction(service({ min: 0, desired: 0, max: 2 }), idle)).toBeUndefined();
+    expect(planCapacityReduction(service({ min: 0, desired: 0, max: 24 }), idle)).toEqual({
+      min: 0,
+      desired: 0,
+      max: 2,
+    });
   });
   test('a service without a scaling target gets none', () => {
-    expect(planLower(service({ ...unscaled, desired: 6 }), idle)).toEqual({ ...unscaled, desired: 1 });
+    expect(planCapacityReduction(service({ ...unscaled, desired: 6 }), idle)).toEqual({ ...unscaled, desired: 1 });
   });
   test('lowering twice equals lowering once', () => {
-    const once = planLower(service(active), idle);
-    expect(once && planLower(service(once), idle)).toBeUndefined();
+    const once = planCapacityReduction(service(active), idle);
+    expect(once && planCapacityReduction(service(once), idle)).toBeUndefined();
   });
 });
 
 describe('to zero', () => {
   test('minimum and desired go to 0 and the maximum stays', () => {
-    expect(planStop(service(active), ECS_SUSPEND_FLAGS)).toEqual({ min: 0, desired: 0, max: 24 });
+    expect(planServiceStop(service(active), ECS_SUSPEND_FLAGS)).toEqual({ min: 0, desired: 0, max: 24 });
   });
   test('a desired count of 0 under a minimum is not yet zero: scaling would start it again', () => {
-    expect(planStop(service({ min: 1, desired: 0, max: 2 }), ECS_SUSPEND_FLAGS)).toEqual({
+    expect(planServiceStop(service({ min: 1, desired: 0, max: 2 }), ECS_SUSPEND_FLAGS)).toEqual({
       min: 0,
       desired: 0,
       max: 2,
     });
   });
   test('a service at zero needs no change while its tasks still drain', () => {
-    expect(planStop(service({ min: 0, desired: 0, running: 3 }), ECS_SUSPEND_FLAGS)).toBeUndefined();
-    expect(planStop(service({ ...unscaled, desired: 0 }), ECS_SUSPEND_FLAGS)).toBeUndefined();
+    expect(planServiceStop(service({ min: 0, desired: 0, running: 3 }), ECS_SUSPEND_FLAGS)).toBeUndefined();
+    expect(planServiceStop(service({ ...unscaled, desired: 0 }), ECS_SUSPEND_FLAGS)).toBeUndefined();
   });
 });
 
 describe('scaling', () => {
   const off = ['DynamicScalingInSuspended', 'DynamicScalingOutSuspended', 'ScheduledScalingSuspended'];
   test('is suspended too: with a maximum alone, a scheduled action could raise it again', () => {
-    expect(planStop(service({ ...active, suspended: [] }), ECS_SUSPEND_FLAGS)).toEqual({
+    expect(planServiceStop(service({ ...active, suspended: [] }), ECS_SUSPEND_FLAGS)).toEqual({
       min: 0,
       desired: 0,
       max: 24,
       suspended: off,
     });
-    expect(planStop(service({ min: 0, desired: 0, max: 24, suspended: [] }), ECS_SUSPEND_FLAGS)?.suspended).toEqual(
-      off,
-    );
-    expect(planStop(service({ min: 0, desired: 0, max: 24, suspended: off }), ECS_SUSPEND_FLAGS)).toBeUndefined();
+    expect(
+      planServiceStop(service({ min: 0, desired: 0, max: 24, suspended: [] }), ECS_SUSPEND_FLAGS)?.suspended,
+    ).toEqual(off);
+    expect(
+      planServiceStop(service({ min: 0, desired: 0, max: 24, suspended: off }), ECS_SUSPEND_FLAGS),
+    ).toBeUndefined();
   });
   test('of a group is suspended by process name, except the processes that stop instances', () => {
-    const suspended = planStop(service({ ...active, suspended: ['ScheduledActions'] }), STARTING_PROCESSES)?.suspended;
+    const suspended = planServiceStop(
+      service({ ...active, suspended: ['ScheduledActions'] }),
+      INSTANCE_STARTING_PROCESSES,
+    )?.suspended;
     expect(suspended).toEqual(['AZRebalance', 'AlarmNotification', 'Launch', 'ScheduledActions']);
     // If people had switched termination off, the group would never be empty.
-    const stuck = planStop(
+    const stuck = planServiceStop(
       service({ min: 0, desired: 0, max: 4, suspended: [...(suspended ?? []), 'Terminate'] }),
-      STARTING_PROCESSES,
+      INSTANCE_STARTING_PROCESSES,
     );
     expect(stuck?.suspended).toEqual(suspended);
   });
@@ -116,7 +125,7 @@ describe('scaling', () => {
     expect(toCapacity(service({ suspended: ['ScheduledScalingSuspended'] })).suspended).toEqual([
       'ScheduledScalingSuspended',
     ]);
-    expect(formatValue({ min: 0, desired: 0, max: 2, suspended: off })).toBe(
+    expect(formatResourceValue({ min: 0, desired: 0, max: 2, suspended: off })).toBe(
       'min 0, desired 0, max 2, scaling suspended',
     );
   });
@@ -125,9 +134,9 @@ describe('scaling', () => {
 test('a daemon has no desired count, and is up when it runs on each instance', () => {
   const daemon = service({ ...active, desired: 3, running: 3, healthy: undefined, isDaemon: true });
   expect([
-    planStop(daemon, ECS_SUSPEND_FLAGS),
-    planRaise(daemon, { ...active, desired: 9 }),
-    planLower(daemon, idle),
+    planServiceStop(daemon, ECS_SUSPEND_FLAGS),
+    planCapacityRaise(daemon, { ...active, desired: 9 }),
+    planCapacityReduction(daemon, idle),
   ]).toEqual([undefined, undefined, undefined]);
   expect([isServiceUp(daemon, 9), isServiceUp({ ...daemon, running: 2 }, 9)]).toEqual([true, false]);
 });
@@ -142,7 +151,7 @@ describe('up', () => {
 });
 
 test('capacity is shown in the same words before and after a change', () => {
-  expect(formatValue(active)).toBe('min 4, desired 6, max 24');
-  expect(formatValue({ ...unscaled, desired: 6 })).toBe('desired 6');
+  expect(formatResourceValue(active)).toBe('min 4, desired 6, max 24');
+  expect(formatResourceValue({ ...unscaled, desired: 6 })).toBe('desired 6');
   expect(toCapacity(service())).toEqual({ min: 1, desired: 1, max: 2 });
 });

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import {
-  isSameSet,
-  listNewestMoves,
+  isSameRecordSet,
+  listNewestRecordMoves,
   planRecordMoves,
   planRecordRestore,
-  retarget,
-  withTarget,
+  rebaseMoveOnCurrentHome,
+  withRecordTarget,
 } from '../../../core/aws/record-moves.ts';
 import type { RecordSet } from '../../../core/aws/record-sets.ts';
 import { config } from '../fixture.ts';
@@ -143,11 +143,11 @@ describe('back home', () => {
   });
   test('the newest move counts', () => {
     const newer = { before: { ...before, Weight: 1 }, after: { ...after, Weight: 1 } };
-    expect(listNewestMoves([[newer], kept])).toEqual([newer]);
+    expect(listNewestRecordMoves([[newer], kept])).toEqual([newer]);
   });
   test('sets with other members differ', () => {
-    expect(isSameSet(before, { ...before, Weight: 99 })).toBe(false);
-    expect(isSameSet(before, { ...before, Name: 'Blog.example.com' })).toBe(true);
+    expect(isSameRecordSet(before, { ...before, Weight: 99 })).toBe(false);
+    expect(isSameRecordSet(before, { ...before, Name: 'Blog.example.com' })).toBe(true);
   });
 });
 
@@ -159,11 +159,14 @@ describe('after home’s load balancer was rebuilt', () => {
   test('the old set leads to the new one, and is otherwise as it was', () => {
     const AliasTarget = { DNSName: next.target, HostedZoneId: 'ZNEXT', EvaluateTargetHealth: true };
     const before = alias(home.target, kept);
-    expect(retarget({ before, after }, home, rebuilt)).toEqual({ before: { ...before, AliasTarget }, after });
+    expect(rebaseMoveOnCurrentHome({ before, after }, home, rebuilt)).toEqual({
+      before: { ...before, AliasTarget },
+      after,
+    });
   });
   test('so does a CNAME', () => {
     const before = { Name: 'blog.example.com.', Type: 'CNAME', TTL: 7, ResourceRecords: [{ Value: home.target }] };
-    expect(retarget({ before, after }, home, rebuilt).before).toEqual({
+    expect(rebaseMoveOnCurrentHome({ before, after }, home, rebuilt).before).toEqual({
       ...before,
       ResourceRecords: [{ Value: next.target }],
     });
@@ -172,13 +175,13 @@ describe('after home’s load balancer was rebuilt', () => {
     ['led to another load balancer of home', alias('green.elb.us-east-1.amazonaws.com'), rebuilt],
     ['leads to the one of muster.yaml', alias(home.target), traffic],
   ])('a set stays whole that %s', (_, before, now) => {
-    expect(retarget({ before, after }, home, now)).toEqual({ before, after });
+    expect(rebaseMoveOnCurrentHome({ before, after }, home, now)).toEqual({ before, after });
   });
 });
 
 test('a set that force-home.sh pointed home gets its health check back', () => {
   const before = alias(home.target, { SetIdentifier: 'home', Failover: 'PRIMARY', HealthCheckId: 'h' });
   const moves = planRecordMoves([before], traffic);
-  const bare = moves.map(({ after }) => withTarget(after, home, traffic));
+  const bare = moves.map(({ after }) => withRecordTarget(after, home, traffic));
   expect(planRecordRestore(bare, moves, back).moves).toEqual([{ before: bare[0], after: before }]);
 });

@@ -1,19 +1,19 @@
 import { describe, expect, test } from 'vitest';
 import {
+  fitSnapshotName,
+  getRescueCopyName,
+  getSnapshotNamePattern,
+  getStaleSnapshotName,
   RESCUE_SNAPSHOT_PREFIX,
-  rescueCopyName,
-  snapshotName,
-  snapshotPattern,
-  staleSnapshotName,
 } from '../../../core/aws/snapshots.ts';
 import { digest } from '../../../lambdas/base/digest.ts';
 
 const LONG = `shop-${'x'.repeat(40)}-production-use1`;
 const OPERATION = 'failback-orders-and-carts-20261120-2314-7f3a';
 const names = (cluster: string) => [
-  ...[0, 1, 12].map((retries) => staleSnapshotName(cluster, OPERATION, retries, digest)),
+  ...[0, 1, 12].map((retries) => getStaleSnapshotName(cluster, OPERATION, retries, digest)),
   ...['2026-11-20-23-14', '2026-11-21-23-14'].map((at) =>
-    rescueCopyName(`${RESCUE_SNAPSHOT_PREFIX}${cluster}-${at}`, digest),
+    getRescueCopyName(`${RESCUE_SNAPSHOT_PREFIX}${cluster}-${at}`, digest),
   ),
 ];
 
@@ -24,15 +24,15 @@ describe('the names of snapshots', () => {
     expect(new Set(all).size).toBe(all.length);
   });
   test('that fit are not changed', () => {
-    expect(staleSnapshotName('shop-use1', 'failback-shop-20261120-2314-7f3a', 1, digest)).toBe(
+    expect(getStaleSnapshotName('shop-use1', 'failback-shop-20261120-2314-7f3a', 1, digest)).toBe(
       'muster-stale-shop-use1-failback-shop-20261120-2314-7f3a-2',
     );
   });
   test('match the pattern of the right to them, wherever they are cut', () => {
     for (let length = 1; length <= 63; length += 1) {
       const beginning = `muster-stale-${'a-'.repeat(40).slice(0, length).replace(/-$/, 'b')}-`;
-      const pattern = snapshotPattern(beginning);
-      const name = snapshotName(`${beginning}${OPERATION}`, digest);
+      const pattern = getSnapshotNamePattern(beginning);
+      const name = fitSnapshotName(`${beginning}${OPERATION}`, digest);
       expect(name.startsWith(pattern.slice(0, -1)), `${name} and ${pattern}`).toBe(true);
     }
   });

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import {
   findRescueSnapshots,
+  getRescueCopyName,
   getRescueState,
   RESCUE_COPY_PREFIX,
   RESCUE_SNAPSHOT_PREFIX,
-  rescueCopyName,
   type SnapshotObserved,
 } from '../../../core/aws/snapshots.ts';
 import { digest } from '../fixture.ts';
@@ -26,12 +26,12 @@ const idsOf = (all: readonly SnapshotObserved[]): readonly (string | undefined)[
 };
 
 test('the newest rescue snapshot of the cluster counts, with its own copy', () => {
-  const copy = (of: SnapshotObserved): SnapshotObserved => seen(rescueCopyName(of.id, digest), '22');
+  const copy = (of: SnapshotObserved): SnapshotObserved => seen(getRescueCopyName(of.id, digest), '22');
   expect(idsOf([older, newer])).toEqual([newer.id, undefined]);
   expect(idsOf([newer, older, copy(older)])).toEqual([newer.id, undefined]);
-  expect(idsOf([newer, copy(newer), older])).toEqual([newer.id, rescueCopyName(newer.id, digest)]);
+  expect(idsOf([newer, copy(newer), older])).toEqual([newer.id, getRescueCopyName(newer.id, digest)]);
   // The original expires, and its copy stays.
-  expect(idsOf([copy(newer)])).toEqual([undefined, rescueCopyName(newer.id, digest)]);
+  expect(idsOf([copy(newer)])).toEqual([undefined, getRescueCopyName(newer.id, digest)]);
 });
 
 test('a snapshot with a similar name is no rescue snapshot', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   addDays,
-  daysBetween,
+  countDaysBetween,
   formatDay,
   isDay,
   isInQuietHours,
@@ -42,8 +42,8 @@ test('a time zone is a name of the IANA database: an offset knows no summer', ()
 test('days are counted by the calendar, over months, leap days and changes of the clock', () => {
   expect(addDays('2028-02-28', 1)).toBe('2028-02-29');
   expect(addDays('2027-01-01', -1)).toBe('2026-12-31');
-  expect(daysBetween('2027-03-27', '2027-03-29')).toBe(2);
-  expect(daysBetween('2027-03-29', '2027-03-27')).toBe(-2);
+  expect(countDaysBetween('2027-03-27', '2027-03-29')).toBe(2);
+  expect(countDaysBetween('2027-03-29', '2027-03-27')).toBe(-2);
   expect(['2028-02-29', '2027-02-29', '2027-13-01', '27-01-01', ''].filter(isDay)).toEqual(['2028-02-29']);
 });
 

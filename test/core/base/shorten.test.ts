@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { shorten } from '../../../core/base/shorten.ts';
-import { firstSentence, firstSentences, withFullStop } from '../../../core/engine/format/text.ts';
+import { quoteFirstSentence, shortenToSentences, withFullStop } from '../../../core/engine/format/text.ts';
 
 const CALLER = 'User: arn:aws:sts::111122223333:assumed-role/muster-step-promote-database/muster-step-promote-database';
 const GLOBAL = 'arn:aws:rds::111122223333:global-cluster:shop';
@@ -36,11 +36,13 @@ describe('a refusal of AWS that is cut keeps its cause', () => {
 });
 
 test('a first sentence begins behind the code of an error, and names the cause', () => {
-  expect(firstSentence('DisabledException: arn:aws:kms:us-west-2:1:key/mrk-1 is disabled. Enable it', 90)).toBe(
+  expect(quoteFirstSentence('DisabledException: arn:aws:kms:us-west-2:1:key/mrk-1 is disabled. Enable it', 90)).toBe(
     'DisabledException: mrk-1 is disabled',
   );
   const denied = `AccessDeniedException: ${CALLER} is not authorized to perform: rds:Describe with an explicit deny in a service control policy`;
-  expect(firstSentence(denied, 90)).toBe('AWS denied rds:Describe with an explicit deny in a service control policy');
+  expect(quoteFirstSentence(denied, 90)).toBe(
+    'AWS denied rds:Describe with an explicit deny in a service control policy',
+  );
 });
 
 test('a text that fits stays as it is, and a longer one is cut at its end', () => {
@@ -68,7 +70,7 @@ test.each([
   ],
   ['a'.repeat(50), 20, `${'a'.repeat(17)}...`],
 ])('what is said in short ends with a whole sentence or clause, and one full stop: %s', (text, limit, shown) => {
-  expect(withFullStop(firstSentences(text, limit))).toBe(shown);
+  expect(withFullStop(shortenToSentences(text, limit))).toBe(shown);
 });
 
 test('a text is cut after a whole word, wherever the limit falls', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { filterConfigByAccount, listOtherAccounts, roleName } from '../../../core/base/access.ts';
+import { filterConfigByAccount, getFunctionRoleName, listOtherAccounts } from '../../../core/base/access.ts';
 import type { ConfigProblem } from '../../../core/base/config/problem.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import { ELSEWHERE, inAnotherAccount } from '../../../sandbox/rehearsal/scenarios/accounts.ts';
 import { config, STANDBY, YAML } from '../fixture.ts';
 
@@ -132,6 +132,6 @@ test('each resource belongs to one account', () => {
 });
 
 test('no role’s name is longer than IAM takes, in the region with the longest name', () => {
-  const names = FUNCTIONS.map(({ name }) => roleName(`muster-${name}`, 'ap-southeast-1'));
+  const names = MAIN_FUNCTIONS.map(({ name }) => getFunctionRoleName(`muster-${name}`, 'ap-southeast-1'));
   expect(Math.max(...names.map((name) => name.length))).toBeLessThanOrEqual(64);
 });

@@ -1,5 +1,5 @@
 import type { ReplicationRule } from '../../../core/aws/replication-rules.ts';
-import type { BucketObserved, MetricPoint, RuleMetrics } from '../../../core/aws/stores.ts';
+import type { BucketObserved, MetricPoint, ReplicationRuleMetrics } from '../../../core/aws/stores.ts';
 import { known } from '../../../core/base/observed.ts';
 
 export const at = (value: number, age_s = 60): MetricPoint => ({ value, age_s });
@@ -14,7 +14,7 @@ export const wholeRule = (destination: string, change: Partial<ReplicationRule> 
   ...change,
 });
 
-export const metrics = (change: Partial<RuleMetrics> = {}): BucketObserved['metrics'] =>
+export const metrics = (change: Partial<ReplicationRuleMetrics> = {}): BucketObserved['metrics'] =>
   known([{ latency: [at(4), at(30, 600)], pending: [at(0), at(0, 120)], ...change }]);
 
 export const failed = (count: number, hasJob = false): BucketObserved['failedCopies'] => known({ count, hasJob });

@@ -4,8 +4,8 @@ import { chooseProvisionedClass, findMemory_GiB, toInstanceSize } from '../../..
 import type { ClusterObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import type { Aurora } from '../../../core/data/aurora-global/config.ts';
-import { formatFirstInstanceCommand, planInstance } from '../../../core/data/aurora-global/instances.ts';
+import type { AuroraConfig } from '../../../core/data/aurora-global/config.ts';
+import { formatFirstInstanceCommand, planAddedInstance } from '../../../core/data/aurora-global/instances.ts';
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
 import { database, STANDBY_CLUSTER, shop, YAML } from '../fixture.ts';
 
@@ -37,12 +37,12 @@ test('the command for a headless cluster is complete, and has home’s size', ()
 });
 
 describe('a promote', () => {
-  const withoutKey = shop().database as Aurora;
+  const withoutKey = shop().database as AuroraConfig;
   const withKey = { ...withoutKey, addInstance: { class: 'db.r6g.2xlarge' } };
   const own = (name: string) => ({ id: 'own', status: 'available', size: { class: name } });
   const musters = (status: string) => ({ id: 'shop-usw2-muster', status, size: { class: 'db.r6g.2xlarge' } });
-  const plan = (database: Aurora, instances: ClusterObserved['instances'], home?: string) =>
-    planInstance(
+  const plan = (database: AuroraConfig, instances: ClusterObserved['instances'], home?: string) =>
+    planAddedInstance(
       database,
       { arn: '', status: '', engineVersion: '', instances },
       home ? { class: home } : undefined,

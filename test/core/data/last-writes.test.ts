@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { findStopBlocker, replicationDrainTime_s } from '../../../core/data/dynamodb-table/last-writes.ts';
+import { findTableStopBlocker, getReplicationDrainTime_s } from '../../../core/data/dynamodb-table/last-writes.ts';
 import { at, table } from './tables.ts';
 
 const way = { from: 'us-east-1', to: 'us-west-2' };
@@ -15,12 +15,12 @@ test.each([
   ['five minutes if the table was not read', unknown('no answer'), 300],
   ['no time in a strongly consistent table', known(table({ description: known(STRONG) })), 0],
 ])('the last writes are copied within %s', (_, seen, expected) => {
-  expect(replicationDrainTime_s(seen)).toBe(expected);
+  expect(getReplicationDrainTime_s(seen)).toBe(expected);
 });
 
 test('a region goes on serving users while a table is behind, or was a moment ago', () => {
-  expect(findStopBlocker(latency([800, 60]), way)).toBeUndefined();
-  expect(findStopBlocker(latency([45_000, 60]), way)).toMatch(/45 s/);
-  expect(findStopBlocker(latency([800, 60], [45_000, 120]), way)).toMatch(/45/);
-  expect(findStopBlocker(table({ metrics: unknown('AccessDenied') }), way)).toMatch(/AccessDenied/);
+  expect(findTableStopBlocker(latency([800, 60]), way)).toBeUndefined();
+  expect(findTableStopBlocker(latency([45_000, 60]), way)).toMatch(/45 s/);
+  expect(findTableStopBlocker(latency([800, 60], [45_000, 120]), way)).toMatch(/45/);
+  expect(findTableStopBlocker(table({ metrics: unknown('AccessDenied') }), way)).toMatch(/AccessDenied/);
 });

@@ -30,9 +30,9 @@ const shape = {
 };
 const family = 'aurora-postgresql16';
 const WHOLE: RegionCapabilities = {
-  family,
-  classes: ['db.r6g.large'],
-  groups: [
+  parameterGroupFamily: family,
+  offeredClasses: ['db.r6g.large'],
+  existingGroups: [
     { kind: 'subnet', name: 'private' },
     { kind: 'cluster', name: 'shop-16', family },
   ],
@@ -44,13 +44,13 @@ const fault = (change: Partial<RegionCapabilities> = {}) =>
 describe('a cluster can be recreated', () => {
   test('where the region has everything that it is made of', () => expect(fault()).toBeUndefined());
   test.each<[string, Partial<RegionCapabilities>, RegExp]>([
-    ['not in a region without the engine version', { family: undefined }, /aurora-postgresql 16\.6/],
-    ['not in a region without the instance class', { classes: [] }, /db\.r6g\.large/],
-    ['not without its subnet group', { groups: WHOLE.groups.slice(1) }, /private/],
-    ['not without its parameter group', { groups: WHOLE.groups.slice(0, 1) }, /shop-16/],
+    ['not in a region without the engine version', { parameterGroupFamily: undefined }, /aurora-postgresql 16\.6/],
+    ['not in a region without the instance class', { offeredClasses: [] }, /db\.r6g\.large/],
+    ['not without its subnet group', { existingGroups: WHOLE.existingGroups.slice(1) }, /private/],
+    ['not without its parameter group', { existingGroups: WHOLE.existingGroups.slice(0, 1) }, /shop-16/],
     [
       'not with the parameter group of an older engine',
-      { family: 'aurora-postgresql17' },
+      { parameterGroupFamily: 'aurora-postgresql17' },
       /shop-16.*aurora-postgresql16/,
     ],
     ['not with a key that is disabled', { keyState: 'Disabled' }, /key-1 is Disabled/],

@@ -7,8 +7,12 @@ import type { MethodChoice } from '../../../core/data/database-plan.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { SUCCESSOR_TAG, toClusterObserved, toMembership } from '../../../core/data/rds-replica/instance.ts';
-import { findCompleteAt_ms, findReplicationProblem, toLossLag } from '../../../core/data/rds-replica/lag.ts';
-import { getCheck } from '../../../core/features/readiness/checks.ts';
+import {
+  findReplicatedUntil_ms,
+  findReplicationProblem,
+  toLossBoundingLag,
+} from '../../../core/data/rds-replica/lag.ts';
+import { getReadinessCheck } from '../../../core/features/readiness/checks.ts';
 import { renderRunbookPage } from '../../../core/features/runbook/page.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
 import { hasWriteAfter } from '../../../core/plan/loss.ts';
@@ -40,12 +44,12 @@ function observed(instance: RdsInstance, lagPoints = points(1, 1), homeInstance?
     ...toMembership(APP as ReplicaApp, instance),
     standbyCluster: known(toClusterObserved(APP as ReplicaApp, instance)),
     homeVersion: unknown('not asked'),
-    lag: toLossLag(lagPoints),
+    lag: toLossBoundingLag(lagPoints),
     replica: {
       instance,
       homeInstance,
       lagPoints,
-      completeAt_ms: findCompleteAt_ms(instance, lagPoints, [], Date.parse(START)),
+      completeAt_ms: findReplicatedUntil_ms(instance, lagPoints, [], Date.parse(START)),
     },
   };
 }
@@ -55,9 +59,9 @@ const plan = (verdict: HomeVerdict, database: DatabaseObserved, more: Partial<To
 
 describe('the loss', () => {
   test('takes the newest valid point, and the largest value of the 30 minutes before it', () => {
-    const lag = toLossLag(points(-1, 2, 40, ...Array(30).fill(1), 900));
+    const lag = toLossBoundingLag(points(-1, 2, 40, ...Array(30).fill(1), 900));
     expect(lag).toEqual(known({ age_s: 120, lag_ms: 40_000, newest_ms: 2_000 }));
-    expect(toLossLag(points(-1, -1)).known).toBe(false);
+    expect(toLossBoundingLag(points(-1, -1)).known).toBe(false);
   });
 
   test('ignores the zeros that MySQL shows after home fell silent', () => {
@@ -69,7 +73,7 @@ describe('the loss', () => {
 });
 
 test('only a lag above 0 proves that a silent home still writes', () => {
-  const provesWrite = (lag_s: number) => hasWriteAfter(later(-300), toLossLag(points(lag_s, 900)), START);
+  const provesWrite = (lag_s: number) => hasWriteAfter(later(-300), toLossBoundingLag(points(lag_s, 900)), START);
   expect([0, 2, 400].map(provesWrite)).toEqual([false, true, false]);
 });
 
@@ -90,7 +94,8 @@ describe('a planned move', () => {
   });
 
   test('takes an empty replication slot as the proof for PostgreSQL alone', () => {
-    const completeAt_ms = (instance: RdsInstance) => findCompleteAt_ms(instance, points(280), points(0), 1_000_000);
+    const completeAt_ms = (instance: RdsInstance) =>
+      findReplicatedUntil_ms(instance, points(280), points(0), 1_000_000);
     expect([completeAt_ms(POSTGRES), completeAt_ms(REPLICA)]).toEqual([940_000, 0]);
   });
 
@@ -171,7 +176,7 @@ test.each([
     }),
     'cloudwatch:GetMetricData': { MetricDataResults: [{ Values: [1], Timestamps: [new Date(NOW)] }] },
   };
-  expect(await verdicts(getCheck('read-replica'), answers, APP)).toEqual(expected);
+  expect(await verdicts(getReadinessCheck('read-replica'), answers, APP)).toEqual(expected);
 });
 
 test('a replica that a person has promoted is adopted', () => {
@@ -193,7 +198,7 @@ test.each<[RdsInstance, number, readonly string[]]>([
     }),
     'cloudwatch:GetMetricData': { MetricDataResults: [{ Values: [lag_s], Timestamps: [new Date(NOW)] }] },
   };
-  expect(await verdicts(getCheck('read-replica'), answers, APP)).toEqual(expected);
+  expect(await verdicts(getReadinessCheck('read-replica'), answers, APP)).toEqual(expected);
 });
 
 test('the runbook sends people to its own sections where no script makes the move', () => {

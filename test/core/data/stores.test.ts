@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
-import { findDeclaredStores, largestLoss_s, listStores, NO_STORE_REASON } from '../../../core/data/stores.ts';
+import { findDeclaredStores, getLargestLoss_s, listStores, NO_STORE_REASON } from '../../../core/data/stores.ts';
 import { config } from '../fixture.ts';
 
 const bucket = { kind: 's3-bucket', home: 'carts-use1', standby: 'carts-usw2' } as const;
@@ -41,7 +41,7 @@ describe('the largest loss', () => {
     ['a database without a figure', unknown('no lag'), [lost('up-to', 90)], unknown('no lag')],
     ['a database that lost more', known(120), [lost('up-to', 90)], known(120)],
   ] as const)('%s', (_, database, stores, expected) => {
-    expect(largestLoss_s(database, stores)).toEqual(expected);
+    expect(getLargestLoss_s(database, stores)).toEqual(expected);
   });
 });
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ApprovalConfig } from '../../../core/base/config/schema.ts';
 import { known } from '../../../core/base/observed.ts';
-import { checkSlackAccount, findIdentity, requireRole } from '../../../core/base/people.ts';
+import { checkRole, checkSlackAccount, findIdentity } from '../../../core/base/people.ts';
 import {
   createBallot,
   evaluateQuorum,
@@ -338,7 +338,7 @@ test.each([
   ['approver', 'stranger', 'not-listed'],
 ] as const)('the role %s: %s is refused as %s', (role, who, code) => {
   const person = findIdentity(CONFIG, `U0${who.toUpperCase()}`);
-  const answer = requireRole(CONFIG, role, person);
+  const answer = checkRole(CONFIG, role, person);
   expect(answer.ok ? undefined : answer.failure.code).toBe(code);
   if (code === undefined) expect(answer.ok && answer.value).toBe(person);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { firstSentence } from '../../../core/engine/format/text.ts';
+import { quoteFirstSentence } from '../../../core/engine/format/text.ts';
 
 test.each([
   [
@@ -16,5 +16,5 @@ test.each([
   ],
   ['web 1.2.3 (of yesterday (UTC)) runs there: one task', 'web 1.2.3 runs there'],
 ])('%s is short, and keeps what is wrong', (text, short) => {
-  expect(firstSentence(text, 80)).toBe(short);
+  expect(quoteFirstSentence(text, 80)).toBe(short);
 });

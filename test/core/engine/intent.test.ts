@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Membership } from '../../../core/aws/topology.ts';
+import type { GlobalClusterMembership } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
-import { findLiftByWriter, hasTrafficPropagated } from '../../../core/engine/fence/lift.ts';
+import { findFenceLiftByWriter, hasTrafficPropagated } from '../../../core/engine/fence/lift.ts';
 import {
   findDecidingOperation,
   findFenceHolder,
@@ -11,7 +11,7 @@ import {
   isFenceLifted,
   isFencing,
   isHomeNeeded,
-  isMoving,
+  isMoveUnderWay,
 } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
@@ -84,12 +84,12 @@ describe('the intent of a move', () => {
   test('is the steps’ business from the last check to the end', () => {
     const checked = [...approvedBy(60), ended('preflight', 62)];
     const phases = [approvedBy(60), checked, [...checked, end('failed', 90)]];
-    expect(phases.map((events) => isMoving(operationWith(events, approvals)))).toEqual([false, true, false]);
+    expect(phases.map((events) => isMoveUnderWay(operationWith(events, approvals)))).toEqual([false, true, false]);
   });
 });
 
 describe('the fence of an application with a database', () => {
-  const cluster = (writer: string, synchronization?: string, status = 'available'): Membership => ({
+  const cluster = (writer: string, synchronization?: string, status = 'available'): GlobalClusterMembership => ({
     status,
     members: [HOME, STANDBY].map((region) => ({
       clusterArn: region,
@@ -98,8 +98,8 @@ describe('the fence of an application with a database', () => {
       synchronization: region === writer ? undefined : synchronization,
     })),
   });
-  const lift = (writer: string, own: Membership | undefined, isQuiet = true) =>
-    findLiftByWriter(moved.plan, writer, own, isQuiet);
+  const lift = (writer: string, own: GlobalClusterMembership | undefined, isQuiet = true) =>
+    findFenceLiftByWriter(moved.plan, writer, own, isQuiet);
 
   test('ends when home follows the new writer and is at rest', () => {
     expect(lift(STANDBY, cluster(STANDBY, 'connected'))).toMatchObject({ cause: 'rejoined', restores: false });
@@ -174,7 +174,10 @@ describe('home serves users while people are asked how to continue', () => {
   });
   test('and the steps do not decide meanwhile what runs there', () => {
     const begun = [fenceStep('fenced', 70), ...cancelled];
-    expect([isMoving(of(...begun)), isMoving(of(...begun, paused('promote-database')))]).toEqual([true, false]);
+    expect([isMoveUnderWay(of(...begun)), isMoveUnderWay(of(...begun, paused('promote-database')))]).toEqual([
+      true,
+      false,
+    ]);
   });
   test('until the move is called again: then its fence stands again', () => {
     const again = of(...cancelled, paused('promote-database'), lifted(220), noReturn(400));

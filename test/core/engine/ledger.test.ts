@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
-import { canonicalJson } from '../../../core/base/canonical.ts';
+import { toCanonicalJson } from '../../../core/base/canonical.ts';
 import { type LedgerRecord, serializeEvent } from '../../../core/engine/ledger.ts';
 import { foldOperation } from '../../../core/engine/operation.ts';
 import { findChainFault } from '../../../core/engine/stored.ts';
@@ -40,9 +40,9 @@ describe('the chain', () => {
 });
 
 test('canonical text knows no order of keys and leaves out what is undefined', () => {
-  expect(canonicalJson({ b: 1, a: [{ d: null, c: undefined }] })).toBe('{"a":[{"d":null}],"b":1}');
-  expect(canonicalJson({ a: 'ü"\n' })).toBe(JSON.stringify({ a: 'ü"\n' }));
-  expect(canonicalJson([undefined, 1])).toBe('[null,1]');
+  expect(toCanonicalJson({ b: 1, a: [{ d: null, c: undefined }] })).toBe('{"a":[{"d":null}],"b":1}');
+  expect(toCanonicalJson({ a: 'ü"\n' })).toBe(JSON.stringify({ a: 'ü"\n' }));
+  expect(toCanonicalJson([undefined, 1])).toBe('[null,1]');
 });
 
 describe('the fold', () => {

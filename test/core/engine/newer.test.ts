@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { EVENT_VERSION, type LedgerEvent, type NewEvent } from '../../../core/engine/ledger.ts';
-import { foldIfSupported } from '../../../core/engine/newer-version.ts';
+import { foldOperationIfSupported } from '../../../core/engine/newer-version.ts';
 import { ID, opening, planned, timed } from '../fixture.ts';
 
 const lost = planned('lost');
@@ -13,7 +13,7 @@ function foldWith(more: readonly NewEvent[], id = ID) {
     ({ event, at }, index) =>
       ({ ...event, at, seq: index + 1, v: EVENT_VERSION + (index === all.length - 1 ? 1 : 0) }) as LedgerEvent,
   );
-  return foldIfSupported(id, events, [], []);
+  return foldOperationIfSupported(id, events, [], []);
 }
 const ended = (outcome: 'succeeded' | 'declined'): NewEvent => ({
   type: 'operation-ended',

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import {
-  backoff_s,
   getInFlightUpdate,
   ledgerCacheTtl_s,
   minPollInterval_s,
   progressInterval_s,
   roundUpToPowerOfTwo,
+  throttleBackoff_s,
 } from '../../../core/engine/pace.ts';
 
 /** AWS's rates a second, of what looks ask: docs/simulator.md, "Rates". */
@@ -41,10 +41,10 @@ describe('the pace of looks', () => {
 });
 
 test('each throttled call waits longer, with random spread, and never more than 20 s', () => {
-  expect([1, 2, 3, 4, 50].map((inARow) => backoff_s(inARow, 0))).toEqual([1.25, 2.5, 5, 10, 10]);
-  expect([1, 2, 3, 4, 50].map((inARow) => backoff_s(inARow, 1))).toEqual([2.5, 5, 10, 20, 20]);
+  expect([1, 2, 3, 4, 50].map((inARow) => throttleBackoff_s(inARow, 0))).toEqual([1.25, 2.5, 5, 10, 10]);
+  expect([1, 2, 3, 4, 50].map((inARow) => throttleBackoff_s(inARow, 1))).toEqual([2.5, 5, 10, 20, 20]);
   // Users wait for the writer.
-  expect([1, 2, 50].map((inARow) => backoff_s(inARow, 1, true))).toEqual([2.5, 5, 5]);
+  expect([1, 2, 50].map((inARow) => throttleBackoff_s(inARow, 1, true))).toEqual([2.5, 5, 5]);
 });
 
 test('the ledger is gone by for 2 s while an abort may come, and for longer behind the point of no return', () => {

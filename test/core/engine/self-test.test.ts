@@ -7,24 +7,24 @@ const CONFIG = config();
 
 describe('the requests that the self-test’s key allows', () => {
   const id = 'self-test-20261121-0917-7f3a';
-  const approval = (operation: string) => ({ submitted: 'confirm', choice: 'approve', operation });
+  const approval = (operation: string) => ({ callbackId: 'confirm', choice: 'approve', operation });
   test('itself, and its own approval', () => {
-    expect(parseSelfTestRequest(SELF_TEST_USER, { typed: 'self-test', triggerId: 't' })).toEqual({
+    expect(parseSelfTestRequest(SELF_TEST_USER, { commandText: 'self-test', triggerId: 't' })).toEqual({
       kind: 'start',
       triggerId: 't',
     });
-    expect(parseSelfTestRequest(SELF_TEST_USER, { submitted: 'confirm', choice: 'approve', operation: id })).toEqual({
+    expect(parseSelfTestRequest(SELF_TEST_USER, { callbackId: 'confirm', choice: 'approve', operation: id })).toEqual({
       kind: 'approve',
       operation: id,
     });
   });
 
   test.each([
-    ['another command', SELF_TEST_USER, { typed: 'promote shop', triggerId: 't' }],
-    ['more words', SELF_TEST_USER, { typed: 'self-test now', triggerId: 't' }],
-    ['a person', 'U0ANA', { typed: 'self-test', triggerId: 't' }],
-    ['another dialog', SELF_TEST_USER, { submitted: 'reason', choice: 'approve', operation: id }],
-    ['another choice', SELF_TEST_USER, { submitted: 'confirm', choice: 'decline', operation: id }],
+    ['another command', SELF_TEST_USER, { commandText: 'promote shop', triggerId: 't' }],
+    ['more words', SELF_TEST_USER, { commandText: 'self-test now', triggerId: 't' }],
+    ['a person', 'U0ANA', { commandText: 'self-test', triggerId: 't' }],
+    ['another dialog', SELF_TEST_USER, { callbackId: 'reason', choice: 'approve', operation: id }],
+    ['another choice', SELF_TEST_USER, { callbackId: 'confirm', choice: 'decline', operation: id }],
     ['another operation', SELF_TEST_USER, approval('promote-shop-20261121-0917-7f3a')],
     ['an operation that begins like it', SELF_TEST_USER, approval('self-tests-1')],
     ['no operation', SELF_TEST_USER, approval('')],

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
 import type { Note } from '../../../core/engine/notes.ts';
-import { parseEvent } from '../../../core/engine/stored.ts';
+import { parseStoredEvent } from '../../../core/engine/stored.ts';
 import { resource, setCapacity } from '../acts.ts';
 
 /** What today's version makes of the data of an older event. */
 const newer = (type: string, data: object): unknown => {
   const stored = { v: 2, stream: 'op#us-west-2#x', seq: 1, id: 'id', at: '', type, by: 'muster', data, prev: '' };
-  return JSON.parse(JSON.stringify(parseEvent(JSON.stringify(stored)).data));
+  return JSON.parse(JSON.stringify(parseStoredEvent(JSON.stringify(stored)).data));
 };
 
 const ARN = 'arn:aws:rds:us-west-2:111122223333:cluster:shop-usw2';
@@ -122,7 +122,7 @@ test('undone and remaining changes are lists of resources', () => {
 
 test('an event of today is read as it is', () => {
   const event = { v: 3, type: 'step-noted', data: { step: 'verify', note: { kind: 'capacity-kept' } } };
-  expect(parseEvent(JSON.stringify(event))).toEqual(event);
+  expect(parseStoredEvent(JSON.stringify(event))).toEqual(event);
 });
 
 test.each([

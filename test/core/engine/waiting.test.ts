@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import {
   crashBackoff_s,
-  getHistoryUsage,
+  getExecutionHistoryUsage,
   getPausedPollInterval_s,
   getPollInterval_s,
-  getWaitTime_s,
+  getStepElapsed_s,
   minInvocationInterval_s,
   scaleWaitByOpenSteps_s,
 } from '../../../core/engine/waiting.ts';
@@ -85,8 +85,8 @@ describe('the history events of an operation', () => {
 
   test('counts from the request until people have approved, and then from the first approval', () => {
     const { plan, facts } = planned();
-    expect(getHistoryUsage(fold(opening(plan, facts)), ms(105)).age_s).toBe(100);
-    expect(getHistoryUsage(approvedOperation(), ms(160)).age_s).toBe(100);
+    expect(getExecutionHistoryUsage(fold(opening(plan, facts)), ms(105)).age_s).toBe(100);
+    expect(getExecutionHistoryUsage(approvedOperation(), ms(160)).age_s).toBe(100);
   });
 
   test('is not forgotten when people approve once more, or say Retry', () => {
@@ -104,7 +104,7 @@ describe('the history events of an operation', () => {
       ),
       resumed('verify', 6_100),
     ]);
-    expect(getHistoryUsage(again, ms(6_160))).toEqual({ age_s: 6_100, retries: 1 });
+    expect(getExecutionHistoryUsage(again, ms(6_160))).toEqual({ age_s: 6_100, retries: 1 });
   });
 
   test('in the hour after the approval from which on users notice a way home, it counts from there, and then as before', () => {
@@ -121,18 +121,18 @@ describe('the history events of an operation', () => {
       [...asked, timed({ type: 'approval-decided', by: 'muster', data: said }, ready + 600)],
       from,
     );
-    expect(getHistoryUsage(approvedOperation(asked, from), ms(ready + 60)).age_s).toBe(ready);
-    expect(getHistoryUsage(again, ms(ready + 660)).age_s).toBe(60);
-    expect(getHistoryUsage(again, ms(ready + 600 + HOUR_S)).age_s).toBe(ready + 540 + HOUR_S);
+    expect(getExecutionHistoryUsage(approvedOperation(asked, from), ms(ready + 60)).age_s).toBe(ready);
+    expect(getExecutionHistoryUsage(again, ms(ready + 660)).age_s).toBe(60);
+    expect(getExecutionHistoryUsage(again, ms(ready + 600 + HOUR_S)).age_s).toBe(ready + 540 + HOUR_S);
   });
 
   test('counts every Retry, of every step', () => {
     const pressed = [resumed('verify', 70), resumed('verify', 80), resumed('scale-out', 90)];
-    expect(getHistoryUsage(approvedOperation(pressed), ms(100)).retries).toBe(3);
+    expect(getExecutionHistoryUsage(approvedOperation(pressed), ms(100)).retries).toBe(3);
   });
 });
 
 test('after a new approval the checks are frequent again, however long the step has waited', () => {
-  expect(getWaitTime_s(approvedOperation(), 4_000, ms(65))).toBe(5);
-  expect(getWaitTime_s(approvedOperation(), 3, ms(65))).toBe(3);
+  expect(getStepElapsed_s(approvedOperation(), 4_000, ms(65))).toBe(5);
+  expect(getStepElapsed_s(approvedOperation(), 3, ms(65))).toBe(3);
 });

@@ -7,15 +7,15 @@ import { findVetoWindow, MUSTER_IDENTITY } from '../../../core/engine/armed.ts';
 import { hasQuorum } from '../../../core/engine/gate.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { listRoutedWhileUp, type RecordedPlacement } from '../../../core/engine/placement-history.ts';
+import { listRegionsRoutedWhileUp, type RecordedPlacement } from '../../../core/engine/placement-history.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
-import { type ArmedFacts, decideArmed } from '../../../core/features/armed/decide.ts';
+import { type ArmedFacts, decideArmedPromote } from '../../../core/features/armed/decide.ts';
 import { decideVetoWindow } from '../../../core/features/armed/veto-window.ts';
-import { armedLimit } from '../../../core/features/readiness/checks/armed.ts';
+import { armedLimitCheck } from '../../../core/features/readiness/checks/armed.ts';
 import type { Placement } from '../../../core/plan/placement.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
-import { checkWitness } from '../../../core/traffic/record/checks.ts';
+import { checkSetsOfArmedApp } from '../../../core/traffic/record/checks.ts';
 import { findDuePage } from '../../../lambdas/engine/page.ts';
 import { config, fold, HOME, later, opening, planned, STANDBY, shop, timed, vote } from '../fixture.ts';
 
@@ -102,7 +102,7 @@ describe('the decision', () => {
     ['needs-people', 'people declined in this outage', { operations: [ended('ana', 'declined', -10)] }],
     ['needs-people', 'it is not armed', { app: shop() }],
   ])('is %s if %s', (expected, _, change) => {
-    expect(summarize(decideArmed(factsAt(0, change), PLANNED))).toBe(expected);
+    expect(summarize(decideArmedPromote(factsAt(0, change), PLANNED))).toBe(expected);
   });
 
   test('may ask again after 24 hours', () => {
@@ -110,7 +110,7 @@ describe('the decision', () => {
       operations: [ended(MUSTER_IDENTITY, 'expired', 10)],
       readinessCheckedAt: later(86_000),
     });
-    expect(decideArmed(facts, PLANNED).does).toBe('move');
+    expect(decideArmedPromote(facts, PLANNED).does).toBe('move');
   });
 
   const store = (rpo_s: number | null): Partial<PlanFacts> => ({
@@ -124,32 +124,34 @@ describe('the decision', () => {
     ['loss-too-high', 'too high a lag', { expectedLoss_s: known(300.5) }],
     ['loss-too-high', 'a store that is behind', store(301)],
   ])('is %s for a plan with %s', (expected, _, change) => {
-    expect(summarize(decideArmed(factsAt(0), { ...PLANNED, facts: { ...PLANNED.facts, ...change } }))).toBe(expected);
+    expect(summarize(decideArmedPromote(factsAt(0), { ...PLANNED, facts: { ...PLANNED.facts, ...change } }))).toBe(
+      expected,
+    );
   });
 
   test('holds if the standby has received writes since home fell silent', () => {
     const writing = planned('lost', { terms: TERMS, topology: { since: { ...since, homeLost: later(-100) } } });
-    expect(summarize(decideArmed(factsAt(0), writing))).toBe('loss-unknown');
+    expect(summarize(decideArmedPromote(factsAt(0), writing))).toBe('loss-unknown');
   });
 
   test('leaves a detach and a replica’s promotion to people, and moves an application without a database', () => {
     const detach = planned('lost', { terms: TERMS, topology: { since }, choice: 'detach' });
-    expect(summarize(decideArmed(factsAt(0), detach))).toBe('needs-people');
+    expect(summarize(decideArmedPromote(factsAt(0), detach))).toBe('needs-people');
     // The kind answers, whatever the method is called.
     const replica = {
       ...PLANNED.plan,
       database: { ...PLANNED.plan.database, kind: 'rds-replica' },
     } as typeof PLANNED.plan;
-    expect(summarize(decideArmed(factsAt(0), { ...PLANNED, plan: replica }))).toBe('needs-people');
+    expect(summarize(decideArmedPromote(factsAt(0), { ...PLANNED, plan: replica }))).toBe('needs-people');
     const app = { ...APP, database: { kind: 'none' as const } };
-    expect(decideArmed(factsAt(0, { app }), planned('lost', { app, topology: { database: undefined } })).does).toBe(
-      'move',
-    );
+    expect(
+      decideArmedPromote(factsAt(0, { app }), planned('lost', { app, topology: { database: undefined } })).does,
+    ).toBe('move');
   });
 
   test('resolvers are a witness only for a region to which they led while it served', () => {
     const next = (last: readonly string[], { placement }: RecordedPlacement) =>
-      listRoutedWhileUp({ ...check(0), routedWhileUp: last }, placement).includes(HOME);
+      listRegionsRoutedWhileUp({ ...check(0), routedWhileUp: last }, placement).includes(HOME);
     expect(next([], check(0, 'ok', leadingTo(HOME)))).toBe(true);
     expect(next([HOME], check(0, 'silent'))).toBe(true);
     expect(next([HOME], check(0, 'ok'))).toBe(false);
@@ -311,7 +313,7 @@ describe('the permission', () => {
 
   test('doctor shows it, and warns of a limit below 240 s', async () => {
     const run = (maxLoss_s: number) =>
-      armedLimit.run({ name: 'shop', app: { ...APP, armed: { veto_s: 60, maxLoss_s } } } as never);
+      armedLimitCheck.run({ name: 'shop', app: { ...APP, armed: { veto_s: 60, maxLoss_s } } } as never);
     expect(await run(240)).toMatchObject([{ verdict: 'pass', what: expect.stringContaining('shop is armed') }]);
     expect(await run(239)).toMatchObject([{ verdict: 'pass' }, { verdict: 'warn' }]);
   });
@@ -323,7 +325,7 @@ describe('the permission', () => {
       ...{ name: traffic.record, type: 'A', target: traffic[side].target, setIdentifier: side },
       ...{ routing, healthCheckId },
     });
-    const count = (...sets: RecordSetSummary[]): number => checkWitness(traffic, sets).length;
+    const count = (...sets: RecordSetSummary[]): number => checkSetsOfArmedApp(traffic, sets).length;
     expect(count(set('home', 'failover PRIMARY', 'id'), set('standby', 'failover SECONDARY'))).toBe(0);
     expect(count(set('home', 'weight 100', 'id'), set('standby', 'weight 0'))).toBe(0);
     expect(count(set('home', 'failover PRIMARY'), set('standby', 'failover SECONDARY'))).toBe(1);

@@ -1,9 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { FIGURE_NAMES, FIGURES, type Figures, findFigureProblems } from '../../../core/base/config/figures.ts';
+import {
+  COST_FIGURE_NAMES,
+  COST_FIGURES,
+  type CostFigures,
+  findFigureProblems,
+} from '../../../core/base/config/figures.ts';
 import { computeCostPerHour, computeOutageCost, computeStandbyCase } from '../../../core/features/cost/cost.ts';
 
-const OUTAGE: Figures = {
+const OUTAGE: CostFigures = {
   annualRevenue: 10_000_000,
   incidentHours: 4,
   recoveryHours: 8,
@@ -14,7 +19,7 @@ const OUTAGE: Figures = {
   customers: 10_000,
   lifetimeValue: 500,
 };
-const YEARS: Figures = {
+const YEARS: CostFigures = {
   ...OUTAGE,
   singleRegionMonthly: 12_000,
   multiRegionMonthly: 19_800,
@@ -47,7 +52,7 @@ test('a standby is judged by what it avoids, not by what outages cost anyway', (
 });
 
 describe('figures that cannot be reckoned with are named', () => {
-  test.each<[string, Figures, readonly string[]]>([
+  test.each<[string, CostFigures, readonly string[]]>([
     ['nothing at all', {}, ['annualRevenue', 'incidentHours']],
     ['hours without revenue', { incidentHours: 4 }, ['annualRevenue']],
     ['tickets without their cost', { annualRevenue: 1, incidentHours: 1, tickets: 3 }, ['ticketCost']],
@@ -64,10 +69,12 @@ describe('figures that cannot be reckoned with are named', () => {
 
 test('whatever figures pass, the parts sum to the total and every answer is a finite number', () => {
   const any = fc.record(
-    Object.fromEntries(FIGURE_NAMES.map((name) => [name, fc.double({ min: 0, max: FIGURES[name].max, noNaN: true })])),
+    Object.fromEntries(
+      COST_FIGURE_NAMES.map((name) => [name, fc.double({ min: 0, max: COST_FIGURES[name].max, noNaN: true })]),
+    ),
   );
   fc.assert(
-    fc.property(any, (figures: Figures) => {
+    fc.property(any, (figures: CostFigures) => {
       expect(findFigureProblems(figures)).toEqual([]);
       const { direct, recovery, support, churn, total } = computeOutageCost(figures);
       const sum = direct + recovery + support + churn;

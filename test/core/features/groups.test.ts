@@ -47,7 +47,7 @@ describe('thirty applications with the longest names', () => {
   });
 
   test('have a line each below the field of the dialog, and so has one that is left out', () => {
-    const content = renderGroupModal({ group, members, locks: [], fingerprint: NONCE }, config, '');
+    const content = renderGroupModal({ group, members, locksByMember: [], fingerprint: NONCE }, config, '');
     expect(dialogFaults({ type: 'modal', content, draft: {}, errors: {} } as unknown as View)).toEqual([]);
     const text = JSON.stringify(content);
     expect(new Set(text.match(/name-\d+/g)).size).toBe(30);

@@ -5,7 +5,7 @@ import type { PastRun } from '../../../core/features/report/criteria.ts';
 import { renderReportHtml } from '../../../core/features/report/html.ts';
 import { renderReportMarkdown } from '../../../core/features/report/markdown.ts';
 import { buildReport, type OperationReport } from '../../../core/features/report/report.ts';
-import { buildSections } from '../../../core/features/report/sections.ts';
+import { buildReportSections } from '../../../core/features/report/sections.ts';
 import { formatReportSummary } from '../../../core/features/report/summary-message.ts';
 import { asked, config, ID, over, type Streams, underWay } from '../messages-world.ts';
 
@@ -28,7 +28,7 @@ function reported(
     { ...operation, request: { ...operation.request, terms: { ...terms, ...(app && { app }) } } },
     history,
     config,
-    { findings, past },
+    { findings, pastRuns: past },
     digest,
   );
 }
@@ -51,7 +51,7 @@ const run = (day: string, recovery_s: number | null): PastRun => ({
 
 /** Section -> its words. */
 const wordsOf = (report: OperationReport): Readonly<Record<string, string>> =>
-  Object.fromEntries(buildSections(report).map(({ id, content }) => [id, JSON.stringify(content)]));
+  Object.fromEntries(buildReportSections(report).map(({ id, content }) => [id, JSON.stringify(content)]));
 
 describe('the report of an operation', () => {
   test('has everything that an auditor asks for', () => {

@@ -10,11 +10,11 @@ import { type StatusScene, statusOf } from '../status-world.ts';
 
 const AT = '2026-11-20T23:14:10.000Z';
 const NOTHING: ApplicationRecords = {
-  drills: [],
+  drillEvents: [],
   operations: [],
   readiness: EMPTY_READINESS,
   readinessCheckedAt: undefined,
-  watch: undefined,
+  lastAvailabilityChange: undefined,
 };
 
 /** Events of drill#, each a minute after the one before. */
@@ -85,7 +85,7 @@ test('the standby’s worst finding is shown, with the number of the others', ()
 });
 
 test('the last result of the watch is shown with what failed', () => {
-  const watch = {
+  const lastAvailabilityChange = {
     service: 'not-served',
     was: 'served',
     since: AT,
@@ -93,7 +93,7 @@ test('the last result of the watch is shown with what failed', () => {
     works: [],
     looked: '',
   } as const;
-  expect(read({ records: { ...NOTHING, watch } })).toContain(
+  expect(read({ records: { ...NOTHING, lastAvailabilityChange } })).toContain(
     '*The watch last told:* USERS ARE NOT SERVED since 2026-11-20 23:14:10 UTC: users: HTTP 503.',
   );
 });
@@ -106,13 +106,13 @@ test('name servers that agree are one entry; silent servers and unknown schedule
     ttl_s: why === null ? 60 : null,
     why,
   });
-  const answers = [
+  const dnsAnswers = [
     of('1.1.1.1', 'resolver', 'no answer in 1.2 s'),
     of('8.8.8.8', 'resolver'),
     of('ns-1.example', 'name-server'),
     of('ns-2.example', 'name-server'),
   ];
-  const closer: DetailedObservation = { answers, healthCheck: null, homeSchedules: unknown('no answer in 1.2 s') };
+  const closer: DetailedObservation = { dnsAnswers, healthCheck: null, homeSchedules: unknown('no answer in 1.2 s') };
   const words = read({ details: closer });
   expect(words).toContain(
     '*DNS:* 1.1.1.1: no answer in 1.2 s; 8.8.8.8: 192.0.2.1, TTL 60 s; 2 name servers: 192.0.2.1, TTL 60 s.',

@@ -7,10 +7,10 @@ import {
   type Availability,
   debounceAvailability,
   evaluateAvailability,
-  WATCH_SAMPLES,
+  MAX_WATCH_SAMPLES,
 } from '../../../core/features/watch/availability.ts';
 import {
-  chooseDestination,
+  chooseAlertDestination,
   findUnnotifiedEvent,
   getBelievedAvailability,
 } from '../../../core/features/watch/notifications.ts';
@@ -97,14 +97,18 @@ describe('people are told', () => {
   test('any five checks give a result, and no result rests on fewer than four', () => {
     const service = fc.constantFrom(...AVAILABILITIES);
     fc.assert(
-      fc.property(service, fc.array(service, { minLength: WATCH_SAMPLES, maxLength: WATCH_SAMPLES }), (told, looks) => {
-        const { said, after } = judged(told, looks);
-        if (said === told) return;
-        const seen = looks.slice(0, after).map((one) => AVAILABILITIES.indexOf(one));
-        const [was, is] = [AVAILABILITIES.indexOf(told), AVAILABILITIES.indexOf(said)];
-        const agree = seen.filter((one) => (is > was ? one >= is : one <= is)).length;
-        expect(agree).toBeGreaterThanOrEqual(is > was ? 4 : 5);
-      }),
+      fc.property(
+        service,
+        fc.array(service, { minLength: MAX_WATCH_SAMPLES, maxLength: MAX_WATCH_SAMPLES }),
+        (told, looks) => {
+          const { said, after } = judged(told, looks);
+          if (said === told) return;
+          const seen = looks.slice(0, after).map((one) => AVAILABILITIES.indexOf(one));
+          const [was, is] = [AVAILABILITIES.indexOf(told), AVAILABILITIES.indexOf(said)];
+          const agree = seen.filter((one) => (is > was ? one >= is : one <= is)).length;
+          expect(agree).toBeGreaterThanOrEqual(is > was ? 4 : 5);
+        },
+      ),
     );
   });
 });
@@ -123,16 +127,16 @@ describe('where people hear of a change', () => {
   const outage = [changed(0, 'not-served', 'served'), told(0, 'not-served')];
 
   test('the first time in the channel, and again after a quarter of an hour', () => {
-    expect(chooseDestination(change('not-served'), [], now(0))).toBe('channel');
-    expect(chooseDestination(change('not-served'), outage, now(20))).toBe('channel');
+    expect(chooseAlertDestination(change('not-served'), [], now(0))).toBe('channel');
+    expect(chooseAlertDestination(change('not-served'), outage, now(20))).toBe('channel');
   });
   test('in the thread while home comes and goes', () => {
-    expect(chooseDestination(change('served'), outage, now(5))).toMatchObject({ ts: '1.1' });
-    expect(chooseDestination(change('not-served'), outage, now(10))).toMatchObject({ ts: '1.1' });
+    expect(chooseAlertDestination(change('served'), outage, now(5))).toMatchObject({ ts: '1.1' });
+    expect(chooseAlertDestination(change('not-served'), outage, now(10))).toMatchObject({ ts: '1.1' });
   });
   test('in the channel where it is worse than they know', () => {
     const risk = [changed(0, 'at-risk', 'served'), told(0, 'at-risk')];
-    expect(chooseDestination(change('not-served'), risk, now(5))).toBe('channel');
+    expect(chooseAlertDestination(change('not-served'), risk, now(5))).toBe('channel');
   });
   test('later where Slack did not take it, and an outage however late', () => {
     expect(findUnnotifiedEvent(outage, now(1))).toBeUndefined();
@@ -143,7 +147,7 @@ describe('where people hear of a change', () => {
   test('in the channel again if the message of a move has said since that users are served', () => {
     expect(getBelievedAvailability(outage, { isDown: false }, 'not-served')).toBe('served');
     expect(getBelievedAvailability(outage, { isDown: true }, 'not-served')).toBe('not-served');
-    expect(chooseDestination({ ...change('not-served'), isAfterMove: true }, outage, now(5))).toBe('channel');
+    expect(chooseAlertDestination({ ...change('not-served'), isAfterMove: true }, outage, now(5))).toBe('channel');
   });
   test('an outage that lasts was noticed at its first look', () => {
     expect(findDetectedOutage(outage, at(5))).toEqual({ since: at(-1), notifiedAt: at(0) });

@@ -1,5 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { FLAG_ENDPOINT, FUNCTIONS, type FunctionSpec, WEBHOOK } from '../../../core/operations/functions.ts';
+import {
+  FLAG_ENDPOINT_FUNCTION,
+  type FunctionSpec,
+  MAIN_FUNCTIONS,
+  WEBHOOK_FUNCTION,
+} from '../../../core/operations/functions.ts';
 import { ALL_STEPS } from '../step-ids.ts';
 
 /**
@@ -14,7 +19,7 @@ const OURS: Readonly<Record<string, Limits>> = {
   approve: { timeout_s: 60, retries: 1, maximumAge_s: 180, onFailure: 'undelivered' },
   undelivered: { timeout_s: 30, retries: 2, maximumAge_s: 3600 },
   reconciler: { timeout_s: 60, retries: 0, maximumAge_s: 60, reservedConcurrency: 1, schedule: 'rate(1 minute)' },
-  released: { timeout_s: 60, retries: 2, maximumAge_s: 3600, onExecution: ['FAILED', 'TIMED_OUT', 'ABORTED'] },
+  released: { timeout_s: 60, retries: 2, maximumAge_s: 3600, onExecutionStatuses: ['FAILED', 'TIMED_OUT', 'ABORTED'] },
   notify: { timeout_s: 60, retries: 0, maximumAge_s: 60, reservedConcurrency: 1 },
   archive: { timeout_s: 60, retries: 2, maximumAge_s: 3600, schedule: 'cron(47 9 * * ? *)' },
   relay: { timeout_s: 30, retries: 2, maximumAge_s: 3600 },
@@ -35,11 +40,11 @@ const limitsOf = ({ name: _name, bundle: _bundle, memory_mb: _memory, environmen
 describe('the table of functions', () => {
   test('has these functions and one for each step, and no other', () => {
     const names = [...Object.keys(OURS), ...ALL_STEPS.map((id) => `step-${id}`)];
-    expect(FUNCTIONS.map(({ name }) => name).sort()).toEqual(names.sort());
+    expect(MAIN_FUNCTIONS.map(({ name }) => name).sort()).toEqual(names.sort());
   });
 
   test.each(Object.entries(OURS))('%s has its limits, and no environment of its own', (name, limits) => {
-    const [spec, ...more] = FUNCTIONS.filter((one) => one.name === name);
+    const [spec, ...more] = MAIN_FUNCTIONS.filter((one) => one.name === name);
     expect(more).toEqual([]);
     expect(spec && limitsOf(spec)).toEqual({ ...limits, environment: {} });
   });
@@ -47,7 +52,7 @@ describe('the table of functions', () => {
   test.each(ALL_STEPS)(
     'the function of %s runs this step, looks for 50 s and a little more, and is never called again by Lambda',
     (id) => {
-      const spec = FUNCTIONS.find(({ name }) => name === `step-${id}`);
+      const spec = MAIN_FUNCTIONS.find(({ name }) => name === `step-${id}`);
       const environment = { MUSTER_STEP: id };
       expect(spec && limitsOf(spec)).toEqual({ timeout_s: 110, retries: 0, maximumAge_s: 60, environment });
       expect(spec?.bundle).toBe('step');
@@ -55,8 +60,8 @@ describe('the table of functions', () => {
   );
 
   test('leaves out the flag’s endpoint, which answers Route 53 in time and costs a bounded amount', () => {
-    expect(FUNCTIONS).not.toContain(FLAG_ENDPOINT);
-    expect(limitsOf(FLAG_ENDPOINT)).toEqual({
+    expect(MAIN_FUNCTIONS).not.toContain(FLAG_ENDPOINT_FUNCTION);
+    expect(limitsOf(FLAG_ENDPOINT_FUNCTION)).toEqual({
       timeout_s: 3,
       retries: 0,
       maximumAge_s: 60,
@@ -66,8 +71,8 @@ describe('the table of functions', () => {
   });
 
   test('leaves out the webhook, which few have, and of which two run at once', () => {
-    expect(FUNCTIONS).not.toContain(WEBHOOK);
-    expect(limitsOf(WEBHOOK)).toEqual({
+    expect(MAIN_FUNCTIONS).not.toContain(WEBHOOK_FUNCTION);
+    expect(limitsOf(WEBHOOK_FUNCTION)).toEqual({
       timeout_s: 10,
       retries: 0,
       maximumAge_s: 60,

@@ -1,9 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { KIND_TRAITS, KINDS, parseOperationKind } from '../../../core/base/kinds.ts';
+import { KIND_TRAITS, OPERATION_KINDS, parseOperationKind } from '../../../core/base/kinds.ts';
 import { getStepRules } from '../../../core/engine/steps.ts';
 import { listVisibleSteps } from '../../../core/operations/describe.ts';
-import { getStepDefinition, listSteps, OPERATIONS, STEPS } from '../../../core/operations/registry.ts';
+import {
+  getStepDefinition,
+  listSteps,
+  OPERATION_DEFINITIONS,
+  STEP_DEFINITIONS,
+} from '../../../core/operations/registry.ts';
 import { listCapacityCalls } from '../../../core/plan/capacity-calls.ts';
 import { planned, shop } from '../fixture.ts';
 import {
@@ -21,8 +26,8 @@ const idsOf = (steps: readonly { readonly id: string }[]): string[] => steps.map
 
 describe('the parts of every operation', () => {
   test('there are these kinds, each with a flow', () => {
-    expect(KINDS).toEqual(['promote', 'failback', 'self-test', 'unfence', 'drill']);
-    expect(Object.keys(OPERATIONS).sort()).toEqual(['drill', 'failback', 'promote', 'self-test', 'unfence']);
+    expect(OPERATION_KINDS).toEqual(['promote', 'failback', 'self-test', 'unfence', 'drill']);
+    expect(Object.keys(OPERATION_DEFINITIONS).sort()).toEqual(['drill', 'failback', 'promote', 'self-test', 'unfence']);
   });
 
   test('the flows have their steps, in order', () => {
@@ -31,20 +36,20 @@ describe('the parts of every operation', () => {
     expect(idsOf(listSteps('self-test'))).toEqual(SELF_TEST_STEPS);
     expect(idsOf(listSteps('unfence'))).toEqual(UNFENCE_STEPS);
     expect(idsOf(listSteps('drill'))).toEqual(DRILL_STEPS);
-    expect(idsOf(STEPS)).toEqual(ALL_STEPS);
+    expect(idsOf(STEP_DEFINITIONS)).toEqual(ALL_STEPS);
   });
 
   test('a kind asks people if its flow does', () => {
-    const asking = KINDS.filter((kind) => idsOf(listSteps(kind)).includes('request-approval'));
-    expect(KINDS.filter((kind) => KIND_TRAITS[kind].needsApproval)).toEqual(asking);
+    const asking = OPERATION_KINDS.filter((kind) => idsOf(listSteps(kind)).includes('request-approval'));
+    expect(OPERATION_KINDS.filter((kind) => KIND_TRAITS[kind].needsApproval)).toEqual(asking);
   });
 
   test('each step has the rules of its own id', () => {
-    for (const step of STEPS) expect(step).toMatchObject(getStepRules(step.id));
+    for (const step of STEP_DEFINITIONS) expect(step).toMatchObject(getStepRules(step.id));
   });
 
   test('only these steps run before people have approved', () => {
-    expect(idsOf(STEPS.filter(({ runsWithoutApproval }) => runsWithoutApproval)).sort()).toEqual(
+    expect(idsOf(STEP_DEFINITIONS.filter(({ runsWithoutApproval }) => runsWithoutApproval)).sort()).toEqual(
       [...UNAPPROVED_STEPS].sort(),
     );
   });
@@ -54,7 +59,7 @@ describe('the parts of every operation', () => {
   });
 
   test('the writer and the check before it cannot be skipped', () => {
-    const never = STEPS.filter(({ noSkipReason }) => noSkipReason !== undefined);
+    const never = STEP_DEFINITIONS.filter(({ noSkipReason }) => noSkipReason !== undefined);
     expect(idsOf(never).sort()).toEqual([
       'await-sync',
       'delete-stale',
@@ -68,7 +73,7 @@ describe('the parts of every operation', () => {
   });
 
   test('the steps that ask and end are called again when they crash; people are asked about all others', () => {
-    const again = STEPS.filter(({ afterCrash }) => afterCrash === 'call-again');
+    const again = STEP_DEFINITIONS.filter(({ afterCrash }) => afterCrash === 'call-again');
     expect(idsOf(again).sort()).toEqual([
       'clean-up',
       'close',
@@ -80,7 +85,7 @@ describe('the parts of every operation', () => {
   });
 
   test('an early end undoes the changes of these steps', () => {
-    expect(idsOf(STEPS.filter(({ isRolledBack }) => isRolledBack))).toEqual([
+    expect(idsOf(STEP_DEFINITIONS.filter(({ isRolledBack }) => isRolledBack))).toEqual([
       'prewarm',
       'fence',
       'own-capacity',
@@ -130,7 +135,7 @@ describe('the description of a step in a plan', () => {
   });
 
   test('the plan marks the point of no return at the database, and at the end of a fence', () => {
-    const last = STEPS.filter((step) => {
+    const last = STEP_DEFINITIONS.filter((step) => {
       const described = step.describe(lost.plan, app);
       return described.applies && described.irreversible;
     });
@@ -138,9 +143,9 @@ describe('the description of a step in a plan', () => {
   });
 
   test('only the steps with a call that nothing brings back may verify votes, and preflight for a move without one', () => {
-    const steps = STEPS.filter(({ permissions }) => permissions.includes('verify-votes'));
+    const steps = STEP_DEFINITIONS.filter(({ permissions }) => permissions.includes('verify-votes'));
     expect(idsOf(steps)).toEqual(['preflight', 'promote-database', 'delete-stale', 'unfence']);
-    const calling = STEPS.filter(({ id, point }) =>
+    const calling = STEP_DEFINITIONS.filter(({ id, point }) =>
       /noReturn: true|destroys: true/.test(
         readFileSync(
           new URL(`../../../lambdas/steps/${point === undefined ? id : 'own'}/step.ts`, import.meta.url),

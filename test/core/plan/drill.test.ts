@@ -11,7 +11,7 @@ import { formatResource } from '../../../core/engine/format/resources.ts';
 import { buildApplicationStatus } from '../../../core/features/status/application.ts';
 import { formatStatusDetails } from '../../../core/features/status/status-message.ts';
 import { evaluateDrill, listAllDrillLeftovers } from '../../../core/operations/drill-checks.ts';
-import { forDirection } from '../../../core/plan/direction.ts';
+import { orientAppForMove } from '../../../core/plan/direction.ts';
 import { planDrill } from '../../../core/plan/drill.ts';
 import { parseCommand } from '../../../core/slack/commands.ts';
 import { notAdjusted } from '../acts.ts';
@@ -70,7 +70,7 @@ describe('the plan of a rehearsal', () => {
       'none',
       [],
     ]);
-    expect(forDirection(app, result.value.plan)).toBe(app);
+    expect(orientAppForMove(app, result.value.plan)).toBe(app);
   });
 
   test('there is none where the application runs in the standby', () => {
@@ -110,7 +110,7 @@ describe('resources that a rehearsal left behind', () => {
     const recent = [
       fold([...opening(planned.value.plan, planned.value.facts), made, over, undone(notAdjusted('test-record x'))]),
     ];
-    const seen = { topology: topology('healthy'), recent, now: later(60) };
+    const seen = { topology: topology('healthy'), recentOperations: recent, now: later(60) };
     expect(formatStatusDetails(buildApplicationStatus(shop(), config(), seen))).toContain(
       '*Left by a rehearsal:* test record x',
     );

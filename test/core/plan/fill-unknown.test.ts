@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { fillUnknown, hasUnknown, withEarlierLag } from '../../../core/plan/fill-unknown.ts';
+import { fillUnknownFacts, hasUnknownFacts, withEarlierLag } from '../../../core/plan/fill-unknown.ts';
 import { getLag, getReplicatedUntil } from '../../../core/plan/loss.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 
@@ -17,8 +17,8 @@ test('each unknown fact comes from the later check, and each known one stays', (
     standbyServices: [known({ running }), known({ running, ...(one === LATE && { unreadParts: {} }) })],
   });
   const [first, later] = [seen(0, facts(LATE, 1)), seen(6, facts(known('new'), 2))];
-  expect([first, later].map(hasUnknown)).toEqual([true, false]);
-  expect(fillUnknown(first, later)).toEqual({
+  expect([first, later].map(hasUnknownFacts)).toEqual([true, false]);
+  expect(fillUnknownFacts(first, later)).toEqual({
     ...later,
     at: first.at,
     standbyServices: [known({ running: 1 }), known({ running: 2 })],
@@ -27,9 +27,9 @@ test('each unknown fact comes from the later check, and each known one stays', (
 
 test.each([LATE, known({ lag: LATE })])('a lag that is read later proves no more than it did then', (database) => {
   const later = seen(6, { database: known({ lag: lag(90) }) });
-  expect(copied(fillUnknown(seen(0, { database }), later))).toEqual(copied(later));
+  expect(copied(fillUnknownFacts(seen(0, { database }), later))).toEqual(copied(later));
   const newest = seen(6, { database: known({ lag: lag(1) }) });
-  expect(copied(fillUnknown(seen(2, { database }), newest))).toEqual(known(at(0)));
+  expect(copied(fillUnknownFacts(seen(2, { database }), newest))).toEqual(known(at(0)));
 });
 
 test('a later check without a lag keeps the earlier one, which has aged', () => {

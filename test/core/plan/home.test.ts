@@ -8,7 +8,7 @@ import {
   HOME_PARTS,
   type HomePart,
   type HomeSample,
-  isUnconfirmed,
+  isHomeVerdictUnconfirmed,
   type PartVerdict,
   type Probe,
   toHomeFacts,
@@ -60,7 +60,7 @@ describe('one check is not enough', () => {
     [['lost', 'healthy', 'healthy'], false],
     [['lost', 'healthy', 'lost'], false],
   ] as const)('after %j, the verdict rests on one time-out: %s', (seen, expected) => {
-    expect(isUnconfirmed(evaluateHomeSamples(seen.map((one, nth) => look(one, nth * 8))))).toBe(expected);
+    expect(isHomeVerdictUnconfirmed(evaluateHomeSamples(seen.map((one, nth) => look(one, nth * 8))))).toBe(expected);
   });
 
   test.each([

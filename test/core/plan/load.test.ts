@@ -3,7 +3,7 @@ import type { ApplicationLoad } from '../../../core/aws/load.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { type ReadAws, ReadError } from '../../../core/checks/check.ts';
 import { listHeldMinimums } from '../../../core/engine/held-minimums.ts';
-import { sampleFleet } from '../../../core/features/readiness/load.ts';
+import { sampleFleetLoad } from '../../../core/features/readiness/load.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { planAgain } from '../../../lambdas/steps/plan-again.ts';
 import { scaleOut } from '../../../lambdas/steps/scale-out/step.ts';
@@ -101,7 +101,7 @@ describe('samples', () => {
       if (count === 'silent' && region === HOME) throw new ReadError('silent', 'web', 'no answer', '');
       return { status: 'ACTIVE', desiredCount: region === HOME ? count : 2, Quota: { Value: 100 } };
     }) as ReadAws;
-    return sampleFleet(fleet, before, async () => read, later(hour * 3_600));
+    return sampleFleetLoad(fleet, before, async () => read, later(hour * 3_600));
   };
   const countsOf = (load: readonly ApplicationLoad[]) => load[0]?.services[0]?.counts;
 

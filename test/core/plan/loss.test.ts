@@ -3,12 +3,12 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import {
   computeReportedLoss,
   currentLossBound_s,
-  type ForcedMove,
+  type ForcedMoveFacts,
   findHomeSilentSince,
   getReplicatedUntil,
   lossBound_s,
   type PlanObservation,
-  pickLatestReplicated,
+  pickLatestReplicatedUntil,
   plannedLoss_s,
 } from '../../../core/plan/loss.ts';
 import { later, START } from '../fixture.ts';
@@ -32,9 +32,9 @@ describe('the copied data', () => {
     expect(getReplicatedUntil(unknown('no data point'), START)).toEqual(unknown('no data point'));
   });
   test('stays copied: the latest of several looks, and one that saw nothing takes nothing back', () => {
-    expect(pickLatestReplicated(known(later(10)), known(later(70)), known(later(40)))).toEqual(known(later(70)));
-    expect(pickLatestReplicated(known(later(10)), unknown('silent'))).toEqual(known(later(10)));
-    expect(pickLatestReplicated(unknown('silent'), known(later(10)))).toEqual(known(later(10)));
+    expect(pickLatestReplicatedUntil(known(later(10)), known(later(70)), known(later(40)))).toEqual(known(later(70)));
+    expect(pickLatestReplicatedUntil(known(later(10)), unknown('silent'))).toEqual(known(later(10)));
+    expect(pickLatestReplicatedUntil(unknown('silent'), known(later(10)))).toEqual(known(later(10)));
   });
   test('after the last write leaves no loss, and never less', () => {
     expect(lossBound_s(known(later(10)), later(5))).toEqual(known(0));
@@ -89,7 +89,7 @@ describe('after the approval', () => {
 });
 
 describe('a report', () => {
-  const move: ForcedMove = {
+  const move: ForcedMoveFacts = {
     from: 'us-east-1',
     copiedUntil: known(START),
     silentSince: undefined,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import {
-  continueHistory,
+  continuePlacementHistory,
   isPlacementCurrent,
   isWorthRecording,
   type RecordedPlacement,
@@ -65,8 +65,10 @@ test('a region is lost only if its load balancer and all its APIs are silent', (
 
 describe('the history', () => {
   const play = (...scenes: readonly Scene[]): RecordedPlacement =>
-    scenes.reduce<RecordedPlacement | undefined>((last, one) => continueHistory(last, placementOf(one)), undefined) ??
-    continueHistory(undefined, placementOf());
+    scenes.reduce<RecordedPlacement | undefined>(
+      (last, one) => continuePlacementHistory(last, placementOf(one)),
+      undefined,
+    ) ?? continuePlacementHistory(undefined, placementOf());
   const lost = (seconds: number): Scene => ({ home: 'lost', seconds });
 
   test('keeps when an outage and a silence began', () => {

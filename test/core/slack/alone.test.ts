@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { formatConfigProblem } from '../../../core/base/config/problem.ts';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { KINDS } from '../../../core/base/kinds.ts';
+import { OPERATION_KINDS } from '../../../core/base/kinds.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { createBallot, evaluateQuorum, evaluateVote } from '../../../core/engine/approvals.ts';
 import { evaluateGate } from '../../../core/engine/gate.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { getSoloApprovalTime } from '../../../core/engine/solo-approval.ts';
-import { createTerms, getConfiguredRule } from '../../../core/engine/terms.ts';
+import { createTerms, getConfiguredApprovalRule } from '../../../core/engine/terms.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { renderApprovalModal } from '../../../core/slack/messages/confirm.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
@@ -85,9 +85,11 @@ describe('one person may approve alone', () => {
     const { plan } = round;
     const from = (change: Partial<Plan>) =>
       getSoloApprovalTime(PROMOTE as never, operation, { ...round, plan: { ...plan, ...change } });
-    expect(KINDS.filter((kind) => from({ kind }) !== undefined)).toEqual(['promote']);
+    expect(OPERATION_KINDS.filter((kind) => from({ kind }) !== undefined)).toEqual(['promote']);
     expect(from({ drill: { isLive: true }, forced: false })).toBeUndefined();
-    const rules = KINDS.filter((kind) => getConfiguredRule(alone, kind).alone_after_minutes !== undefined);
+    const rules = OPERATION_KINDS.filter(
+      (kind) => getConfiguredApprovalRule(alone, kind).alone_after_minutes !== undefined,
+    );
     expect(rules).toEqual(['promote']);
     expect(alone.approvals.delete).not.toHaveProperty('alone_after_minutes');
   });

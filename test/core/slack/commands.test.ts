@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findNearest } from '../../../core/base/nearest.ts';
+import { findNearestWord } from '../../../core/base/nearest.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
 import { COMMANDS, formatHelp, parseCommand } from '../../../core/slack/commands.ts';
 
@@ -127,7 +127,7 @@ test.each([
   ['failbak', 'failback'],
 ])('the command nearest to %s is %s', (word, found) => {
   expect(
-    findNearest(
+    findNearestWord(
       word,
       COMMANDS.map((c) => c.name),
     ),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { toExportLine } from '../../../core/features/report/export.ts';
+import { toLedgerExportLine } from '../../../core/features/report/export.ts';
 import { formatEndedLines } from '../../../core/slack/messages/root-ended.ts';
 import { config, ID, over } from '../messages-world.ts';
 
@@ -10,7 +10,7 @@ test('the last message says where the things to do are that it has no room for',
   const text = formatEndedLines(operation, operation.ended ?? expect.unreachable(), config).join('\n');
   expect(text).toContain('Read 1 more under `toDo` in the output of `npx muster ledger export --since 2026-11-20`.');
   const end = streams.records.get(`op#us-west-2#${ID}`)?.at(-1) ?? expect.unreachable();
-  expect(JSON.parse(toExportLine(end))).toMatchObject({
+  expect(JSON.parse(toLedgerExportLine(end))).toMatchObject({
     at: expect.stringMatching(/^2026-11-20/),
     data: { report: { toDo } },
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { toPlainMessage } from '../../../core/engine/format/block-kit.ts';
 import { formatLossShort } from '../../../core/engine/format/loss.ts';
-import { methodTitle } from '../../../core/engine/format/text.ts';
+import { getGenericMethodTitle } from '../../../core/engine/format/text.ts';
 import { getCurrentRound } from '../../../core/engine/operation.ts';
 import { renderApprovalModal } from '../../../core/slack/messages/confirm.ts';
 import { formatApprovalPage } from '../../../core/slack/messages/page.ts';
@@ -80,7 +80,7 @@ describe.each(STATES)('%s', (_, state) => {
 
   /** Says what is voted on, and nothing of another plan. */
   function expectAsked(words: string): void {
-    expect(words).toContain(methodTitle(plan.database.method));
+    expect(words).toContain(getGenericMethodTitle(plan.database.method));
     for (const other of others) {
       expect(words).not.toContain(other.planHash.slice(0, 12));
       expect(words).not.toContain(formatLossShort(other.plan, other.facts));
@@ -93,7 +93,7 @@ describe.each(STATES)('%s', (_, state) => {
       expect(buttonsOf(one).map((button) => button.action_id)).toContain('approve');
       const approve = buttonsOf(one).find((button) => button.action_id === 'approve');
       expect(JSON.parse(approve?.value ?? '')).toEqual({ operation: operation.id, round: round.round });
-      expect(one.text).toContain(`Plan ${votedOn}: ${methodTitle(plan.database.method)}.`);
+      expect(one.text).toContain(`Plan ${votedOn}: ${getGenericMethodTitle(plan.database.method)}.`);
       expectAsked(one.text);
     }
     const words = readable(message);

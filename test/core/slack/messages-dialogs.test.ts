@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkSingleApprover } from '../../../cli/doctor/doctor.ts';
 import { refuse } from '../../../core/base/refusals.ts';
-import { formatDuration, formatSlackDateTime, formatUtc, stepTitle } from '../../../core/engine/format/text.ts';
+import { formatDuration, formatSlackDateTime, formatUtc, getStepTitle } from '../../../core/engine/format/text.ts';
 import { createTerms } from '../../../core/engine/terms.ts';
 import { describeSteps } from '../../../core/operations/describe.ts';
 import { formatSourceDependencies, type Plan } from '../../../core/plan/plan.ts';
@@ -246,7 +246,7 @@ describe('words', () => {
   });
 
   test('every step has a title, and times keep UTC as fallback', () => {
-    for (const step of PROMOTE_STEPS) expect(stepTitle(step)).not.toBe(step);
+    for (const step of PROMOTE_STEPS) expect(getStepTitle(step)).not.toBe(step);
     expect(formatUtc('2026-11-20T23:14:05.123Z')).toBe('2026-11-20 23:14:05 UTC');
     expect(formatSlackDateTime('2026-11-20T23:14:05.123Z')).toBe(
       '<!date^1795216445^{date_short_pretty} {time_secs}|2026-11-20 23:14:05 UTC>',

@@ -4,9 +4,9 @@ import { refuse } from '../../../core/base/refusals.ts';
 import {
   type Message,
   type ModalView,
+  packSections,
   quoteText,
   SLACK_LIMITS,
-  sections,
   toPlainMessage,
   truncateMrkdwn,
 } from '../../../core/engine/format/block-kit.ts';
@@ -197,7 +197,7 @@ describe('cutting', () => {
 
   test('entries that do not fit are counted', () => {
     const lines = Array.from({ length: 200 }, (_, n) => `${n} ${'x'.repeat(90)}`);
-    const blocks = sections('*All*', lines, 2);
+    const blocks = packSections('*All*', lines, 2);
     const text = blocks.map((block) => (block.type === 'section' ? block.text.text : '')).join('\n');
     const left = Number(/\.\.\. and (\d+) more$/.exec(text)?.[1]);
     expect(text.split('\n').length - 2 + left).toBe(200);

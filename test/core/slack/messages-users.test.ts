@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
-import { readClaims } from '../../../core/engine/claims.ts';
+import { readMessageClaims } from '../../../core/engine/claims.ts';
 import { formatAbortLimit, formatPointOfNoReturn } from '../../../core/engine/format/text.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
@@ -30,7 +30,7 @@ test('says that users are served until Muster stops home, and then what is obser
 
 test('follows users whom something else has moved or failed, and carries that as data', () => {
   const asked = new Streams().draft(HEALTHY).request('maintenance').ask();
-  const claims = () => readClaims(renderRootMessage(asked.operation(), config, asked.now).blocks);
+  const claims = () => readMessageClaims(renderRootMessage(asked.operation(), config, asked.now).blocks);
   expect(claims()).toMatchObject({ users: { canWrite: 'all' }, loss_s: 0, downtime: { bound: 'expected' } });
   expect(sentenceOf(observe(asked, { home: 'lost', dns: [STANDBY] }))).toBe('Users are not served.');
   expect(claims().users?.canWrite).toBe('none');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Change } from '../../../core/aws/changes.ts';
-import { computeDrift, isUnchanged } from '../../../core/steps/report/drift.ts';
+import { computeDrift, isSameResourceValue } from '../../../core/steps/report/drift.ts';
 import { resource } from '../acts.ts';
 
 const change = (words: string, before: unknown, after: unknown, region = 'us-west-2'): Change => ({
@@ -65,5 +65,5 @@ test.each([
   ['another writer', { writer: 'a' }, { writer: null }, false],
   ['a worker’s state in other letters', 'ENABLED', 'Enabled', true],
 ])('%s: as before is %s', (_, before, now, same) => {
-  expect(isUnchanged(before, now)).toBe(same);
+  expect(isSameResourceValue(before, now)).toBe(same);
 });

@@ -145,7 +145,14 @@ describe('a move that Aurora cancels', () => {
   const back = { status: 'available', members: members('home') };
   const seen = (movement: 'settled' | 'moving', writer: string, seconds: number): Operation =>
     operation({
-      database: { step: 'promote-database', movement, writer, says: '', at: later(seconds), before: 'cancelling' },
+      database: {
+        step: 'promote-database',
+        movement,
+        writer,
+        says: '',
+        at: later(seconds),
+        previousMovement: 'cancelling',
+      },
     });
   const now_ms = Date.parse(later(210));
 

@@ -1,7 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { checkChange, findExternalMove, type GuardedChange, isRefusedByGuard } from '../../../core/steps/guard.ts';
+import {
+  checkGuardedChange,
+  findExternalMove,
+  type GuardedChange,
+  isRefusedByGuard,
+} from '../../../core/steps/guard.ts';
 import { approvals, approvedBy, end, noReturn, operationWith, promoted } from '../../lambdas/reconciler/operations.ts';
 import { acted, ended } from '../../lambdas/steps/fixture.ts';
 import { notAdjusted, PUT_FLAG } from '../acts.ts';
@@ -20,11 +25,11 @@ type Operations = { holder?: Operation; running?: Operation; app?: ApplicationCo
 const factsOf = (where: Where, of: Operations = {}) => ({
   app: of.app ?? app,
   placement: placed(where),
-  holder: of.holder,
-  running: of.running,
+  intentHolder: of.holder,
+  otherRunningOperation: of.running,
 });
 const verdict = (change: GuardedChange, where: Where, of?: Operations) =>
-  checkChange(change, factsOf(where, of))?.code ?? 'allowed';
+  checkGuardedChange(change, factsOf(where, of))?.code ?? 'allowed';
 
 describe('capacity is lowered only where neither users nor the writer can be', () => {
   test.each<[Where, string]>([
@@ -163,7 +168,7 @@ describe('a fence', () => {
     const facts = factsOf(AWAY, { holder });
     const value = { region: STANDBY, takesRemoteWrites: false, oldRegion: HOME };
     const placement = { ...facts.placement, writer: { known: true, at: facts.placement.at, value } as const };
-    expect(checkChange({ kind: 'fence', region: HOME, holder }, { ...facts, placement })).toBeUndefined();
+    expect(checkGuardedChange({ kind: 'fence', region: HOME, holder }, { ...facts, placement })).toBeUndefined();
   });
   test('spares a home that has its users back while the standby fails and names no writer', () => {
     const back = { writer: 'unknown', users: [HOME] };
@@ -205,7 +210,7 @@ describe('another operation', () => {
 
 describe('a move outside Muster', () => {
   const moved = (where: Where, holder: Operation | undefined, of = app) =>
-    findExternalMove(factsOf(where, { ...(holder && { holder }), app: of }))?.moved;
+    findExternalMove(factsOf(where, { ...(holder && { holder }), app: of }))?.movedParts;
   const usersHome = { writer: 'none', users: [HOME] };
 
   test('is the writer or all users in the region that was left', () => {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { continueHistory } from '../../../core/engine/placement-history.ts';
+import { continuePlacementHistory } from '../../../core/engine/placement-history.ts';
 import type { Outage, Report } from '../../../core/engine/report.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { formatLossSentence, formatOutageSentence } from '../../../core/slack/messages/measured.ts';
-import { findOutageStart, measureOutage, totalOutage_s } from '../../../core/steps/report/outage.ts';
+import { findOutageStart, getTotalOutage_s, measureOutage } from '../../../core/steps/report/outage.ts';
 import { asked, Streams } from '../messages-world.ts';
 import { placementOf, type Scene, STANDBY } from '../placements.ts';
 
@@ -20,8 +20,8 @@ const whole = ({ deciding_s, approval_s, muster_s }: Outage): number => deciding
 
 /** The watch's records of these scenes, in their order. */
 function watched(...scenes: readonly Scene[]) {
-  const records: ReturnType<typeof continueHistory>[] = [];
-  for (const one of scenes) records.push(continueHistory(records.at(-1), placementOf(one)));
+  const records: ReturnType<typeof continuePlacementHistory>[] = [];
+  for (const one of scenes) records.push(continuePlacementHistory(records.at(-1), placementOf(one)));
   return records;
 }
 
@@ -58,7 +58,7 @@ test('the outage begins when the watch saw it, and includes the time until peopl
   const [alone, seen] = [measureOutage(moved(200)), measureOutage(moved(200), noticed)];
   if (alone === null || seen === null) throw new Error('it was measured');
   expect(seen).toMatchObject({ bound: 'seen', since: '2026-11-20T23:12:00.000Z', noticing_s: 45 });
-  expect(totalOutage_s(seen)).toBe(totalOutage_s(alone) + 120);
+  expect(getTotalOutage_s(seen)).toBe(getTotalOutage_s(alone) + 120);
   // A requester who asked before the alert had already noticed.
   const late = measureOutage(moved(200), { ...noticed, notifiedAt: '2026-11-20T23:30:00.000Z' });
   expect(late).toMatchObject({ deciding_s: 0, approval_s: seen.approval_s, muster_s: seen.muster_s });
@@ -69,7 +69,7 @@ describe('a lower bound does not include time in which home may have served user
     const outage = measureOutage(moved(600, more));
     if (outage === null) throw new Error('it was measured');
     expect(outage.bound).toBe('at-least');
-    return totalOutage_s(outage);
+    return getTotalOutage_s(outage);
   };
   const all_s = answered((streams) => streams.pass(300));
   const seen = (streams: Streams, home: 'ok' | 'lost' | 'fenced') =>
@@ -89,7 +89,7 @@ test('an estimate does not shrink when users are seen to write just before the v
   const estimate_s = (more: (streams: Streams) => void): number => {
     const outage = measureOutage(moved(20, more), { placements });
     if (outage?.bound !== 'seen') throw new Error('it was estimated');
-    return totalOutage_s(outage);
+    return getTotalOutage_s(outage);
   };
   const served = (streams: Streams) =>
     streams.op('users-observed', { ...summarizeUsers(placementOf({ home: 'ok' })), at: streams.now });
@@ -130,7 +130,7 @@ describe('home answers while its writer is failed over', () => {
     );
     const outage = measureOutage(operation, { placements });
     if (outage?.bound !== 'seen') throw new Error('it was estimated');
-    return totalOutage_s(outage);
+    return getTotalOutage_s(outage);
   };
   const lost: Scene = { home: 'lost' };
 
@@ -171,7 +171,7 @@ test('an upper bound includes an outage between the plan and the first change, a
       streams.op('step-done', { step: 'verify', outcome: 'done', detail: '', data }).operation(),
     );
     expect(outage?.bound).toBe('at-most');
-    return outage === null ? 0 : totalOutage_s(outage);
+    return outage === null ? 0 : getTotalOutage_s(outage);
   };
   expect([bound_s(false), bound_s(true)]).toEqual([90, 150 + 240 + 90]);
 });
@@ -191,7 +191,7 @@ test('an outage that Route 53 had ended before the request is measured only by t
   const lost = (seconds: number): Scene => ({ home: 'lost', writer: 'none', seconds });
   const placements = watched({ seconds: -600 }, lost(-540), lost(-480), lost(-420), { ...served, seconds: -360 });
   const outage = measureOutage(ended, { placements });
-  expect([outage?.bound, outage && totalOutage_s(outage)]).toEqual(['seen', 150]);
+  expect([outage?.bound, outage && getTotalOutage_s(outage)]).toEqual(['seen', 150]);
 });
 
 describe('what is said', () => {

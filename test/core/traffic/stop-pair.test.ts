@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { formatFlagPath, parseFlagPath } from '../../../core/aws/flag-path.ts';
-import { withTarget } from '../../../core/aws/record-moves.ts';
+import { withRecordTarget } from '../../../core/aws/record-moves.ts';
 import type { RecordSet } from '../../../core/aws/record-sets.ts';
-import { diffRecordSets, findPairBlockers, listPairSets } from '../../../core/traffic/stop/pair.ts';
+import { buildFailoverPairSets, diffRecordSets, listFailoverPairBlockers } from '../../../core/traffic/stop/pair.ts';
 import { shop } from '../fixture.ts';
 
 const { traffic: configured } = shop();
 if (configured.strategy !== 'stop') throw new Error('the shop has another strategy than stop');
 const traffic = { ...configured, names: ['www.example.com'] };
 const to = (side: 'home' | 'standby', more: RecordSet = {}): RecordSet =>
-  withTarget({ Name: `${traffic.record}.`, Type: 'A', ...more }, traffic[side], traffic);
+  withRecordTarget({ Name: `${traffic.record}.`, Type: 'A', ...more }, traffic[side], traffic);
 const CDN = { DNSName: 'd1.cloudfront.net.' };
 
 test.each<[string, RecordSet[]]>([
@@ -22,7 +22,7 @@ test.each<[string, RecordSet[]]>([
   ],
   ['weighted sets', [to('home', { SetIdentifier: 'a', Weight: 9 }), to('standby', { SetIdentifier: 'b', Weight: 0 })]],
 ])('the pair may replace %s', (_, sets) => {
-  expect(findPairBlockers(sets, traffic)).toEqual([]);
+  expect(listFailoverPairBlockers(sets, traffic)).toEqual([]);
 });
 
 test.each<[string, RecordSet[]]>([
@@ -36,11 +36,11 @@ test.each<[string, RecordSet[]]>([
   ['traffic.ipv6', [to('home'), to('home', { Type: 'AAAA' })]],
   ['traffic policy', [to('home', { TrafficPolicyInstanceId: 'p' })]],
 ])('it replaces nothing if: %s', (why, sets) => {
-  expect(findPairBlockers(sets, traffic)).toEqual([expect.stringContaining(why)]);
+  expect(listFailoverPairBlockers(sets, traffic)).toEqual([expect.stringContaining(why)]);
 });
 
 test('a new check changes PRIMARY alone', () => {
-  const changes = diffRecordSets(listPairSets(configured, 'old'), listPairSets(configured, 'new'));
+  const changes = diffRecordSets(buildFailoverPairSets(configured, 'old'), buildFailoverPairSets(configured, 'new'));
   expect(changes.map(({ Action, ResourceRecordSet: set }) => [Action, set.HealthCheckId])).toEqual([
     ['DELETE', 'old'],
     ['CREATE', 'new'],

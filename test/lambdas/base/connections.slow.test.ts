@@ -2,9 +2,9 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { ECSClient, ListClustersCommand } from '@aws-sdk/client-ecs';
 import { afterEach, expect, test } from 'vitest';
-import { bestEffort, createClientConfig } from '../../../lambdas/base/clients.ts';
+import { bestEffortRetry, createClientConfig } from '../../../lambdas/base/clients.ts';
 import { fetchAndClose, withFreshConnections } from '../../../lambdas/base/connections.ts';
-import { startDeadline, withDeadline } from '../../../lambdas/base/deadline.ts';
+import { startWaitBudget, withWaitBudget } from '../../../lambdas/base/deadline.ts';
 import { tryCall } from '../../../lambdas/base/errors.ts';
 
 /** Node's own agents and fetch, over loopback: the simulator has stand-ins for both. */
@@ -24,7 +24,11 @@ async function serve(listener: RequestListener = (_, response) => response.end('
 
 function createCall(endpoint: string, limit_ms = 20_000) {
   const credentials = { accessKeyId: 'AKIDEXAMPLE', secretAccessKey: 'secret' };
-  const client = new ECSClient({ ...createClientConfig('us-west-2', bestEffort(limit_ms)), endpoint, credentials });
+  const client = new ECSClient({
+    ...createClientConfig('us-west-2', bestEffortRetry(limit_ms)),
+    endpoint,
+    credentials,
+  });
   return () => client.send(new ListClustersCommand({}));
 }
 
@@ -62,6 +66,6 @@ test('the function’s own work uses up no limit', async () => {
     work(2_500);
     setImmediate(() => response.end('{}'));
   });
-  const answer = withDeadline<unknown>(startDeadline(2_000), createCall(url, 2_000)(), 'late');
+  const answer = withWaitBudget<unknown>(startWaitBudget(2_000), createCall(url, 2_000)(), 'late');
   expect(await answer).toMatchObject({ $metadata: { httpStatusCode: 200 } });
 });

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { type Answer, fails, fakeAws, no, silence } from '../aws.ts';
 
 const ACCOUNT = { id: '222233334444', externalId: 'secret-id' };
-const CALLER = { name: 'muster-step-verify', region: 'us-west-2', partition: 'aws' };
+const CALLER = { functionName: 'muster-step-verify', region: 'us-west-2', partition: 'aws' };
 const START_MS = Date.parse('2026-11-20T23:14:00.000Z');
 const MINUTE_MS = 60_000;
 
@@ -43,9 +43,9 @@ const gives =
   });
 /** Credentials as a function asks for them, in an environment that has just started. */
 async function fresh() {
-  const { getCredentials, findAccessRefusal } = await import('../../../lambdas/base/access.ts');
+  const { getOrRenewCredentials, findAccessRefusal } = await import('../../../lambdas/base/access.ts');
   const ask = (wait_ms = 1_000) =>
-    getCredentials(ACCOUNT, CALLER, {}, wait_ms).then(
+    getOrRenewCredentials(ACCOUNT, CALLER, {}, wait_ms).then(
       ({ accessKeyId }) => accessKeyId,
       (error: Error) => `${error.name}: ${error.message}`,
     );
@@ -62,7 +62,7 @@ describe('credentials of another account', () => {
     expect(await (await fresh()).ask()).toBe('one');
     expect(calls).toMatchObject([
       {
-        name: 'AssumeRole',
+        functionName: 'AssumeRole',
         region: 'us-west-2',
         input: {
           RoleArn: 'arn:aws:iam::222233334444:role/muster-step-verify-us-west-2',

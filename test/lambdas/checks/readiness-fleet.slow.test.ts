@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { ReadRequest } from '../../../core/checks/check.ts';
-import { runAllChecks } from '../../../core/features/readiness/ready.ts';
+import { runReadinessChecks } from '../../../core/features/readiness/ready.ts';
 import { createCachedReader, RateLimiter } from '../../../lambdas/checks/cached-reader.ts';
 import { Rates } from '../../../simulator/aws/rates.ts';
 import type { Clock } from '../../../simulator/clock.ts';
@@ -67,7 +67,7 @@ test('a fleet of 100 applications is checked completely, in time, and within hal
     send: send,
     suggestRetry: () => '',
     rateLimiter: new RateLimiter(),
-    until_ms: began_ms + WITHIN_S * 1_000,
+    deadline_ms: began_ms + WITHIN_S * 1_000,
     suggestPermissionFix: () => '',
   });
   const fleet: Record<string, ApplicationConfig> = Object.fromEntries(
@@ -75,7 +75,7 @@ test('a fleet of 100 applications is checked completely, in time, and within hal
   );
   let took_s = Number.POSITIVE_INFINITY;
   const looking = Promise.all(
-    Object.entries(fleet).map(([name, app]) => runAllChecks({ name, app, fleet, read, now: NOW })),
+    Object.entries(fleet).map(([name, app]) => runReadinessChecks({ name, app, fleet, read, now: NOW })),
   ).then((looks) => {
     took_s = (Date.now() - began_ms) / 1_000;
     return looks;

@@ -1,5 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { type Capacity, isServiceUp, planRaise, planStop, toCapacity } from '../../../core/aws/capacity.ts';
+import {
+  type Capacity,
+  isServiceUp,
+  planCapacityRaise,
+  planServiceStop,
+  toCapacity,
+} from '../../../core/aws/capacity.ts';
 import type { ServiceConfig } from '../../../core/base/config/schema.ts';
 import { getComputeRules } from '../../../core/compute/kinds.ts';
 import { getPreviousCapacity } from '../../../core/engine/undo.ts';
@@ -117,13 +123,13 @@ describe.each(Object.entries(FIXTURES))('a service of the kind %s', (_, { config
 
   test('is fenced with its scaling suspended, and starts again when the fence is undone', async () => {
     const { service, observe, set } = await create('fenced');
-    const { startingParts } = getComputeRules(service);
+    const { scalingPartsToSuspend } = getComputeRules(service);
     const before = await observe();
-    await set(planStop(before, startingParts));
+    await set(planServiceStop(before, scalingPartsToSuspend));
     const stopped = await observe();
-    expect([countRunning('fenced'), stopped.suspended]).toEqual([0, startingParts]);
-    expect(planStop(stopped, startingParts)).toBeUndefined();
-    expect(planRaise(stopped, active)?.suspended).toEqual([]);
+    expect([countRunning('fenced'), stopped.suspended]).toEqual([0, scalingPartsToSuspend]);
+    expect(planServiceStop(stopped, scalingPartsToSuspend)).toBeUndefined();
+    expect(planCapacityRaise(stopped, active)?.suspended).toEqual([]);
     await set(toCapacity(before));
     expect(await observe()).toEqual(before);
   });

@@ -3,7 +3,7 @@ import type { ApplicationConfig, DatabaseConfig } from '../../../core/base/confi
 import type { MethodChoice } from '../../../core/data/database-plan.ts';
 import { getDatabaseRules, getDatabaseRunbook, getMoveRules } from '../../../core/data/kinds.ts';
 import { findWriterMismatch } from '../../../core/engine/goal-state.ts';
-import { forDirection } from '../../../core/plan/direction.ts';
+import { orientAppForMove } from '../../../core/plan/direction.ts';
 import { planFailback } from '../../../core/plan/failback.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
 import { type Plan, type PlanResult, planPromote } from '../../../core/plan/plan.ts';
@@ -136,7 +136,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     planPromote('shop', app, topology(verdict, { database: await observe(), isBegun: true }), choice);
 
   async function planHome(): Promise<Plan> {
-    const [database, homeDatabase] = await Promise.all([observe(), observe(forDirection(app, { from: STANDBY }))]);
+    const [database, homeDatabase] = await Promise.all([observe(), observe(orientAppForMove(app, { from: STANDBY }))]);
     return planOf(planFailback('shop', app, seenForHome({ database, ...(homeDatabase && { homeDatabase }) })));
   }
 
@@ -172,7 +172,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
         home?.id === old.id
           ? { do: 'change', changes: client.listDeletions(home).map((action) => ({ act: action.act, action })) }
           : (client.planCleanUp(value) ??
-            client.planSource(value) ??
+            client.planReplicationSource(value) ??
             client.planFollower(value, home, old.shape, 'shop'));
       if (next === undefined) return;
       if (next.do === 'change') for (const { action } of next.changes) await action.apply();
@@ -198,11 +198,15 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
 
       // The call cannot be taken back, so its undo is a failback.
       const home = await planHome();
-      expect(home.database.rebuild !== undefined).toBe(getMoveRules(away).oldSide === 'stale');
+      expect(home.database.rebuild !== undefined).toBe(getMoveRules(away).oldDatabaseAfterMove === 'stale');
       if (home.database.rebuild !== undefined) await rebuild();
       await world.pass(120 * MINUTE);
-      const [seen, { sync }] = [await observe(forDirection(app, home)), getDatabaseRules(forDirection(app, home))];
-      if (seen?.known === true) expect(sync?.findLagReason(seen.value, home.database.targetArn ?? '')).toBeUndefined();
+      const [seen, { sync }] = [
+        await observe(orientAppForMove(app, home)),
+        getDatabaseRules(orientAppForMove(app, home)),
+      ];
+      if (seen?.known === true)
+        expect(sync?.findOutOfSyncReason(seen.value, home.database.targetArn ?? '')).toBeUndefined();
       await move(home);
       expect(await fixture.canWrite(HOME)).toBe(true);
       expect(getMoveRules(await planHome()).call).toBeNull();
@@ -214,7 +218,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     await fixture.moveByHand();
     await world.pass(60 * MINUTE);
     const plan = planOf(await planAway('healthy'));
-    expect([plan.forced, getMoveRules(plan).call]).toEqual([getMoveRules(plan).oldSide === 'stale', null]);
+    expect([plan.forced, getMoveRules(plan).call]).toEqual([getMoveRules(plan).oldDatabaseAfterMove === 'stale', null]);
     expect(findWriterMismatch(plan, await observe())).toBeUndefined();
   });
 
@@ -235,7 +239,7 @@ describe.each(Object.entries(FIXTURES))('a database of the kind %s', (_, fixture
     expect(commands.filter((one) => !one?.startsWith('describe'))).toEqual(call ? [call.action.toLowerCase()] : []);
     expect(getMoveRules({ database: runbook.planMove(isForced) }).call?.action).toBe(call?.action);
     for (const name of ['prepare_move', 'has_moved', 'start_database_move', 'await_database_move']) {
-      for (const script of [runbook.promote, runbook.failback, runbook.forceHome])
+      for (const script of [runbook.promoteBash, runbook.failbackBash, runbook.forceHomeBash])
         expect(script.join('\n')).toContain(`${name}()`);
     }
   });

@@ -2,7 +2,13 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { OperationKind } from '../../../core/base/kinds.ts';
 import { getApprovalRule } from '../../../core/engine/approvals.ts';
 import { formatApprovalPage, PAGE_FORMATTERS } from '../../../core/slack/messages/page.ts';
-import { clearPage, findDuePage, type PagingDependencies, pageIfDue, wasPaged } from '../../../lambdas/engine/page.ts';
+import {
+  findDuePage,
+  type PagingDependencies,
+  pageIfDue,
+  resolvePage,
+  wasPaged,
+} from '../../../lambdas/engine/page.ts';
 import { readApproval } from '../../../lambdas/steps/read-approval/step.ts';
 import { requestApproval } from '../../../lambdas/steps/request-approval/step.ts';
 import { config, ID, later, timed, vote } from '../../core/fixture.ts';
@@ -147,7 +153,10 @@ describe('a page is cleared', () => {
     );
   const cleared = async (events: Parameters<typeof operationWith>[0], answer: object | Error = {}) => {
     const calls = fakeAws({ Publish: answer });
-    await clearPage(operationWith(events), { config: config(), pageFormatter: PAGE_FORMATTERS } as PagingDependencies);
+    await resolvePage(operationWith(events), {
+      config: config(),
+      pageFormatter: PAGE_FORMATTERS,
+    } as PagingDependencies);
     return calls.map(({ input }) => input);
   };
 

@@ -21,7 +21,7 @@ const point = (value: number) => ({ Values: [value], Timestamps: [new Date()] })
 
 async function plannedLoss() {
   const move = { from: app.home, to: app.standby, isForced: false };
-  const limits = { source_ms: 1_000, targetRetry: STANDARD_RETRY, until_ms: Date.now() + 60_000 };
+  const limits = { sourceTimeout_ms: 1_000, targetRetry: STANDARD_RETRY, deadline_ms: Date.now() + 60_000 };
   return estimateStoreLosses(data, await observeStores(data, app, move, Date.now(), limits), move)[0];
 }
 

@@ -1,6 +1,6 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { findContradictions } from '../../../core/config/rules.ts';
+import { findConfigContradictions } from '../../../core/config/rules.ts';
 import type { Availability } from '../../../core/features/watch/availability.ts';
 import { queryCost } from '../../../lambdas/features/cost/cost.ts';
 import { config } from '../../core/fixture.ts';
@@ -57,7 +57,7 @@ test('on quiet days it says what the standby is worth', async () => {
 
 test('figures that are missing or absurd are refused where the configuration is read', () => {
   const fixes = (figures: object) =>
-    findContradictions(withFigures(figures)).flatMap(({ path, fix }) =>
+    findConfigContradictions(withFigures(figures)).flatMap(({ path, fix }) =>
       path[2] === 'cost' ? [`${String(path[3])} ${fix}`] : [],
     );
   expect(fixes(OUTAGE)).toEqual([]);

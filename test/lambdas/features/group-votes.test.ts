@@ -40,7 +40,15 @@ function requestGroup(eventCounts: Record<string, number> = {}) {
   };
   const submit = (choice: 'approve' | 'decline', proof = {}, slackUser = 'U0BO') => {
     const blank = { round: 0, nonce: undefined, step: undefined };
-    const vote = { ...blank, ...proof, operation: group.id, slackUser, choice, reason: 'why', typed: 'us-west-2' };
+    const vote = {
+      ...blank,
+      ...proof,
+      operation: group.id,
+      slackUser,
+      choice,
+      reason: 'why',
+      typedConfirmation: 'us-west-2',
+    };
     return recordGroupVote(context, { ...vote, click: `${slackUser}/${choice}` }, async () => undefined);
   };
   const listVoted = () => NAMES.filter((name) => ledger.streams.has(ledger.vote(toId(name))));

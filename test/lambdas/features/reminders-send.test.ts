@@ -12,12 +12,12 @@ import { memoryLedger } from '../memory-ledger.ts';
 const TODAY = '2026-12-18';
 
 function due(application: string): { readonly seen: RehearsalHistory; readonly told: ReminderContent } {
-  const before = { lastPassedDrill: undefined, lastRecovery: undefined, openFindings: 0 };
+  const before = { lastPassedDrill: undefined, lastRecoveryText: undefined, openFindingCount: 0 };
   const seen: RehearsalHistory = {
     application,
     reminders: foldReminders([]),
     openIssues: [],
-    isOnHold: false,
+    isRehearsalOnHold: false,
     ...before,
   };
   const entry = findDueReminder(config(), seen, TODAY);

@@ -1,11 +1,11 @@
 import { createHash, createHmac } from 'node:crypto';
 import type { DynamoDBRecord } from 'aws-lambda';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { findAllTruncations, findTruncation } from '../../../lambdas/features/archive/truncation.ts';
+import { listAllTruncations, listOperationTruncations } from '../../../lambdas/features/archive/truncation.ts';
 import {
   type ReceiverEndpoint,
   sendSelfTestCommand,
-  submitApproval,
+  submitSelfTestApproval,
 } from '../../../lambdas/features/self-test/receiver-client.ts';
 import { config, HOME_CLUSTER, ID, later, STANDBY_CLUSTER, timed } from '../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../aws.ts';
@@ -290,14 +290,14 @@ describe('the archive', () => {
     const s3 = new (await import('@aws-sdk/client-s3')).S3Client({ region: 'us-west-2' });
     const compared = { s3, bucket: 'archive', ledger };
     const calls = list([]);
-    expect(await findTruncation(compared, ID)).toEqual([]);
+    expect(await listOperationTruncations(compared, ID)).toEqual([]);
     expect(inputsOf(calls, 'ListObjectsV2')).toMatchObject([
       { Prefix: `op/us-west-2/${ID}/`, StartAfter: `op/us-west-2/${ID}/000003~`, MaxKeys: 1 },
       { StartAfter: `vote/us-west-2/${ID}/000000~` },
       { StartAfter: `abort/us-west-2/${ID}/000000~` },
     ]);
     list([{ Key: 'x' }]);
-    expect(await findTruncation(compared, ID)).toEqual([
+    expect(await listOperationTruncations(compared, ID)).toEqual([
       expect.stringMatching(`^vote#us-west-2#${ID}: events after 0\\b`),
     ]);
     ledger.put(ledger.op(ID), {
@@ -306,7 +306,7 @@ describe('the archive', () => {
       data: { round: 1, decision: 'approved', by: [], votes: { seq: 1, mac: 'm' } },
     });
     list([]);
-    expect(await findTruncation(compared, ID)).toEqual([expect.stringMatching(/^vote#\S+: event 1\b/)]);
+    expect(await listOperationTruncations(compared, ID)).toEqual([expect.stringMatching(/^vote#\S+: event 1\b/)]);
   });
   test('compares every stream once a day, on every page', async () => {
     const { ledger } = await found([], 60, []);
@@ -321,7 +321,7 @@ describe('the archive', () => {
         pages[ContinuationToken ?? Prefix] ?? {},
     });
     const s3 = new (await import('@aws-sdk/client-s3')).S3Client({ region: 'us-west-2' });
-    expect(await findAllTruncations({ s3, bucket: 'archive', ledger }, 'us-west-2')).toEqual([
+    expect(await listAllTruncations({ s3, bucket: 'archive', ledger }, 'us-west-2')).toEqual([
       expect.stringMatching(`^${OP}: events after 3\\b`),
     ]);
     await handlers.archive({});
@@ -342,7 +342,7 @@ describe('the archive', () => {
 });
 
 describe('the self-test at the receiver', () => {
-  const entrance: ReceiverEndpoint = { url: 'https://receiver.example', key: 'key', slack: config().slack };
+  const entrance: ReceiverEndpoint = { url: 'https://receiver.example', signingKey: 'key', slack: config().slack };
   const asked = async (answer: () => Promise<Response>) => {
     const sent = vi.fn((_url: string, _init: RequestInit) => answer());
     vi.stubGlobal('fetch', sent);
@@ -377,7 +377,7 @@ describe('the self-test at the receiver', () => {
   test('approves by the confirmation of that very round', async () => {
     const sent = vi.fn(async (_url: string, _init: RequestInit) => new Response(''));
     vi.stubGlobal('fetch', sent);
-    await submitApproval(entrance, 1_000, { operation: ID, round: 2, nonce: 'n', viewId: 'v' });
+    await submitSelfTestApproval(entrance, 1_000, { operation: ID, round: 2, nonce: 'n', viewId: 'v' });
     const payload = JSON.parse(new URLSearchParams(String(sent.mock.calls[0]?.[1].body)).get('payload') ?? '') as {
       view: { private_metadata: string };
     };

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
 import { tryCall } from '../../../lambdas/base/errors.ts';
-import { getFleetReader } from '../../../lambdas/data/aurora-global/fleet.ts';
+import { getBatchedAuroraReader } from '../../../lambdas/data/aurora-global/fleet.ts';
 import { createFleetClients } from '../../../lambdas/plan/fleet.ts';
 import { shop } from '../../core/fixture.ts';
 import { type Call, fakeAws, inputsOf, namesOf, silence } from '../aws.ts';
@@ -26,9 +26,9 @@ test('a hundred databases are read with three lists', async () => {
     },
     DescribeDBInstances: { DBInstances: [{ DBClusterIdentifier: 'app7', DBInstanceIdentifier: 'app7-1' }] },
   });
-  const client = getFleetReader('us-west-2', REACH, new Map());
+  const client = getBatchedAuroraReader('us-west-2', REACH, new Map());
   const globals = Promise.all([...ids(100), 'unlisted'].map((id) => client.readGlobalCluster(id)));
-  const clusters = await Promise.all(ids(100).map((id) => tryCall(client.cluster(id))));
+  const clusters = await Promise.all(ids(100).map((id) => tryCall(client.readCluster(id))));
   expect((await globals).map((one) => one?.status)).toEqual([...ids(100).map((id) => `status of ${id}`), undefined]);
   expect(clusters[7]).toMatchObject({ ok: true, value: { arn: arnOf('app7'), instances: [{ id: 'app7-1' }] } });
   expect(clusters[99]).toMatchObject({ ok: false, failure: { text: expect.stringContaining('app99') } });
@@ -50,7 +50,7 @@ test('the lag of each is found under both sets of dimensions', async () => {
       ],
     },
   });
-  const client = getFleetReader('us-west-2', REACH, new Map());
+  const client = getBatchedAuroraReader('us-west-2', REACH, new Map());
   const lags = await Promise.all(ids(3).map((id) => client.readLag(id, NOW_MS)));
   expect(lags.map((one) => (one.known ? one.value.lag_ms : one.why))).toEqual([120, 340, expect.any(String)]);
   expect(calls).toHaveLength(1);
@@ -89,7 +89,7 @@ test('services are read ten at a time for each cluster, and a missing one hides 
 
 test('a failed list gives no answer about any of its databases', async () => {
   fakeAws({ DescribeGlobalClusters: silence() });
-  const client = getFleetReader('us-west-2', REACH, new Map());
+  const client = getBatchedAuroraReader('us-west-2', REACH, new Map());
   const seen = await Promise.all(ids(2).map((id) => tryCall(client.readGlobalCluster(id))));
   expect(seen.map((one) => one.ok)).toEqual([false, false]);
   vi.restoreAllMocks();

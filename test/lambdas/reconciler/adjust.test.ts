@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { loadRecentOperations } from '../../../lambdas/engine/recent-operations.ts';
-import { restoreHome, rollBackEnded } from '../../../lambdas/reconciler/adjust.ts';
+import { restoreHome, rollBackEndedOperation } from '../../../lambdas/reconciler/adjust.ts';
 import { PUT_FLAG, resource, setCapacity } from '../../core/acts.ts';
 import { HOME, STANDBY, termsWith } from '../../core/fixture.ts';
 import { AT_HOME, AWAY, type Where, WORKING, withWorkers } from '../../core/placed.ts';
@@ -38,7 +38,7 @@ const formatCalls = (calls: readonly Call[]): string[] =>
     );
 
 /** Each call of `minute` is one run of the duty. It returns what was set, and what the ledger has as left. */
-async function stage(duty: typeof rollBackEnded, events: readonly Timed[], seconds = 560) {
+async function stage(duty: typeof rollBackEndedOperation, events: readonly Timed[], seconds = 560) {
   const of = await found(events, seconds);
   const minute = async (turns: Where | readonly Where[], answers: Readonly<Record<string, Answer>> = {}) => {
     place(...[turns].flat());
@@ -56,7 +56,7 @@ async function stage(duty: typeof rollBackEnded, events: readonly Timed[], secon
 describe('the pre-warm of an expired request', () => {
   const expired = [prewarmed(10), end('expired', 1_000)];
   test('is kept while users are there, and rolled back when they have left', async () => {
-    const { minute, types } = await stage(rollBackEnded, expired, 4_600);
+    const { minute, types } = await stage(rollBackEndedOperation, expired, 4_600);
     const there = { writer: 'none', users: [STANDBY] };
     expect(await minute(there)).toMatchObject({ set: [], left: ['web users-there'] });
     await minute(there);
@@ -67,11 +67,11 @@ describe('the pre-warm of an expired request', () => {
     expect((await minute(AT_HOME)).calls).toEqual([]);
   });
   test('is left as it is, without a word, if a newer operation has the lock', async () => {
-    const { run, taken, types } = await stage(rollBackEnded, expired, 4_600);
+    const { run, taken, types } = await stage(rollBackEndedOperation, expired, 4_600);
     place(AT_HOME);
     const calls = fakeAws(ANSWERS);
     taken();
-    await run(rollBackEnded);
+    await run(rollBackEndedOperation);
     expect([calls, types()]).toEqual([[], []]);
   });
 });
@@ -86,7 +86,7 @@ describe('an aborted move', () => {
   const aborted = [...begun, cron(HOME, 90), cron(STANDBY, 91), end('aborted', 500)];
 
   test('stops each worker in the standby, and starts it at home once it is seen off', async () => {
-    const { minute } = await stage(rollBackEnded, aborted);
+    const { minute } = await stage(rollBackEndedOperation, aborted);
     const draining = { ...AT_HOME, standby: { orders: [0, 3] as const } };
     expect(
       await minute([{ ...AT_HOME, standby: WORKING }, { ...AT_HOME, standby: { orders: [3, 3] } }, draining]),
@@ -97,7 +97,7 @@ describe('an aborted move', () => {
     expect(await minute(AT_HOME)).toMatchObject({ set: ['us-east-1 orders 3'], left: [] });
   });
   test('starts no worker at home that could not be stopped in the standby', async () => {
-    const { minute } = await stage(rollBackEnded, aborted);
+    const { minute } = await stage(rollBackEndedOperation, aborted);
     const { left } = await minute(
       { ...AT_HOME, standby: WORKING },
       { DisableRule: silence(), UpdateService: silence() },
@@ -111,7 +111,7 @@ describe('an aborted move', () => {
     ]);
   });
   test('stops a worker in the standby even if users are there', async () => {
-    const { minute } = await stage(rollBackEnded, [...begun, end('aborted', 500)]);
+    const { minute } = await stage(rollBackEndedOperation, [...begun, end('aborted', 500)]);
     expect(await minute({ writer: 'none', users: [STANDBY] })).toMatchObject({
       set: ['us-west-2 orders 0', 'us-east-1 orders 3'],
       left: ['web users-there'],
@@ -124,7 +124,10 @@ describe('an aborted move', () => {
       before: 'absent',
       after: 'present',
     } as const;
-    const { minute } = await stage(rollBackEnded, [acted('early-traffic', PUT_FLAG, 80, flag), end('aborted', 500)]);
+    const { minute } = await stage(rollBackEndedOperation, [
+      acted('early-traffic', PUT_FLAG, 80, flag),
+      end('aborted', 500),
+    ]);
     expect(await minute(AWAY)).toMatchObject({ set: [], left: ['f cannot-write'] });
     expect(await minute({ ...AWAY, writer: HOME })).toMatchObject({ set: ['us-west-2 DeleteObject'], left: [] });
   });
@@ -132,7 +135,7 @@ describe('an aborted move', () => {
     const data = { done: [{ resource: resource('ecs web'), region: HOME, value: {} }], left: [] };
     const restored = { ...lifted(200), event: { type: 'home-restored', by: 'muster', data } } as const;
     const events = [homeStopped(69), orders('fence', HOME, 3, 0, 70), restored, end('aborted', 500)];
-    expect((await (await stage(rollBackEnded, events)).minute(AT_HOME)).set).toEqual(['us-east-1 orders 3']);
+    expect((await (await stage(rollBackEndedOperation, events)).minute(AT_HOME)).set).toEqual(['us-east-1 orders 3']);
   });
 });
 

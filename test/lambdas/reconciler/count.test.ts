@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { loadOperation } from '../../../lambdas/engine/ledger.ts';
-import type { MinuteDependencies } from '../../../lambdas/engine/recent-operations.ts';
-import { isInFlight, recordInFlight } from '../../../lambdas/reconciler/in-flight.ts';
+import type { MinutelyRunDependencies } from '../../../lambdas/engine/recent-operations.ts';
+import { isInFlight, recordInFlightCount } from '../../../lambdas/reconciler/in-flight.ts';
 import { ID, later, opening, planned } from '../../core/fixture.ts';
 import { memoryLedger } from '../memory-ledger.ts';
 
@@ -25,10 +25,10 @@ function minutes({ isRequested = true } = {}) {
     return operation;
   };
   const minute = async (inFlight: number): Promise<number> => {
-    await recordInFlight({ recent: [await load()], lockedAt: later(0) }, {
+    await recordInFlightCount({ recent: [await load()], lockedAt: later(0) }, {
       ledger,
       inFlight,
-    } as unknown as MinuteDependencies);
+    } as unknown as MinutelyRunDependencies);
     return (await load()).inFlight;
   };
   return { ledger, stream, load, minute, size: () => (ledger.streams.get(stream) ?? []).length };

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { EventType, NewEvent } from '../../../core/engine/ledger.ts';
-import { isStillNewest } from '../../../lambdas/engine/recent-operations.ts';
-import { endOperation, reconcileLock } from '../../../lambdas/reconciler/locks.ts';
+import { isOperationStillNewest } from '../../../lambdas/engine/recent-operations.ts';
+import { endOperationAsFailed, reconcileLock } from '../../../lambdas/reconciler/locks.ts';
 import { retryPin } from '../../../lambdas/reconciler/pin-later.ts';
 import { redrawStaleMessages } from '../../../lambdas/reconciler/redraw.ts';
-import { reportStuck } from '../../../lambdas/reconciler/stuck.ts';
+import { emitStuckOperationMetric } from '../../../lambdas/reconciler/stuck.ts';
 import { PUT_FLAG } from '../../core/acts.ts';
 import { HOME, ID, later, opening, STANDBY, timed } from '../../core/fixture.ts';
 import { AWAY } from '../../core/placed.ts';
@@ -24,13 +24,13 @@ const past = [...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)];
 describe('the lock, read before each change', () => {
   test('belongs to the newest operation, and is read again', async () => {
     const { world, watch, taken } = await found(past, 200);
-    expect(await isStillNewest(world.ledger, watch)).toBe(true);
+    expect(await isOperationStillNewest(world.ledger, watch)).toBe(true);
     taken();
-    expect(await isStillNewest(world.ledger, watch)).toBe(false);
+    expect(await isOperationStillNewest(world.ledger, watch)).toBe(false);
   });
   test('has no owner if the application never had an operation', async () => {
     const { world, watch } = await found(past, 200);
-    expect(await isStillNewest(world.ledger, { ...watch, name: 'blog' })).toBe(false);
+    expect(await isOperationStillNewest(world.ledger, { ...watch, name: 'blog' })).toBe(false);
   });
 });
 
@@ -142,11 +142,11 @@ describe('the execution of the operation that has the lock', () => {
     const counted = vi.spyOn(process.stdout, 'write').mockImplementation(() => true);
     const { world, types, ledger } = await found([], 200, []);
     ledger.put(ledger.op(ID), end('declined', 199).event);
-    await endOperation(world, ID, 'it died');
+    await endOperationAsFailed(world, ID, 'it died');
     expect(types()).toEqual(['operation-ended']);
     // An alarm rings for a death, and this was none.
     expect(counted).not.toHaveBeenCalled();
-    await endOperation(world, 'promote-shop-unknown', 'it died');
+    await endOperationAsFailed(world, 'promote-shop-unknown', 'it died');
     expect(ledger.streams.has(ledger.op('promote-shop-unknown'))).toBe(false);
   });
 });
@@ -193,7 +193,7 @@ test.each([
   const { world, watch, ledger } = await found([...past, pause], 190);
   const opSeq = (await ledger.read(ledger.op(ID))).length - missing;
   ledger.put(ledger.view(ID), { type: 'thread-told', by: 'muster', data: { opSeq, voteSeq: 0 } });
-  await reportStuck(watch, world);
+  await emitStuckOperationMetric(watch, world);
   expect(log).toHaveBeenCalledTimes(times);
   log.mockRestore();
 });
@@ -210,11 +210,11 @@ test('only stuck operations are counted', async () => {
   );
   for (const events of [[...past], [...past, end('failed', 400)]]) {
     const { world, watch } = await found(events, 500);
-    await reportStuck(watch, world);
+    await emitStuckOperationMetric(watch, world);
   }
   expect(log).not.toHaveBeenCalled();
   const { world, watch } = await found([...past, pause], 4_000);
-  await reportStuck(watch, world);
+  await emitStuckOperationMetric(watch, world);
   expect(JSON.parse(String(log.mock.calls[0]?.[0]))).toMatchObject({
     operation: ID,
     Prefix: 'muster',

@@ -4,7 +4,7 @@ import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import { ALL_FENCE_PARTS, decideFence } from '../../../core/engine/fence/decide.ts';
 import type { FenceObservation, FenceWorkerObservation } from '../../../core/engine/fence/observation.ts';
 import { findDecidingOperation, findFenceHolder, isFencing } from '../../../core/engine/intent.ts';
-import { getLatestFenceVerdict, isUnfenced } from '../../../core/steps/fence/verdict.ts';
+import { getLatestFenceVerdict, lacksConfirmedFence } from '../../../core/steps/fence/verdict.ts';
 import { FAILOVER, setCapacity } from '../../core/acts.ts';
 import { HOME, service, shop, timed } from '../../core/fixture.ts';
 import { silent, throttled } from '../steps/fixture.ts';
@@ -88,14 +88,14 @@ describe('the promote that owns home’s fence', () => {
   const running = operationWith([...approvedBy(60), fenceStep('unreachable', 70), noReturn(80)], approvals);
 
   test('a forced one keeps home fenced, and says so until the fence is seen', () => {
-    expect(isUnfenced(promoted('unreachable'))).toBe(true);
-    expect(isUnfenced(promoted('fenced'))).toBe(false);
+    expect(lacksConfirmedFence(promoted('unreachable'))).toBe(true);
+    expect(lacksConfirmedFence(promoted('fenced'))).toBe(false);
     const later = timed(
       { type: 'fence-observed', by: 'muster:reconciler', data: { fence: 'fenced', detail: 'at rest' } },
       900,
     );
     const fenced = promoted('unreachable', [later]);
-    expect(isUnfenced(fenced)).toBe(false);
+    expect(lacksConfirmedFence(fenced)).toBe(false);
     expect(getLatestFenceVerdict(fenced)).toMatchObject({ fence: 'fenced', isFromReconciler: true });
   });
 
@@ -117,7 +117,7 @@ describe('the promote that owns home’s fence', () => {
   test.each(['failed', 'aborted'] as const)('if it %s after something moved', (outcome) => {
     const over = operationWith([...approvedBy(60), noReturn(80), end(outcome, 400)], approvals);
     expect(findFenceHolder([over])).toBe(over);
-    expect(isUnfenced(over)).toBe(true);
+    expect(lacksConfirmedFence(over)).toBe(true);
   });
 
   test('not if it ended before anything moved, nor if AWS refused the move', () => {
@@ -151,6 +151,6 @@ describe('the promote that owns home’s fence', () => {
   test('there is none after the fence was lifted, and no warning', () => {
     const over = promoted('unreachable', [lifted(900)]);
     expect(findFenceHolder([over])).toBeUndefined();
-    expect(isUnfenced(over)).toBe(false);
+    expect(lacksConfirmedFence(over)).toBe(false);
   });
 });

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { listNotices } from '../../../core/slack/messages/notices.ts';
+import { listChannelNotices } from '../../../core/slack/messages/notices.ts';
 import { recordPlacement } from '../../../lambdas/engine/placement-history.ts';
 import { reconcileIntent } from '../../../lambdas/reconciler/keep-intent.ts';
 import { resource } from '../../core/acts.ts';
@@ -139,7 +139,7 @@ describe('a move outside Muster', () => {
     await minute(AT_HOME);
     const [operation] = watch.recent as [Operation];
     const events = toEvents(ledger.streams.get(ledger.op(operation.id)));
-    const format = (afterSeq: number) => listNotices(operation, events, afterSeq, world.config)[0]?.message.text;
+    const format = (afterSeq: number) => listChannelNotices(operation, events, afterSeq, world.config)[0]?.message.text;
     expect(format(events.length - 1)).toMatch(/<@U0BO> shop was moved .* Type `\/dr failback shop`/);
     expect(format(events.length)).toBeUndefined();
   });

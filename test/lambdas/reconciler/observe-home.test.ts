@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Probe } from '../../../core/plan/home.ts';
 import { observeAppDatabase, observeTopology, sampleHome } from '../../../lambdas/plan/observe.ts';
-import { recordUsers } from '../../../lambdas/reconciler/record-users.ts';
+import { recordPlacementChanges } from '../../../lambdas/reconciler/record-users.ts';
 import { preflight } from '../../../lambdas/steps/preflight/step.ts';
 import { config, HOME_CLUSTER, members, planned, STANDBY_CLUSTER, shop, timed } from '../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, inTurn, no, silence } from '../aws.ts';
@@ -354,7 +354,7 @@ describe('home, checked every minute', () => {
   const watch = async (events: Parameters<typeof found>[0] = []) => {
     const { watch: seen, world, told } = await found(events, 90, []);
     fakeAws(NAMED);
-    await played(recordUsers(seen, world));
+    await played(recordPlacementChanges(seen, world));
     return told().filter(({ type }) => type === 'home-observed');
   };
   test('that answers again is news, once', async () => {
@@ -373,7 +373,7 @@ describe('home, checked every minute', () => {
         if (second !== silent) net.ask = () => ({ status: 200 });
         fakeAws(second);
       }, 4_000);
-      await played(recordUsers(seen, world));
+      await played(recordPlacementChanges(seen, world));
       return told().filter(({ type }) => type === 'home-observed');
     };
     expect(await again(silent)).toMatchObject([{ data: { verdict: 'lost' } }]);
@@ -382,7 +382,7 @@ describe('home, checked every minute', () => {
   test('of an operation that ended meanwhile is not reported', async () => {
     const { watch: seen, world, told, ledger } = await found([], 90, []);
     fakeAws(NAMED);
-    const looked = recordUsers(seen, world);
+    const looked = recordPlacementChanges(seen, world);
     ledger.put(ledger.op(seen.recent[0]?.id ?? ''), {
       type: 'operation-ended',
       by: 'step:close',

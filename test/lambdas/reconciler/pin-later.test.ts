@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isUnpinned } from '../../../core/steps/switch-traffic/moved.ts';
+import { lacksConfirmedPin } from '../../../core/steps/switch-traffic/moved.ts';
 import { PUT_FLAG } from '../../core/acts.ts';
 import { acted, ended } from '../steps/fixture.ts';
 import { approvals, approvedBy, end, lifted, noReturn, operationWith } from './operations.ts';
@@ -11,22 +11,22 @@ const over = (outcome: Parameters<typeof end>[0], more: Parameters<typeof operat
 test.each(['succeeded', 'failed', 'aborted'] as const)(
   'users who were led away are kept there when it %s',
   (outcome) => {
-    expect(isUnpinned(over(outcome))).toBe(true);
+    expect(lacksConfirmedPin(over(outcome))).toBe(true);
   },
 );
 
 test('a step that gave up after it had set the flag may have moved users', () => {
   const flag = acted('switch-traffic', PUT_FLAG, 290);
-  expect(isUnpinned(over('failed', [flag, ended('switch-traffic', 300, 'failed')]))).toBe(true);
+  expect(lacksConfirmedPin(over('failed', [flag, ended('switch-traffic', 300, 'failed')]))).toBe(true);
 });
 
 test('nothing is pinned if no user was moved, nor while the operation runs, nor twice', () => {
-  expect(isUnpinned(over('failed', []))).toBe(false);
-  expect(isUnpinned(over('failed', [ended('switch-traffic', 300, 'skipped')]))).toBe(false);
-  expect(isUnpinned(operationWith([...approvedBy(60), noReturn(80), ...led], approvals))).toBe(false);
-  expect(isUnpinned(over('succeeded', [ended('switch-traffic', 300, 'done', { pinned: true })]))).toBe(false);
+  expect(lacksConfirmedPin(over('failed', []))).toBe(false);
+  expect(lacksConfirmedPin(over('failed', [ended('switch-traffic', 300, 'skipped')]))).toBe(false);
+  expect(lacksConfirmedPin(operationWith([...approvedBy(60), noReturn(80), ...led], approvals))).toBe(false);
+  expect(lacksConfirmedPin(over('succeeded', [ended('switch-traffic', 300, 'done', { pinned: true })]))).toBe(false);
 });
 
 test('after a failback, users are not kept away from home', () => {
-  expect(isUnpinned(over('failed', [...led, lifted(500)]))).toBe(false);
+  expect(lacksConfirmedPin(over('failed', [...led, lifted(500)]))).toBe(false);
 });

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { releaseMinimums, retryScalingBounds } from '../../../lambdas/reconciler/raise-bounds.ts';
+import { releaseHeldMinimums, retryScalingBounds } from '../../../lambdas/reconciler/raise-bounds.ts';
 import { resource, setCapacity } from '../../core/acts.ts';
 import { naming } from '../../core/naming.ts';
 import { AT_HOME, AWAY, type Where } from '../../core/placed.ts';
@@ -99,8 +99,8 @@ describe('the minimum that a move held at the count', () => {
   const release = async (first: ReturnType<typeof raised>, seconds: number, min = 6, answers = {}) => {
     const { run, runAgain, types } = await found([first, ended('verify', 390), ...moved([])], seconds, approvals);
     const calls = world(min, answers);
-    await run(releaseMinimums);
-    await runAgain(releaseMinimums);
+    await run(releaseHeldMinimums);
+    await runAgain(releaseHeldMinimums);
     expect(inputsOf(calls, 'UpdateService')).toEqual([]);
     return [inputsOf(calls, 'RegisterScalableTarget').map(({ MinCapacity }) => MinCapacity), types().length];
   };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LedgerRecord, NewEvent } from '../../../core/engine/ledger.ts';
 import type { Ledger } from '../../../lambdas/engine/ledger.ts';
-import { isRecorded, recordRollback } from '../../../lambdas/reconciler/rollback-log.ts';
+import { areFailuresRecorded, recordRollback } from '../../../lambdas/reconciler/rollback-log.ts';
 import { notAdjusted } from '../../core/acts.ts';
 
 const silent = (says: string, what = 'test-record a') => [notAdjusted(what, 'silent', says)];
@@ -9,13 +9,15 @@ const SILENT = silent('no answer in 41.2 s');
 const DENIED = [notAdjusted('test-record a', 'AccessDenied', 'AccessDenied: not allowed')];
 
 test('a leftover is reported again if it or its reason changes, and not if only the words change', () => {
-  expect(isRecorded(undefined, SILENT)).toBe(false);
-  expect(isRecorded(SILENT, silent('no answer in 41.8 s'))).toBe(true);
-  expect(isRecorded(DENIED, [notAdjusted('test-record a', 'AccessDenied', 'AccessDenied: request 7f')])).toBe(true);
-  expect(isRecorded(SILENT, DENIED)).toBe(false);
-  expect(isRecorded(SILENT, silent('no answer in 41.2 s', 'test-record b'))).toBe(false);
-  expect(isRecorded(SILENT, [])).toBe(false);
-  expect(isRecorded([], [])).toBe(true);
+  expect(areFailuresRecorded(undefined, SILENT)).toBe(false);
+  expect(areFailuresRecorded(SILENT, silent('no answer in 41.8 s'))).toBe(true);
+  expect(areFailuresRecorded(DENIED, [notAdjusted('test-record a', 'AccessDenied', 'AccessDenied: request 7f')])).toBe(
+    true,
+  );
+  expect(areFailuresRecorded(SILENT, DENIED)).toBe(false);
+  expect(areFailuresRecorded(SILENT, silent('no answer in 41.2 s', 'test-record b'))).toBe(false);
+  expect(areFailuresRecorded(SILENT, [])).toBe(false);
+  expect(areFailuresRecorded([], [])).toBe(true);
 });
 
 test('a leftover that the clean-up has just reported is not reported again', async () => {

@@ -43,7 +43,7 @@ async function pressed(choice: VoteChoice, slow: 'look-up' | 'writing', until: n
     nonce: NONCE,
     step: undefined,
     reason: 'because',
-    typed: 'us-west-2',
+    typedConfirmation: 'us-west-2',
     click: 'click',
   };
   const context = { config: CONFIG, environment: ENVIRONMENT, ledger, slack: {} as never };

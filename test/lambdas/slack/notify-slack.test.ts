@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { checkSlackAccount } from '../../../core/base/people.ts';
 import { parseSlackAccount } from '../../../core/base/slack-account.ts';
 import { isSignatureValid, toSlackFailure } from '../../../lambdas/slack/slack.ts';
-import { parseIds, parsePayload } from '../../../lambdas/slack/slack-payloads.ts';
+import { parsePayload, parsePayloadIds } from '../../../lambdas/slack/slack-payloads.ts';
 import { asked, config } from '../../core/messages-world.ts';
 import { NotifyWorld } from '../notify-world.ts';
 
@@ -143,7 +143,7 @@ describe('a request from Slack', () => {
     '{"operation":"a","kind":"approve","nonce":"anything"}',
     `{"operation":"${'a'.repeat(200)}"}`,
   ])('ids that are not exactly of our form are none: %s', (json) => {
-    expect(parseIds(json)).toBeUndefined();
+    expect(parsePayloadIds(json)).toBeUndefined();
   });
 });
 

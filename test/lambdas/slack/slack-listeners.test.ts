@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { SELF_TEST_USER } from '../../../core/engine/self-test.ts';
 import {
-  CANNOT_VERIFY,
+  CANNOT_VERIFY_TEXT,
   formatForwardFailure,
   formatSubmitFailure,
-  NOT_LISTED,
+  NOT_LISTED_TEXT,
 } from '../../../lambdas/slack/receiver/texts.ts';
 import {
   button,
@@ -147,7 +147,7 @@ describe('a command', () => {
   test('a secret that never answers costs less than three seconds', async () => {
     world.secretsManager = never;
     const { answer, took_ms } = await timed(command('promote'));
-    expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY);
+    expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);
     expect(took_ms).toBeLessThan(2_500);
   });
 });
@@ -215,7 +215,7 @@ describe('a button', () => {
       expect(invokedPaths()).toEqual([]);
       expect(world.sent.filter(({ host }) => host === 'slack.com')).toEqual([]);
       expect(world.to('hooks.slack.com')[0]?.body).toMatchObject({
-        text: NOT_LISTED,
+        text: NOT_LISTED_TEXT,
       });
     },
   );

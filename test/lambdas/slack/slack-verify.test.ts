@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { CANNOT_VERIFY, FOREIGN_APP_TEXT } from '../../../lambdas/slack/receiver/texts.ts';
+import { CANNOT_VERIFY_TEXT, FOREIGN_APP_TEXT } from '../../../lambdas/slack/receiver/texts.ts';
 import {
   APP,
   button,
@@ -257,7 +257,7 @@ describe('the two secrets', () => {
     world.secretsManager = () => new Response('{}', { status: 500 });
     const answer = await world.answer(signedEvent(command('promote')));
     expect(world.to('secretsmanager.')).toHaveLength(4);
-    expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY);
+    expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);
     expect(forwarded()).toBe(0);
   });
 
@@ -291,14 +291,14 @@ describe('the two secrets', () => {
   test('of another shape verifies nothing and is never printed', async () => {
     world.secretsManager = () => new Response(JSON.stringify({ SecretString: '{"signing_secret": "hush"}' }));
     const answer = await world.answer(signedEvent(command('promote')));
-    expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY);
+    expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);
     expect(JSON.stringify(vi.mocked(console.error).mock.calls)).not.toContain('hush');
   });
 
   test('a missing setting verifies nothing', async () => {
     world.variables['MUSTER_SLACK_TEAM_ID'] = undefined;
     const answer = await world.answer(signedEvent(command('promote')));
-    expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY);
+    expect(JSON.parse(answer.body).text).toBe(CANNOT_VERIFY_TEXT);
     expect(world.sent).toEqual([]);
   });
 });

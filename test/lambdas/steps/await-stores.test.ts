@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { BucketObserved, CopyJob } from '../../../core/aws/stores.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import type { OlderObjects } from '../../../core/steps/await-sync/copy-home.ts';
+import type { BackfillEvidence } from '../../../core/steps/await-sync/copy-home.ts';
 import { findNewestCopyJob } from '../../../lambdas/data/s3-bucket/jobs.ts';
 import { decideStores } from '../../../lambdas/steps/await-sync/stores.ts';
 import { at, failed, metrics, wellCopied, wholeRule } from '../../core/data/buckets.ts';
@@ -16,14 +16,18 @@ const bucket = (pending: number, change: Partial<BucketObserved> = {}): BucketOb
 });
 const operation = approvedOperation([], plannedHome());
 const context = {
-  configured: { ...shopHome(), data },
+  configuredApp: { ...shopHome(), data },
   operation,
-  environment: { machines: 'arn:aws:states:us-west-2:111122223333:stateMachine:muster' } as never,
+  environment: { stateMachineArnPrefix: 'arn:aws:states:us-west-2:111122223333:stateMachine:muster' } as never,
 };
-const OLD_RULE: OlderObjects = { rulesAreOlder: known(true), job: known(undefined) };
-const decide = (seen: BucketObserved | undefined, waited_s = 60, older: OlderObjects | undefined = OLD_RULE) =>
+const OLD_RULE: BackfillEvidence = { rulesPredateMove: known(true), job: known(undefined) };
+const decide = (seen: BucketObserved | undefined, waited_s = 60, older: BackfillEvidence | undefined = OLD_RULE) =>
   decideStores(
-    { stores: [seen === undefined ? unknown('AccessDenied') : known(seen)], olderObjects: [older], since: later(0) },
+    {
+      stores: [seen === undefined ? unknown('AccessDenied') : known(seen)],
+      backfillEvidence: [older],
+      writesSince: later(0),
+    },
     context,
     waited_s,
   );
@@ -81,7 +85,7 @@ test('rules of S3’s old format are written in the new one, and keep their mean
 test('a rule that leaves out KMS objects is overruled by one that copies them, and people wait before the job', () => {
   const old = wholeRule('photos-use1', { ID: 'to-photos-use1' });
   const seen = bucket(0, { rules: known([old]), usesKms: known(true), prefix: "ana's/" });
-  const decision = decide(seen, 60, { ...OLD_RULE, replicaKey: 'arn:aws:kms:us-east-1:111122223333:key/k' });
+  const decision = decide(seen, 60, { ...OLD_RULE, replicaKeyArn: 'arn:aws:kms:us-east-1:111122223333:key/k' });
   if (decision.do !== 'pause') throw new Error(decision.do);
   expect(decision.why).toMatch(/encrypts with KMS.*Wait 5 minutes/);
   const [, written = ''] = /--replication-configuration '([^']*)'$/.exec(decision.options?.commands?.[0] ?? '') ?? [];
@@ -97,15 +101,15 @@ test('a rule that leaves out KMS objects is overruled by one that copies them, a
   ]);
 });
 
-const job = (change: Partial<CopyJob>): OlderObjects => ({
-  rulesAreOlder: known(false),
+const job = (change: Partial<CopyJob>): BackfillEvidence => ({
+  rulesPredateMove: known(false),
   job: known({ id: 'j-1', status: 'Complete', created_ms: 0, attemptedCount: 5, failedCount: 0, ...change }),
 });
 
 test('a rule that is newer than the move away needs a job that has copied every older object', () => {
   expect(decide(bucket(0), 60, job({}))).toMatchObject({ do: 'done' });
-  const open: readonly (readonly [OlderObjects, RegExp, number])[] = [
-    [{ rulesAreOlder: known(false), job: known(undefined) }, /no job has copied them/, 1],
+  const open: readonly (readonly [BackfillEvidence, RegExp, number])[] = [
+    [{ rulesPredateMove: known(false), job: known(undefined) }, /no job has copied them/, 1],
     [
       job({ status: 'Active', attemptedCount: 2 }),
       /S3 has copied photos-usw2\. The job j-1 is Active: 2 objects tried/,
@@ -132,15 +136,15 @@ test('failed copies need a newer job, and no Retry alone', () => {
     expect(decide(failing, 60, older)).toMatchObject({ do: 'pause', why: expect.stringContaining('4 objects') });
   }
   // A job that people started for them has to end first.
-  expect(decide(bucket(0), 60, { ...job({ status: 'Active' }), rulesAreOlder: known(true) })).toMatchObject({
+  expect(decide(bucket(0), 60, { ...job({ status: 'Active' }), rulesPredateMove: known(true) })).toMatchObject({
     do: 'pause',
   });
 });
 
 test('a job or a rule’s age that AWS does not tell counts as no copy', () => {
   const denied = unknown('AccessDenied');
-  expect(decide(bucket(0), 60, { rulesAreOlder: denied, job: known(undefined) })).toMatchObject({ do: 'wait' });
-  expect(decide(bucket(0), 601, { rulesAreOlder: known(false), job: denied })).toMatchObject({
+  expect(decide(bucket(0), 60, { rulesPredateMove: denied, job: known(undefined) })).toMatchObject({ do: 'wait' });
+  expect(decide(bucket(0), 601, { rulesPredateMove: known(false), job: denied })).toMatchObject({
     do: 'pause',
     why: expect.stringContaining('AccessDenied'),
   });

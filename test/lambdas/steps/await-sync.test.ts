@@ -27,7 +27,7 @@ const copying = members('standby').map((one) =>
   one.region === HOME ? { ...one, synchronization: 'pending-resync' as const } : one,
 );
 
-const NO_STORES = { stores: [], olderObjects: [], since: later(0) };
+const NO_STORES = { stores: [], backfillEvidence: [], writesSince: later(0) };
 
 describe('home is in step', () => {
   test('when it has stayed close for five minutes, and not a second before', () => {

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { known } from '../../../core/base/observed.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
-import { decideBlocked, findBlocker } from '../../../lambdas/steps/blockers.ts';
+import { decideBlocked, findPlannedMoveBlocker } from '../../../lambdas/steps/blockers.ts';
 import { promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
 import { byControls } from '../../../sandbox/rehearsal/scenarios/arc.ts';
 import { FAILOVER } from '../../core/acts.ts';
@@ -38,23 +38,23 @@ afterEach(() => vi.restoreAllMocks());
 describe('before a planned promote', () => {
   test('nothing is in the way of record sets that Muster can move', async () => {
     hasSets(alias(home.target));
-    expect(await findBlocker(promote())).toBeUndefined();
+    expect(await findPlannedMoveBlocker(promote())).toBeUndefined();
   });
   test('a record that was deleted since the plan needs people', async () => {
     hasSets();
-    expect(await findBlocker(promote())).toEqual({ why: expect.stringContaining('no such record') });
+    expect(await findPlannedMoveBlocker(promote())).toEqual({ why: expect.stringContaining('no such record') });
   });
   test('so does a load balancer that no longer exists, but not a silent resolver', async () => {
     hasSets(alias(home.target));
     net.resolve = () => undefined;
-    expect(await findBlocker(promote())).toEqual({ why: expect.stringContaining(standby.target) });
+    expect(await findPlannedMoveBlocker(promote())).toEqual({ why: expect.stringContaining(standby.target) });
     net.resolve = () => new Error('ETIMEOUT');
-    expect(await findBlocker(promote())).toBeUndefined();
+    expect(await findPlannedMoveBlocker(promote())).toBeUndefined();
   });
   test('a silent Route 53 may pass, and matters only where it moves the users', async () => {
     fakeAws({ ListResourceRecordSets: silence() });
-    expect(await findBlocker(promote())).toMatchObject({ isTransient: true });
-    expect(await findBlocker(promote(shop()))).toBeUndefined();
+    expect(await findPlannedMoveBlocker(promote())).toMatchObject({ isTransient: true });
+    expect(await findPlannedMoveBlocker(promote(shop()))).toBeUndefined();
   });
   test.each([
     ['ACTIVE', undefined],
@@ -67,7 +67,7 @@ describe('before a planned promote', () => {
       DescribeTable: { Table: { TableStatus, MultiRegionConsistency: 'STRONG', Replicas } },
     });
     const data = [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const];
-    expect(await findBlocker({ ...promote({ ...byRecord, data }), now_ms: Date.now() })).toEqual(blocker);
+    expect(await findPlannedMoveBlocker({ ...promote({ ...byRecord, data }), now_ms: Date.now() })).toEqual(blocker);
   });
 });
 
@@ -80,7 +80,7 @@ test.each([
   ['people who have skipped the check', () => promote(byRecord, [ended('preflight', 110, 'skipped')])],
 ])('nothing holds up %s', async (_, createContext) => {
   const calls = hasSets();
-  expect([await findBlocker(createContext()), calls]).toEqual([undefined, []]);
+  expect([await findPlannedMoveBlocker(createContext()), calls]).toEqual([undefined, []]);
 });
 
 describe('before a failback', () => {
@@ -110,15 +110,15 @@ describe('before a failback', () => {
   }
   test('a set that a person changed needs people, who read both versions', async () => {
     hasSets({ ...moved.after, Weight: 7 });
-    expect((await findBlocker(failback()))?.why).toContain('weight 100, now weight 7');
+    expect((await findPlannedMoveBlocker(failback()))?.why).toContain('weight 100, now weight 7');
   });
   test('a rebuilt load balancer is in the way until muster.yaml names it', async () => {
     hasSets(moved.after);
     net.resolve = (_, name) => (name === home.target ? undefined : ['203.0.113.1']);
-    expect((await findBlocker(failback()))?.why).toContain(home.target);
+    expect((await findPlannedMoveBlocker(failback()))?.why).toContain(home.target);
     const rebuilt = { ...home, target: 'next.elb.us-east-1.amazonaws.com' };
     expect(
-      await findBlocker(failback({ ...byRecord, traffic: { ...byRecord.traffic, home: rebuilt } })),
+      await findPlannedMoveBlocker(failback({ ...byRecord, traffic: { ...byRecord.traffic, home: rebuilt } })),
     ).toBeUndefined();
     expect(net.looked.at(-1)).toContain(rebuilt.target);
   });
@@ -143,7 +143,7 @@ describe('right before a switchover', () => {
     expect((await promoteDatabase.observe(ready(checked_s))).blocker !== undefined).toBe(isBlocked);
   });
   test('a blocker keeps the call back', () => {
-    const seen = { database: known(database()), home: undefined };
+    const seen = { database: known(database()), homeFence: undefined };
     expect(promoteDatabase.decide(seen, ready(100)).do).toBe('change');
     expect(promoteDatabase.decide({ ...seen, blocker: { why: 'x' } }, ready(100)).do).toBe('pause');
   });
@@ -163,7 +163,7 @@ describe('a table with one writing region', () => {
     ['nor behind a closed listener', [checked, secondary], { ...app, listener }, false],
   ])('%s', async (_, sets, configured, isBlocked) => {
     hasSets(...sets);
-    expect((await findBlocker(promote(configured)))?.why.includes('carts') ?? false).toBe(isBlocked);
+    expect((await findPlannedMoveBlocker(promote(configured)))?.why.includes('carts') ?? false).toBe(isBlocked);
   });
 });
 
@@ -178,11 +178,11 @@ describe('what a move needs was deleted', () => {
     [silence(), undefined],
   ])('the flag’s bucket answers %s', async (HeadBucket, why) => {
     fakeAws({ HeadBucket });
-    expect(await findBlocker(promote(shop()))).toEqual(why && { why: expect.stringContaining(why) });
+    expect(await findPlannedMoveBlocker(promote(shop()))).toEqual(why && { why: expect.stringContaining(why) });
   });
   test('it is read once, in preflight', async () => {
     const calls = fakeAws({ ListResourceRecordSets: sets, HeadBucket: no('NotFound') });
-    await findBlocker(promote(shop(), [ended('preflight', 110)]));
+    await findPlannedMoveBlocker(promote(shop(), [ended('preflight', 110)]));
     expect(calls.map(({ name }) => name)).toEqual(['ListResourceRecordSets']);
   });
   test.each([
@@ -190,13 +190,13 @@ describe('what a move needs was deleted', () => {
     [no('AccessDenied'), undefined],
   ])('the health check of the pair answers %s', async (GetHealthCheck, why) => {
     const { traffic } = shop();
-    const app = { ...shop(), traffic: { ...traffic, healthCheckId: 'hc', record, home, standby } };
+    const app = { ...shop(), traffic: { ...traffic, healthCheckId: 'hc', record, homeFence: home, standby } };
     const secondary = alias(standby.target, { Failover: 'SECONDARY', SetIdentifier: 'b' });
     fakeAws({
       ListResourceRecordSets: { ResourceRecordSets: [...sets.ResourceRecordSets, secondary] },
       GetHealthCheck,
     });
-    expect(await findBlocker(promote(app))).toEqual(why && { why: expect.stringContaining(why) });
+    expect(await findPlannedMoveBlocker(promote(app))).toEqual(why && { why: expect.stringContaining(why) });
   });
 });
 
@@ -238,7 +238,7 @@ describe('routing controls', () => {
     ['a gate that cannot be read', gates([unreadable]), false],
   ])('%s', async (_, rule, refuses) => {
     fakeAws({ GetRoutingControlState, ListSafetyRules: inTurn({ NextToken: 'next' }, { SafetyRules: [rule] }) });
-    expect((await findBlocker(promote(app)))?.why.includes('safety rule r1') ?? false).toBe(refuses);
+    expect((await findPlannedMoveBlocker(promote(app)))?.why.includes('safety rule r1') ?? false).toBe(refuses);
   });
   test.each([
     [no('ResourceNotFoundException'), { why: expect.stringContaining(controls.home) }],
@@ -246,7 +246,7 @@ describe('routing controls', () => {
     [no('AccessDeniedException'), undefined],
   ])('a control answers %s', async (answer, blocker) => {
     fakeAws({ GetRoutingControlState: answer });
-    expect(await findBlocker(promote(app))).toEqual(blocker);
+    expect(await findPlannedMoveBlocker(promote(app))).toEqual(blocker);
   });
 });
 
@@ -260,7 +260,10 @@ test.each([
     DescribeTargetGroupAttributes: { Attributes: [{ Key: 'deregistration_delay.timeout_seconds', Value }] },
   });
   const data = isOneRegion ? [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] : [];
-  const services = byRecord.services.map((one) => ({ ...one, home: { ...one.home, targetGroupArn: 'arn:group' } }));
+  const services = byRecord.services.map((one) => ({
+    ...one,
+    homeFence: { ...one.home, targetGroupArn: 'arn:group' },
+  }));
   const app = { ...byRecord, database: { kind: 'none' }, data, services } as typeof byRecord;
-  expect((await findBlocker(promote(app)))?.why).toEqual(why);
+  expect((await findPlannedMoveBlocker(promote(app)))?.why).toEqual(why);
 });

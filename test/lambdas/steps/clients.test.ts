@@ -49,10 +49,10 @@ test('a rule is enabled and disabled, and its other fields stay as they were', a
   };
   const client = createWorkerClient(STANDBY, 'standby', OWN);
   expect(await client.observe(worker)).toEqual({ state: 'disabled', awsState: 'DISABLED' });
-  for (let twice = 0; twice < 2; twice += 1) await client.set(worker, true, clock.now_ms());
+  for (let twice = 0; twice < 2; twice += 1) await client.setEnabled(worker, true, clock.now_ms());
   expect(await client.observe(worker)).toEqual({ state: 'enabled', awsState: 'ENABLED' });
   expect(await events.describeRule({ Name: 'nightly' })).toMatchObject({ Description: 'why', State: 'ENABLED' });
-  await client.set(worker, false, clock.now_ms());
+  await client.setEnabled(worker, false, clock.now_ms());
   expect((await client.observe(worker)).state).toBe('disabled');
 });
 
@@ -82,7 +82,7 @@ test('a schedule is enabled with its whole definition', async () => {
   const hourly = { name: 'hourly', group: 'default', roleName: 'jobs/hourly' };
   const worker: WorkerConfig = { kind: 'schedule', name: 'hourly', ...both(hourly) };
   const client = createWorkerClient(STANDBY, 'standby', OWN);
-  await client.set(worker, true, clock.now_ms());
+  await client.setEnabled(worker, true, clock.now_ms());
   const after = await read();
   expect([before.State, after.State]).toEqual(['DISABLED', 'ENABLED']);
   expect(after.rest).toEqual(before.rest);
@@ -95,7 +95,7 @@ test('a schedule is enabled with its whole definition', async () => {
     awsState: 'ENABLED',
     blocker: expect.stringMatching(named),
   });
-  await expect(client.set(other, false, clock.now_ms())).rejects.toThrow(named);
+  await expect(client.setEnabled(other, false, clock.now_ms())).rejects.toThrow(named);
   expect((await read()).State).toBe('ENABLED');
 });
 

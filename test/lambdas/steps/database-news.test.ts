@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import type { Movement } from '../../../core/data/database-state.ts';
-import { databaseEvents } from '../../../lambdas/steps/promote-database/step.ts';
+import type { WriterMovement } from '../../../core/data/database-state.ts';
+import { listDatabaseEvents } from '../../../lambdas/steps/promote-database/step.ts';
 import { database, HOME, members, planned, STANDBY, timed } from '../../core/fixture.ts';
 import { contextOf } from './fixture.ts';
 
@@ -9,7 +9,7 @@ type Events = NonNullable<Parameters<typeof contextOf>[2]>['events'];
 const at = (seconds: number, events: Events = []) =>
   contextOf('promote-database', seconds, { events, from: planned('lost') });
 /** What the step wrote down of a look. */
-const observed = (writer: string, movement: Movement, seconds: number) =>
+const observed = (writer: string, movement: WriterMovement, seconds: number) =>
   timed(
     {
       type: 'database-observed',
@@ -23,13 +23,13 @@ const moved = known(database({ members: members('standby') }));
 
 describe('the writer’s location', () => {
   test('is stored only when it changes', () => {
-    expect(databaseEvents(before, at(100))).toEqual([]);
-    expect(databaseEvents(moved, at(100))).toMatchObject([{ data: { writer: STANDBY, movement: 'settled' } }]);
-    expect(databaseEvents(before, at(100, [observed(HOME, 'settled', 99)]))).toEqual([]);
-    expect(databaseEvents(moved, at(100, [observed(HOME, 'settled', 99)]))).toMatchObject([
+    expect(listDatabaseEvents(before, at(100))).toEqual([]);
+    expect(listDatabaseEvents(moved, at(100))).toMatchObject([{ data: { writer: STANDBY, movement: 'settled' } }]);
+    expect(listDatabaseEvents(before, at(100, [observed(HOME, 'settled', 99)]))).toEqual([]);
+    expect(listDatabaseEvents(moved, at(100, [observed(HOME, 'settled', 99)]))).toMatchObject([
       { data: { writer: STANDBY } },
     ]);
-    expect(databaseEvents(unknown('silent'), at(100))).toEqual([]);
+    expect(listDatabaseEvents(unknown('silent'), at(100))).toEqual([]);
   });
   test('is the point of no return when it is the target, even if other people moved it', () => {
     expect(at(100, [observed(HOME, 'moving', 90)]).operation.noReturn).toBeUndefined();

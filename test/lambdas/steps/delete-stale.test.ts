@@ -52,7 +52,7 @@ function look(change: Partial<DeleteStaleObservation> = {}): DeleteStaleObservat
       instances: [{ id: 'shop-use1-1', status: 'available' }],
       shape: { cluster: {}, instances: [], left: [] },
     },
-    active: known(database({ members: members('standby') })),
+    activeDatabase: known(database({ members: members('standby') })),
     snapshot: {
       id: SNAPSHOT,
       arn: '',
@@ -65,7 +65,7 @@ function look(change: Partial<DeleteStaleObservation> = {}): DeleteStaleObservat
       operation: ID,
     },
     keyState: 'Enabled',
-    clients: quiet,
+    connectionSamples: quiet,
     ...change,
   };
 }
@@ -184,10 +184,10 @@ describe('nothing is deleted', () => {
     ['whose snapshot could not be decrypted', { keyState: 'PendingDeletion' }, /could not be restored/],
     ['that was created again', { home: { ...home, id: 'cluster-NEW' } }, /created again/],
     ['that has another ARN than the plan', { home: { ...home, arn: `${HOME}-2` } }, /created again/],
-    ['while another cluster serves users than the plan says', { active: known(replaced) }, /and is now/],
-    ['that is the writer', { active: known(database({ members: members('home') })) }, /is not the writer/],
-    ['that AWS could not create again', { obstacle: 'there is no db.r6g.large' }, /there is no db.r6g.large/],
-    ['while the active one is not seen', { active: { known: false, why: 'RDS is silent' } }, /RDS is silent/],
+    ['while another cluster serves users than the plan says', { activeDatabase: known(replaced) }, /and is now/],
+    ['that is the writer', { activeDatabase: known(database({ members: members('home') })) }, /is not the writer/],
+    ['that AWS could not create again', { rebuildBlocker: 'there is no db.r6g.large' }, /there is no db.r6g.large/],
+    ['while the active one is not seen', { activeDatabase: { known: false, why: 'RDS is silent' } }, /RDS is silent/],
   ])('%s', async (_, change, why) => {
     const { called, said } = await asked({ votes: both, seen: look(change) });
     expect(called).toEqual([]);
@@ -198,8 +198,8 @@ describe('nothing is deleted', () => {
     ['while clients are connected', [{ count: 2, age_s: 600 }, ...quiet]],
     ['while CloudWatch lacks minutes', quiet.slice(0, 5)],
     ['while CloudWatch has nothing', []],
-  ])('%s', async (_, clients) => {
-    expect((await asked({ votes: both, seen: look({ clients }) })).called).toEqual([]);
+  ])('%s', async (_, connectionSamples) => {
+    expect((await asked({ votes: both, seen: look({ connectionSamples }) })).called).toEqual([]);
   });
 });
 

@@ -29,7 +29,7 @@ const gaveUp = timed(
   200,
 );
 const seen = (change: Partial<EarlyTrafficObservation>): EarlyTrafficObservation => ({
-  global: failingOver,
+  membership: failingOver,
   pendingChanges: [],
   fault: undefined,
   ...change,
@@ -40,7 +40,7 @@ const decide = (of: EarlyTrafficObservation, events: readonly ReturnType<typeof 
 describe('users are moved to the standby while Aurora works', () => {
   test('once its conditions hold, and not before', () => {
     expect(actsIn(decide(seen({ pendingChanges: [lead] }), [silent, scaled]))).toEqual([PUT_FLAG]);
-    expect(decide(seen({ pendingChanges: [lead], global: settled }), [silent, scaled]).do).toBe('wait');
+    expect(decide(seen({ pendingChanges: [lead], membership: settled }), [silent, scaled]).do).toBe('wait');
     expect(decide(seen({ pendingChanges: [lead] }), [silent]).do).toBe('wait');
   });
 
@@ -62,8 +62,8 @@ describe('users are moved to the standby while Aurora works', () => {
       'waitsForStep' in decide(seen(of), events);
     // Aurora is at work, and no event in the ledger ends that.
     expect(forStep({}, [silent, scaled, led])).toBe(false);
-    expect(forStep({ global: { ...failingOver, members: members('standby') } }, [silent, scaled, led])).toBe(true);
-    expect(forStep({ global: settled }, [silent, scaled, led])).toBe(true);
+    expect(forStep({ membership: { ...failingOver, members: members('standby') } }, [silent, scaled, led])).toBe(true);
+    expect(forStep({ membership: settled }, [silent, scaled, led])).toBe(true);
     expect(forStep({ pendingChanges: [lead] }, [silent])).toBe(true);
   });
 
@@ -84,7 +84,7 @@ describe('users are moved to the standby while Aurora works', () => {
 describe('a move that Aurora cancels', () => {
   test('fails the step, and names the location of writer and users', () => {
     const events = [silent, scaled, led, gaveUp];
-    expect(decide(seen({ global: settled }), events, 235)).toMatchObject({
+    expect(decide(seen({ membership: settled }), events, 235)).toMatchObject({
       do: 'done',
       outcome: 'failed',
       detail: expect.stringContaining('us-east-1'),
@@ -96,12 +96,12 @@ describe('a move that Aurora cancels', () => {
     ['in checks within half a minute, which may show an old state', settled, 229],
     ['if the writer has moved', { ...settled, members: members('standby') }, 230],
     ['while AWS shows an unknown state', { ...settled, failover: { status: 'checking' } }, 230],
-  ])('is not believed %s', (_, global, seconds) => {
+  ])('is not believed %s', (_, membership, seconds) => {
     const events = [silent, scaled, led, gaveUp];
-    expect(decide(seen({ global }), events, seconds).do).toBe('wait');
+    expect(decide(seen({ membership }), events, seconds).do).toBe('wait');
   });
 
   test('changes nothing if no user was moved', () => {
-    expect(decide(seen({ global: settled }), [silent, scaled, gaveUp], 235).do).toBe('wait');
+    expect(decide(seen({ membership: settled }), [silent, scaled, gaveUp], 235).do).toBe('wait');
   });
 });

@@ -3,7 +3,12 @@ import type { ListenerObservation } from '../../../core/aws/block-rules.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
 import { evaluateFencedServices } from '../../../core/engine/fence/decide.ts';
 import type { FenceObservation } from '../../../core/engine/fence/observation.ts';
-import { decideFenceStep, fence, fenceBound_s, fenceTimeLimit_s } from '../../../lambdas/steps/fence/step.ts';
+import {
+  decideFenceStep,
+  fence,
+  getBestEffortFenceLimit_s,
+  getFenceTimeLimit_s,
+} from '../../../lambdas/steps/fence/step.ts';
 import { setCapacity } from '../../core/acts.ts';
 import { config, HOME, planned, service, shop } from '../../core/fixture.ts';
 import { naming } from '../../core/naming.ts';
@@ -73,8 +78,8 @@ describe('a forced plan', () => {
     expect(decideFence([no, no], at(113))).toMatchObject({ outcome: 'unconfirmed', data: { fence: 'unreachable' } });
   });
   test('gives a home that was lost three seconds, another fifteen', () => {
-    expect(fenceBound_s(at(100, lost).operation)).toBe(3);
-    expect(fenceBound_s(at(100).operation)).toBe(15);
+    expect(getBestEffortFenceLimit_s(at(100, lost).operation)).toBe(3);
+    expect(getBestEffortFenceLimit_s(at(100).operation)).toBe(15);
   });
 });
 
@@ -162,7 +167,7 @@ describe('a planned move', () => {
   });
   test('waits for workers that are stopping, longer than for a silent home, and not without limit', () => {
     const draining = [stopped('orders', 1)];
-    expect(fenceTimeLimit_s(at(100, healthy, working).operation)).toBe(130);
+    expect(getFenceTimeLimit_s(at(100, healthy, working).operation)).toBe(130);
     expect(decideFence(draining, at(120, healthy, working)).do).toBe('wait');
     expect(decideFence(draining, at(227, healthy, working)).do).toBe('wait');
     expect(decideFence(draining, at(228, healthy, working))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });

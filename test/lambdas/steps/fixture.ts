@@ -4,12 +4,12 @@ import type { EventData } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { applyPlanToApp } from '../../../core/plan/targets.ts';
-import type { Failure } from '../../../lambdas/base/errors.ts';
+import type { AwsCallFailure } from '../../../lambdas/base/errors.ts';
 import type { Decision, StepChange } from '../../../lambdas/engine/runner/step.ts';
 import { approvedOperation, config, later, planned, shop, termsWith, timed } from '../../core/fixture.ts';
 
-export const silent: Failure = { kind: 'silent', text: 'no answer' };
-export const throttled: Failure = { kind: 'throttled', text: 'ThrottlingException: Rate exceeded' };
+export const silent: AwsCallFailure = { kind: 'silent', text: 'no answer' };
+export const throttled: AwsCallFailure = { kind: 'throttled', text: 'ThrottlingException: Rate exceeded' };
 
 export const ended = (
   step: StepId,

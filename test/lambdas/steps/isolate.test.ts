@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { Note } from '../../../core/engine/notes.ts';
-import { findIsolation } from '../../../core/steps/isolate/result.ts';
+import { findIsolationResult } from '../../../core/steps/isolate/result.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { type IsolationObservation, isolate } from '../../../lambdas/steps/isolate/step.ts';
 import { withIsolation } from '../../../sandbox/rehearsal/scenarios/isolation.ts';
@@ -113,7 +113,7 @@ describe('the experiment', () => {
 
   test('stays stopped if people skip the step after users have failed', () => {
     const skip = (events: typeof FAILED) =>
-      findIsolation(at(900, [...events, ended('isolate', 800, 'skipped')]).operation);
+      findIsolationResult(at(900, [...events, ended('isolate', 800, 'skipped')]).operation);
     expect([skip(FAILED)?.result, skip(CHECKED)?.result]).toEqual(['stopped', 'not-measured']);
   });
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
-import { decideIfMovedBack, writerEvents } from '../../../lambdas/steps/moved-back.ts';
+import { decideIfWriterMovedBack, listWriterMovedEvents } from '../../../lambdas/steps/moved-back.ts';
 import { database, timed } from '../../core/fixture.ts';
 import { naming } from '../../core/naming.ts';
 import { contextOf, ended } from './fixture.ts';
@@ -28,29 +28,29 @@ const at = (seconds: number, ...events: readonly ReturnType<typeof observed>[]) 
   }) as unknown as StepContext;
 
 test('a writer that others move back is in the ledger when that is seen, and again when it comes', () => {
-  expect(writerEvents({ database: writerIn(STANDBY) }, at(300))).toEqual([]);
-  expect(writerEvents({ database: writerIn(HOME) }, at(300))).toMatchObject([
+  expect(listWriterMovedEvents({ database: writerIn(STANDBY) }, at(300))).toEqual([]);
+  expect(listWriterMovedEvents({ database: writerIn(HOME) }, at(300))).toMatchObject([
     { type: 'database-observed', data: { step: 'verify', writer: HOME } },
   ]);
-  expect(writerEvents({ database: writerIn(HOME) }, at(310, observed(HOME, 300)))).toEqual([]);
-  expect(writerEvents({ database: writerIn(STANDBY) }, at(400, observed(HOME, 300)))).toMatchObject([
+  expect(listWriterMovedEvents({ database: writerIn(HOME) }, at(310, observed(HOME, 300)))).toEqual([]);
+  expect(listWriterMovedEvents({ database: writerIn(STANDBY) }, at(400, observed(HOME, 300)))).toMatchObject([
     { data: { writer: STANDBY } },
   ]);
-  expect(writerEvents({ database: unknown('no answer') }, at(300))).toEqual([]);
-  expect(writerEvents({}, at(300))).toEqual([]);
+  expect(listWriterMovedEvents({ database: unknown('no answer') }, at(300))).toEqual([]);
+  expect(listWriterMovedEvents({}, at(300))).toEqual([]);
 });
 
 test('people are asked once it is certain, and read where the writer and the users are', () => {
   const back = { database: writerIn(HOME) };
-  expect(decideIfMovedBack(back, at(300))).toBeUndefined();
-  expect(decideIfMovedBack(back, at(329, observed(HOME, 300)))).toBeUndefined();
-  expect(decideIfMovedBack(back, at(330, observed(HOME, 300)))).toMatchObject({
+  expect(decideIfWriterMovedBack(back, at(300))).toBeUndefined();
+  expect(decideIfWriterMovedBack(back, at(329, observed(HOME, 300)))).toBeUndefined();
+  expect(decideIfWriterMovedBack(back, at(330, observed(HOME, 300)))).toMatchObject({
     do: 'pause',
     why: naming(HOME, STANDBY, '/dr failback shop', 'Abort', 'Retry'),
   });
   expect(
-    decideIfMovedBack({ database: writerIn(HOME, 'switching-over') }, at(330, observed(HOME, 300))),
+    decideIfWriterMovedBack({ database: writerIn(HOME, 'switching-over') }, at(330, observed(HOME, 300))),
   ).toBeUndefined();
-  expect(decideIfMovedBack({ database: writerIn(STANDBY) }, at(330, observed(HOME, 300)))).toBeUndefined();
-  expect(decideIfMovedBack({ database: unknown('no answer') }, at(330, observed(HOME, 300)))).toBeUndefined();
+  expect(decideIfWriterMovedBack({ database: writerIn(STANDBY) }, at(330, observed(HOME, 300)))).toBeUndefined();
+  expect(decideIfWriterMovedBack({ database: unknown('no answer') }, at(330, observed(HOME, 300)))).toBeUndefined();
 });

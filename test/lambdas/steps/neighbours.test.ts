@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findOtherWriter } from '../../../lambdas/steps/promote-caches/shared-writer.ts';
+import { findOtherAppWritingToCache } from '../../../lambdas/steps/promote-caches/shared-writer.ts';
 import { approvedOperation, config, ID, later, opening, planned } from '../../core/fixture.ts';
 import { memoryLedger } from '../memory-ledger.ts';
 import { approvedBy, end } from '../reconciler/operations.ts';
@@ -27,18 +27,18 @@ const moved = planned('healthy');
 const began = opening(moved.plan, moved.facts);
 
 test('a neighbour that works in the region being left still writes to the cache', async () => {
-  expect(await findOtherWriter(SHARED.globalDatastore, contextOf('healthy'))).toBe('blog');
-  expect(await findOtherWriter('ldgnf-own', contextOf('healthy'))).toBeUndefined();
+  expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy'))).toBe('blog');
+  expect(await findOtherAppWritingToCache('ldgnf-own', contextOf('healthy'))).toBeUndefined();
 });
 
 test('a lost region has no writer', async () => {
-  expect(await findOtherWriter(SHARED.globalDatastore, contextOf('lost'))).toBeUndefined();
+  expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('lost'))).toBeUndefined();
 });
 
 test('a neighbour that has left, or is leaving, takes the cache along', async () => {
-  expect(await findOtherWriter(SHARED.globalDatastore, contextOf('healthy', began))).toBeUndefined();
+  expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', began))).toBeUndefined();
   const gone = [...began, ...approvedBy(60), end('succeeded', 600)];
-  expect(await findOtherWriter(SHARED.globalDatastore, contextOf('healthy', gone))).toBeUndefined();
+  expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', gone))).toBeUndefined();
   const declined = [...began, end('declined', 600)];
-  expect(await findOtherWriter(SHARED.globalDatastore, contextOf('healthy', declined))).toBe('blog');
+  expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', declined))).toBe('blog');
 });

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { observeTraffic } from '../../../lambdas/aws/traffic.ts';
-import { resolveWith, sendHttpsRequest } from '../../../lambdas/aws/web.ts';
+import { resolveAddresses, sendHttpsRequest } from '../../../lambdas/aws/web.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { verify } from '../../../lambdas/steps/verify/step.ts';
 import { config, shop } from '../../core/fixture.ts';
@@ -336,19 +336,19 @@ describe('one request', () => {
 describe('one resolver', () => {
   test.each(['ENOTFOUND', 'ENODATA'])('that says %s has no addresses', async (code) => {
     net.resolve = () => Object.assign(new Error(code), { code });
-    expect(await resolveWith('1.1.1.1', RECORD, 1_000)).toEqual([]);
+    expect(await resolveAddresses('1.1.1.1', RECORD, 1_000)).toEqual([]);
   });
   test.each(['ETIMEOUT', 'ESERVFAIL', 'ECONNREFUSED', undefined])(
     'that fails with %s has not said that there is none',
     async (code) => {
       net.resolve = () => Object.assign(new Error('no'), { code });
-      await expect(resolveWith('1.1.1.1', RECORD, 1_000)).rejects.toThrow('no');
+      await expect(resolveAddresses('1.1.1.1', RECORD, 1_000)).rejects.toThrow('no');
     },
   );
   test('is the one that is asked, for the type that is asked', async () => {
     net.resolve = (resolver, _, type) =>
       resolver === '9.9.9.9' && type === 'AAAA' ? ['2001:db8::9', '2001:db8::1'] : [];
-    expect(await resolveWith('9.9.9.9', RECORD, 1_000, 'AAAA')).toEqual(['2001:db8::1', '2001:db8::9']);
-    expect(await resolveWith('9.9.9.9', RECORD, 1_000)).toEqual([]);
+    expect(await resolveAddresses('9.9.9.9', RECORD, 1_000, 'AAAA')).toEqual(['2001:db8::1', '2001:db8::9']);
+    expect(await resolveAddresses('9.9.9.9', RECORD, 1_000)).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseOwnAnswer } from '../../../lambdas/steps/own/call.ts';
+import { parseOwnFunctionAnswer } from '../../../lambdas/steps/own/call.ts';
 
 test.each([
   ['{"status":"done"}', 'done', 'pods is done'],
@@ -10,7 +10,7 @@ test.each([
     (body) => [body, 'failed', /^pods gave no valid answer\. It must return/] as const,
   ),
 ] as const)('the answer %#', (body, status, says) => {
-  expect(parseOwnAnswer('pods', { body, error: undefined })).toEqual({
+  expect(parseOwnFunctionAnswer('pods', { body, error: undefined })).toEqual({
     status,
     description: typeof says === 'string' ? says : expect.stringMatching(says),
   });
@@ -18,7 +18,7 @@ test.each([
 
 test('an exception fails, whatever it contains', () => {
   const body = '{"status":"done","errorMessage":"Task timed out"}';
-  expect(parseOwnAnswer('pods', { body, error: body })).toEqual({
+  expect(parseOwnFunctionAnswer('pods', { body, error: body })).toEqual({
     status: 'failed',
     description: 'pods threw: Task timed out',
   });

@@ -4,7 +4,7 @@ import { MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import { getOperationConfig } from '../../../core/engine/self-test.ts';
 import type { Permission } from '../../../core/engine/step-definition.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
-import { getStepDefinition, OPERATIONS, STEPS } from '../../../core/operations/registry.ts';
+import { getStepDefinition, OPERATION_DEFINITIONS, STEP_DEFINITIONS } from '../../../core/operations/registry.ts';
 import type { Step } from '../../../lambdas/engine/runner/step.ts';
 import { awaitSync } from '../../../lambdas/steps/await-sync/step.ts';
 import { deleteStale } from '../../../lambdas/steps/delete-stale/step.ts';
@@ -261,7 +261,7 @@ describe('the rights of a step', () => {
     expect([...getStepDefinition(id as StepId).permissions].sort()).toEqual([...rights].sort());
   });
   test('nothing that people have not approved yet may move the writer, the traffic or a worker', () => {
-    const early = STEPS.filter(
+    const early = STEP_DEFINITIONS.filter(
       ({ runsWithoutApproval, id }) => runsWithoutApproval && id !== 'close' && id !== 'clean-up',
     ).flatMap(({ permissions }) => permissions);
     const changing = early.filter((right) => !/^(see|read)-/.test(right));
@@ -283,7 +283,7 @@ describe('the rights of a step', () => {
     ]);
   });
   test('the requester alone may skip only what costs no more than some time', () => {
-    const alone = STEPS.filter(
+    const alone = STEP_DEFINITIONS.filter(
       (one) => one.afterCrash === 'ask-people' && one.noSkipReason === undefined && !one.skipNeedsSecondPerson,
     );
     expect(alone.map(({ id }) => id)).toEqual([
@@ -300,7 +300,7 @@ describe('the rights of a step', () => {
     ]);
   });
   test('where it works', () => {
-    const atHome = STEPS.filter(({ side }) => side === 'from').map(({ id }) => id);
+    const atHome = STEP_DEFINITIONS.filter(({ side }) => side === 'from').map(({ id }) => id);
     expect(atHome).toEqual(['fence', 'stop-writes']);
   });
   test.each([
@@ -329,7 +329,7 @@ describe('the number and length of requests', () => {
 });
 
 describe('the state machine', () => {
-  const machines = OPERATIONS;
+  const machines = OPERATION_DEFINITIONS;
   const compiled = (kind: keyof typeof machines) =>
     JSON.parse(JSON.stringify(compileStateMachine(machines[kind]))) as AslMachine;
   const state = (name: string) => allStates(compiled('promote')).find(([found]) => found === name)?.[1];

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Observed } from '../../../core/base/observed.ts';
-import { forDirection } from '../../../core/plan/direction.ts';
+import { orientAppForMove } from '../../../core/plan/direction.ts';
 import type { CacheObserved } from '../../../lambdas/base/caches.ts';
 import { decideCaches, promoteCaches } from '../../../lambdas/steps/promote-caches/step.ts';
 import { planned, shop } from '../../core/fixture.ts';
@@ -63,7 +63,7 @@ describe('the cache of the region that takes over', () => {
 
   test('is home’s on the way home, and there is nothing to do where none is configured', () => {
     const app = { ...shop(), caches: [cache] };
-    expect(forDirection(app, { from: app.standby }).caches).toEqual([
+    expect(orientAppForMove(app, { from: app.standby }).caches).toEqual([
       { ...cache, home: cache.standby, standby: cache.home },
     ]);
     const { plan } = planned();

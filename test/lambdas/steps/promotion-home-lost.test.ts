@@ -3,7 +3,7 @@ import { known } from '../../../core/base/observed.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { preflight } from '../../../lambdas/steps/preflight/step.ts';
-import { replan } from '../../../lambdas/steps/promote-database/renew.ts';
+import { replanPromotion } from '../../../lambdas/steps/promote-database/renew.ts';
 import { decidePromotion, promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
 import {
   database,
@@ -28,7 +28,7 @@ const switching = known(database({ status: 'switching-over', standbyCluster: clu
 
 describe('the new plan when home is lost during a planned promote', () => {
   function renew(seen: Partial<Topology>, events: Events = [], app = shop()) {
-    const renewed = replan(
+    const renewed = replanPromotion(
       looking('promote-database', 200, { app, from: planned('healthy', { app }), events }).context,
       topology('lost', seen),
     );

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { isSameAct } from '../../../core/aws/acts.ts';
-import type { Movement } from '../../../core/data/database-state.ts';
+import type { WriterMovement } from '../../../core/data/database-state.ts';
 import { escalateIfStuck } from '../../../lambdas/steps/promote-database/stuck.ts';
 import { FAILOVER, move } from '../../core/acts.ts';
 import { HOME, planned, timed } from '../../core/fixture.ts';
@@ -9,7 +9,7 @@ import { contextOf } from './fixture.ts';
 
 const STEP = 'promote-database';
 const BY = 'step:promote-database';
-const observed = (movement: Movement, seconds: number) =>
+const observed = (movement: WriterMovement, seconds: number) =>
   timed({ type: 'database-observed', by: BY, data: { step: STEP, writer: HOME, movement, says: '' } }, seconds);
 /** An approved failover, called at 100 s while a switchover hangs. */
 const called = timed({ type: 'step-acting', by: BY, data: { step: STEP, act: FAILOVER, noReturn: true } }, 100);

@@ -1,6 +1,6 @@
 import type { Act } from '../../../core/aws/acts.ts';
 import { known } from '../../../core/base/observed.ts';
-import type { Movement } from '../../../core/data/database-state.ts';
+import type { WriterMovement } from '../../../core/data/database-state.ts';
 import { database, members, planned, STANDBY_CLUSTER, timed } from '../../core/fixture.ts';
 import { contextOf } from './fixture.ts';
 
@@ -13,7 +13,7 @@ const instances = (status: string) => [{ id: 'shop-usw2-1', status }];
 export const cluster = (status: string, of = 'available') =>
   known({ arn: STANDBY_CLUSTER, status, engineVersion: '16.4', instances: instances(of), memberOf: 'shop' });
 /** What the step wrote down of a look. */
-export const observed = (writer: string, movement: Movement, seconds: number) =>
+export const observed = (writer: string, movement: WriterMovement, seconds: number) =>
   timed(
     {
       type: 'database-observed',

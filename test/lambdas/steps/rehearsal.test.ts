@@ -9,7 +9,7 @@ import { checkStore } from '../../../lambdas/steps/check-stores.ts';
 import { evaluateHealthResponses } from '../../../lambdas/steps/health-checks/step.ts';
 import { computeCapacityShare, decideScaleTest } from '../../../lambdas/steps/scale-test/step.ts';
 import { evaluateSmokeTest } from '../../../lambdas/steps/smoke-tests/step.ts';
-import { decideTestRecord, isPublished } from '../../../lambdas/steps/test-record/step.ts';
+import { decideTestRecord, isTestRecordPropagated } from '../../../lambdas/steps/test-record/step.ts';
 import { wellCopied } from '../../core/data/buckets.ts';
 import { STANDBY, service, shop, topology } from '../../core/fixture.ts';
 import { contextOf } from './fixture.ts';
@@ -48,8 +48,8 @@ describe('the test record', () => {
   });
 
   test('is asked of no resolver before it exists, however long the dialog was open', () => {
-    expect(isPublished([], context(600))).toBe(false);
-    expect(isPublished([own], context(600))).toBe(true);
+    expect(isTestRecordPropagated([], context(600))).toBe(false);
+    expect(isTestRecordPropagated([own], context(600))).toBe(true);
   });
 
   test('never replaces another record of that name', () => {

@@ -4,7 +4,12 @@ import { known } from '../../../core/base/observed.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
-import { assessStoreLoss, computeLoss, findSilentSince, observeStoreLoss } from '../../../lambdas/steps/report/loss.ts';
+import {
+  assessStoreLoss,
+  computeTotalDataLoss,
+  findConfirmedHomeSilentSince,
+  observeStoreLoss,
+} from '../../../lambdas/steps/report/loss.ts';
 import { at } from '../../core/data/tables.ts';
 import { approvedOperation, HOME, later, planned, STANDBY, shop, termsWith, timed } from '../../core/fixture.ts';
 import { fakeAws, namesOf } from '../aws.ts';
@@ -105,11 +110,11 @@ describe('the loss of the whole application', () => {
     ['is the largest of any store', [store('up-to', 20), store('up-to', 600), store('none', 0)], 600],
     ['is unknown if a store was not measured', [store('none', 0), store('not-measured', null)], null],
   ])('%s', (_, data, rpo_s) => {
-    expect(computeLoss(move('healthy'), switched, 'not-asked', data)).toMatchObject({ rpo_s, data });
+    expect(computeTotalDataLoss(move('healthy'), switched, 'not-asked', data)).toMatchObject({ rpo_s, data });
   });
   test('is unknown if that of the database is, and still names the stores', () => {
     const data = [store('up-to', 20)];
-    expect(computeLoss(move('lost'), undefined, 'silent', data)).toMatchObject({ rpo_s: null, data });
+    expect(computeTotalDataLoss(move('lost'), undefined, 'silent', data)).toMatchObject({ rpo_s: null, data });
   });
 });
 
@@ -117,14 +122,14 @@ describe('a failover', () => {
   const failed = { by: 'failover', copiedUntil: later(-57), why: '' } as const;
   const silent = ended('preflight', 70, 'done', { home: 'silent', silentSince: later(3) });
   test('loses what home wrote between the last copy and its silence', () => {
-    expect(computeLoss(move('lost', [silent]), failed, 'silent', undefined).rpo_s).toBe(60);
+    expect(computeTotalDataLoss(move('lost', [silent]), failed, 'silent', undefined).rpo_s).toBe(60);
   });
   test.each([
     ['answers at the end', [silent], 'answered', failed],
     ['answered in between', [silent, answered], 'silent', failed],
     ['sent data after it fell silent', [silent], 'silent', { ...failed, copiedUntil: later(30) }],
   ] as const)('has no bound if home %s', (_, events, home, database) => {
-    expect(computeLoss(move('lost', events), database, home, undefined)).toMatchObject({
+    expect(computeTotalDataLoss(move('lost', events), database, home, undefined)).toMatchObject({
       rpo_s: null,
       isUnbounded: true,
     });
@@ -133,9 +138,9 @@ describe('a failover', () => {
     const { plan, facts } = plannedWith('lost', 10);
     const begun = move('healthy', [ended('preflight', 70, 'done', { home: 'not-asked', silentSince: null })]);
     const lostRegion = { region: HOME, since: later(190) };
-    expect(findSilentSince({ ...begun, lostRegion })).toBeUndefined();
-    expect(findSilentSince({ ...begun, lostRegion, plan, facts: { ...facts, observedAt: later(200) } })).toBe(
-      later(203),
-    );
+    expect(findConfirmedHomeSilentSince({ ...begun, lostRegion })).toBeUndefined();
+    expect(
+      findConfirmedHomeSilentSince({ ...begun, lostRegion, plan, facts: { ...facts, observedAt: later(200) } }),
+    ).toBe(later(203));
   });
 });

@@ -48,7 +48,7 @@ function decide(list: readonly CodePlanObservation[], resumedAt?: string) {
   const { operation } = contextOf('restore-infrastructure-code', 200);
   const { plan } = operation;
   return decideCodeRestore(list, {
-    configured: shop(),
+    configuredApp: shop(),
     operation: { ...operation, plan: { ...plan, from: plan.to, to: plan.from } },
     state: { ...STATE, resumedAt },
   });

@@ -12,10 +12,10 @@ export const switchChange = (act: Act, more: Partial<SwitchChange> = {}): Switch
 /** The progress of a step that has done nothing yet. */
 export const FIRST_TRY: SwitchProgress = {
   attemptedActs: [],
-  wasSet: false,
-  wereRoutedEarly: false,
+  wasSetAtLastPoll: false,
+  wereUsersRoutedEarly: false,
   acceptedAgo_s: undefined,
   changedAgo_s: () => undefined,
-  hasArrived: async () => false,
-  recordAccepted: async () => undefined,
+  haveUsersArrived: async () => false,
+  recordChangeAccepted: async () => undefined,
 };

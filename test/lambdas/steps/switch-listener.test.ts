@@ -104,7 +104,10 @@ describe('the step', () => {
     });
   });
   const group = { arn: active, alternates: [] };
-  const seen = (leads: string, targetGroupArn?: string) => ({ listener: { leads, targetGroupArn }, active: group });
+  const seen = (leads: string, targetGroupArn?: string) => ({
+    listener: { leads, targetGroupArn },
+    activeGroup: group,
+  });
   const first = decideListener(seen('fixed-response 503'), listener, at());
   test('sets it, with what was there before', () => {
     expect(changesOf(first)).toEqual([
@@ -136,16 +139,18 @@ describe('the step', () => {
       },
     ];
     for (const action of led)
-      expect(decideListener({ listener: toListenerObservation([action]), active: group }, listener, at())).toEqual({
-        do: 'pause',
-        why: expect.stringContaining('blog'),
-      });
+      expect(decideListener({ listener: toListenerObservation([action]), activeGroup: group }, listener, at())).toEqual(
+        {
+          do: 'pause',
+          why: expect.stringContaining('blog'),
+        },
+      );
     const idle = { TargetGroups: [{ TargetGroupArn: maintenance }, { TargetGroupArn: blogs, Weight: 0 }] };
     const unused = toListenerObservation([{ Type: 'forward', ForwardConfig: idle }]);
-    expect(decideListener({ listener: unused, active: group }, listener, at()).do).toBe('change');
+    expect(decideListener({ listener: unused, activeGroup: group }, listener, at()).do).toBe('change');
   });
   test('leads users to the group that a deployment has moved the tasks to, whatever muster.yaml names', () => {
-    const moved = { ...seen(`forward to ${active}`, active), active: { arn: green, alternates: [active] } };
+    const moved = { ...seen(`forward to ${active}`, active), activeGroup: { arn: green, alternates: [active] } };
     const [change] = changesOf(decideListener(moved, listener, at()));
     expect(change?.act).toEqual({ kind: 'forward-listener', listener: listener.arn, targetGroup: green });
   });

@@ -3,9 +3,9 @@ import type { Act } from '../../../core/aws/acts.ts';
 import type { RecordSetChange } from '../../../core/aws/record-moves.ts';
 import type { TrafficObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { forDirection } from '../../../core/plan/direction.ts';
+import { orientAppForMove } from '../../../core/plan/direction.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
-import { isSharedAgain } from '../../../lambdas/steps/switch-traffic/move.ts';
+import { isTrafficSharedAgain } from '../../../lambdas/steps/switch-traffic/move.ts';
 import { type SwitchObservation, switchTraffic } from '../../../lambdas/steps/switch-traffic/step.ts';
 import { getTrafficClient } from '../../../lambdas/traffic/kinds.ts';
 import { PUT_FLAG } from '../../core/acts.ts';
@@ -20,10 +20,10 @@ const flag = switchChange(PUT_FLAG);
 const pin = switchChange(PIN, { isBestEffort: true });
 const answering = (answer: TrafficObserved['answer']) => known({ answer, addresses: ['192.0.2.1'] });
 const seen = (change: Partial<SwitchObservation>): SwitchObservation => ({
-  answer: answering('standby'),
+  routing: answering('standby'),
   isSet: true,
   changes: [],
-  note: '',
+  detailSuffix: '',
   ...change,
 });
 const decide = (of: SwitchObservation, events: Parameters<typeof acted>[1][] = []) =>
@@ -33,7 +33,7 @@ const decide = (of: SwitchObservation, events: Parameters<typeof acted>[1][] = [
 
 describe('traffic', () => {
   test('is switched even if resolvers do not answer', () => {
-    expect(actsIn(decide(seen({ answer: unknown('silent'), isSet: false, changes: [flag] })))).toEqual([PUT_FLAG]);
+    expect(actsIn(decide(seen({ routing: unknown('silent'), isSet: false, changes: [flag] })))).toEqual([PUT_FLAG]);
   });
   test('is switched even if DNS already leads there: the switch itself must be set', () => {
     expect(actsIn(decide(seen({ isSet: false, changes: [flag] })))).toEqual([PUT_FLAG]);
@@ -46,13 +46,13 @@ describe('traffic', () => {
     ['mixed', 'some users'],
     ['neither', 'neither'],
   ] as const)('is waited for while resolvers answer %s', (answer, why) => {
-    expect(decide(seen({ answer: answering(answer) }))).toMatchObject({
+    expect(decide(seen({ routing: answering(answer) }))).toMatchObject({
       do: 'wait',
       why: expect.stringContaining(why),
     });
   });
   test('is waited for while no resolver answers', () => {
-    expect(decide(seen({ answer: unknown('none answered') }))).toEqual({ do: 'wait', why: 'none answered' });
+    expect(decide(seen({ routing: unknown('none answered') }))).toEqual({ do: 'wait', why: 'none answered' });
   });
   test('has arrived when resolvers answer with the standby', () => {
     expect(decide(seen({}), [PUT_FLAG])).toMatchObject({ outcome: 'done', data: { pinned: true } });
@@ -66,12 +66,12 @@ describe('a silent Route 53', () => {
     expect(decide(silent)).toMatchObject({ do: 'done', data: { recordsLeft: true } });
   });
   test('is asked every minute for as long as it takes, if nothing else can move users', () => {
-    expect(decide({ ...silent, answer: answering('home') })).toMatchObject({
+    expect(decide({ ...silent, routing: answering('home') })).toMatchObject({
       do: 'wait',
       every_s: 60,
       isEndless: true,
     });
-    expect(decide({ ...silent, answer: unknown('none') })).toMatchObject({ do: 'wait', isEndless: true });
+    expect(decide({ ...silent, routing: unknown('none') })).toMatchObject({ do: 'wait', isEndless: true });
   });
   test('leaves resolvers their time once it has taken the change', () => {
     const limit = (seconds: number, events: Parameters<typeof contextOf>[2]) => {
@@ -100,7 +100,7 @@ describe('record sets', () => {
   /** With `kept`, users are on their way home. */
   const observe = (ResourceRecordSets: readonly object[], of: typeof app, kept?: readonly RecordSetChange[]) => {
     fakeAws({ ListResourceRecordSets: { ResourceRecordSets } });
-    const move = { operation: 'x', configured: app, isWayHome: !!kept, readEarlierMoves: async () => kept ?? [] };
+    const move = { operationId: 'x', configuredApp: app, isWayHome: !!kept, readEarlierMoves: async () => kept ?? [] };
     return getTrafficClient(of).observe(move, FIRST_TRY);
   };
   test('are moved in one change, which has the old ones', async () => {
@@ -127,7 +127,7 @@ describe('record sets', () => {
     expect(decide({ ...seen({}), ...own })).toMatchObject({ do: 'pause' });
   });
   test('that a person changed pause the way home, with both versions', async () => {
-    const back = forDirection(app, { from: app.standby });
+    const back = orientAppForMove(app, { from: app.standby });
     const before = alias(app.traffic.home.target, { Weight: 100, SetIdentifier: 'a' });
     const after = alias(app.traffic.standby.target, { Weight: 100, SetIdentifier: 'a' });
     expect((await observe([after], back, [{ before, after }])).changes).toMatchObject([
@@ -168,7 +168,7 @@ describe('a failback', () => {
     const { plan } = context.operation;
     const traffic = { ...plan.traffic, flag: 'lifted' } as const;
     const operation = { ...context.operation, plan: { ...plan, from: STANDBY, to: HOME, traffic } };
-    return { ...context, configured: shop(), operation } as StepContext;
+    return { ...context, configuredApp: shop(), operation } as StepContext;
   }
   test.each([
     [true, true, ['remove-flag', 'unpin-health-check']],
@@ -217,6 +217,6 @@ describe('a failback', () => {
     const change = { resource: { kind: 'record', name: 'x' }, region: 'global', before: '', after: '', sets } as const;
     const data = { step: 'switch-traffic', note: { kind: 'record-change-accepted', change: 'c' } } as const;
     const events = [acted('switch-traffic', PUT_FLAG, 110, change), timed({ type: 'step-noted', by: 'x', data }, 110)];
-    expect(isSharedAgain(contextAt(110 + shop().traffic.ttl_s + after_s, events))).toBe(isShared);
+    expect(isTrafficSharedAgain(contextAt(110 + shop().traffic.ttl_s + after_s, events))).toBe(isShared);
   });
 });

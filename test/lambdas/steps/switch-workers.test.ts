@@ -6,7 +6,7 @@ import { toUpdateScheduleInput, toWorkerObservation } from '../../../lambdas/aws
 import {
   decideWorkers,
   type HomeWorkerResult,
-  homeTimeout_ms,
+  homeCallTimeout_ms,
   switchWorkers,
   type WorkerPairObservation,
 } from '../../../lambdas/steps/switch-workers/step.ts';
@@ -161,15 +161,15 @@ describe('home does not answer', () => {
     });
   });
   test('home has three seconds in all, and one more short check after a change', () => {
-    expect(homeTimeout_ms(at(100))).toBe(3_000);
-    expect(homeTimeout_ms(at(102))).toBe(1_000);
-    expect(homeTimeout_ms(at(104))).toBe(0);
+    expect(homeCallTimeout_ms(at(100))).toBe(3_000);
+    expect(homeCallTimeout_ms(at(102))).toBe(1_000);
+    expect(homeCallTimeout_ms(at(104))).toBe(0);
     const events = remembered('switch-workers', decideWorkers([one('DISABLED', home('ENABLED'))], at(100)), 100);
-    expect(homeTimeout_ms(at(104, { events }))).toBe(1_000);
+    expect(homeCallTimeout_ms(at(104, { events }))).toBe(1_000);
     const there = remembered('switch-workers', decideWorkers([one('DISABLED', lost)], at(100)), 100);
-    expect(homeTimeout_ms(at(104, { events: there }))).toBe(0);
+    expect(homeCallTimeout_ms(at(104, { events: there }))).toBe(0);
     // In a planned move it answers.
-    expect(homeTimeout_ms(at(104, { from: planned('healthy') }))).toBe(1_000);
+    expect(homeCallTimeout_ms(at(104, { from: planned('healthy') }))).toBe(1_000);
   });
 });
 

@@ -16,14 +16,14 @@ const orders = (change: Partial<ServiceObserved> = {}) =>
   known(service({ name: 'orders', min: 3, desired: 3, max: 12, running: 3, healthy: undefined, ...change }));
 const goal = (change: Partial<GoalObservation> = {}): GoalObservation => ({
   capacity: [web(), orders()],
-  loweredBy: {},
+  scaleInCauses: {},
   regressions: [],
-  unobserved: [],
+  unobservedNotes: [],
   ...change,
 });
 const WELL: Verification = {
   fault: undefined,
-  checks: 3,
+  passedCheckCount: 3,
   silentResolvers: [],
   writtenAt: '2026-11-20T03:08:31.000Z',
   alarms: { ok: true, value: { firing: [], missing: [] } },
@@ -54,7 +54,7 @@ describe('the goal, checked once more', () => {
   const takenBy = { orders: 'scheduled action name nightly-down was triggered' };
 
   test('capacity that was removed is set again, and the cause is named', () => {
-    const decision = decide({ goal: goal({ capacity: [web(), fallen], loweredBy: takenBy }) });
+    const decision = decide({ goal: goal({ capacity: [web(), fallen], scaleInCauses: takenBy }) });
     expect(actsIn(decision)).toEqual([
       { ...setCapacity('ecs orders', 'us-west-2', [3, 3, 12]), again: true, says: takenBy.orders },
     ]);
@@ -82,7 +82,7 @@ describe('the goal, checked once more', () => {
     });
   });
   test('an unanswered check delays no user, and is not claimed as passed', () => {
-    expect(decide({ goal: goal({ unobserved: ['the writer (TimeoutError)'] }) })).toMatchObject({
+    expect(decide({ goal: goal({ unobservedNotes: ['the writer (TimeoutError)'] }) })).toMatchObject({
       do: 'done',
       detail: naming('the writer (TimeoutError)'),
       data: { unseen: ['the writer (TimeoutError)'] },

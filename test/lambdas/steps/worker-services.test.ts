@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { type FlowNode, flattenSteps } from '../../../core/operations/flow.ts';
-import { OPERATIONS } from '../../../core/operations/registry.ts';
-import { getStartingStep } from '../../../core/plan/capacity-calls.ts';
+import { OPERATION_DEFINITIONS } from '../../../core/operations/registry.ts';
+import { findServiceStartStep } from '../../../core/plan/capacity-calls.ts';
 import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { decideFenceStep, fence } from '../../../lambdas/steps/fence/step.ts';
 import { scaleOut } from '../../../lambdas/steps/scale-out/step.ts';
@@ -28,9 +28,9 @@ const webUp = atHome({ min: 6, desired: 6, max: 24, running: 6, healthy: 6 });
 const idle = atHome({ name: 'orders', min: 0, desired: 0, max: 12, running: 0, healthy: undefined });
 
 test.each(['promote', 'failback'] as const)('in a %s workers are started beside the fence or after it', (kind) => {
-  const flow: readonly FlowNode[] = OPERATIONS[kind].flow;
+  const flow: readonly FlowNode[] = OPERATION_DEFINITIONS[kind].flow;
   const placeOf = (id: string): number => flow.findIndex((part) => flattenSteps([part]).some((step) => step.id === id));
-  expect(placeOf(getStartingStep(orders, { kind, database: { method: 'none' } }) ?? '')).toBeGreaterThanOrEqual(
+  expect(placeOf(findServiceStartStep(orders, { kind, database: { method: 'none' } }) ?? '')).toBeGreaterThanOrEqual(
     placeOf('fence'),
   );
 });
@@ -87,6 +87,6 @@ describe('a failback', () => {
 });
 
 test('a promote starts them when it scales out, as before', () => {
-  expect(getStartingStep(orders, planned().plan)).toBe('scale-out');
+  expect(findServiceStartStep(orders, planned().plan)).toBe('scale-out');
   expect(planned().plan.to).toBe(STANDBY);
 });

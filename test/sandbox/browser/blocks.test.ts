@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadConfig, loadScenario } from '../../../cli/artifacts.ts';
+import { loadConfigOrExample, loadScenarioDeployment } from '../../../cli/artifacts.ts';
 import { dialogHtml, messageHtml, UNKNOWN } from '../../../sandbox/browser/blocks.ts';
 import { mrkdwn } from '../../../sandbox/browser/mrkdwn.ts';
 import { rehearse } from '../../../sandbox/rehearsal/rehearse.ts';
@@ -27,7 +27,7 @@ test('every message and dialog that Muster sends can be shown', async () => {
   const unknown: string[] = [];
   let shown = 0;
   for (const scenario of [...PROMOTE_SCENARIOS, ...DRILL_SCENARIOS].filter(({ name }) => names.includes(name))) {
-    const loaded = await loadScenario(await loadConfig(), scenario, 'direct');
+    const loaded = await loadScenarioDeployment(await loadConfigOrExample(), scenario, 'direct');
     const onStart: Parameters<typeof rehearse>[0]['onStart'] = ({ slack: { workspace } }) =>
       workspace.onChange((change) => {
         const view = change.kind === 'view' ? workspace.views.top(change.user) : undefined;

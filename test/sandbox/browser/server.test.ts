@@ -1,12 +1,12 @@
 import { request } from 'node:http';
 import { expect, test, vi } from 'vitest';
-import { loadConfig } from '../../../cli/artifacts.ts';
-import { runBrowser } from '../../../cli/browser.ts';
+import { loadConfigOrExample } from '../../../cli/artifacts.ts';
+import { runBrowserSandbox } from '../../../cli/browser.ts';
 import { loadSandboxPage } from '../../../cli/built.ts';
 import { serve } from '../../../sandbox/browser/server.ts';
 import { Stage } from '../../../sandbox/browser/stage.ts';
 
-const config = await loadConfig();
+const config = await loadConfigOrExample();
 const failed: unknown[] = [];
 const stage = new Stage({
   config,
@@ -64,12 +64,12 @@ test.each([
   [['--port', '70000'], "--port takes a port from 1 to 65535, or 0 for any that is free, not '70000'"],
   [['--speed', '10'], '--speed does not go with --browser'],
 ])('%j is wrong usage', async (args, words) => {
-  await expect(runBrowser(args)).rejects.toThrow(words);
+  await expect(runBrowserSandbox(args)).rejects.toThrow(words);
 });
 
 test('a port that is taken ends it with one sentence', async () => {
   const told = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-  expect(await runBrowser(['--port', String(port)])).toBe(1);
+  expect(await runBrowserSandbox(['--port', String(port)])).toBe(1);
   const sentence = `muster sandbox: port ${port} is used by another program: choose another one with --port.`;
   expect(told.mock.calls).toEqual([[sentence]]);
   told.mockRestore();

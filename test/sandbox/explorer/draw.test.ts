@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { loadConfig } from '../../../cli/artifacts.ts';
+import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
 import { requireValidConfig } from '../../../infra/config-file.ts';
 import { configOf, drawRuns } from '../../../sandbox/explorer/draw.ts';
@@ -9,7 +9,7 @@ import { SETTINGS } from '../../../sandbox/explorer/settings.ts';
 import { shrinkRun } from '../../../sandbox/explorer/shrink.ts';
 import { TROUBLES } from '../../../sandbox/explorer/troubles.ts';
 
-const example = { config: await loadConfig(), application: 'shop', isOwn: false };
+const example = { config: await loadConfigOrExample(), application: 'shop', isOwn: false };
 const draw = (seed: number, count: number, target = example) => drawRuns(target, `${seed}`, count);
 const runs = draw(1, 1_000);
 

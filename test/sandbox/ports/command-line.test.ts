@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { loadConfig } from '../../../cli/artifacts.ts';
+import { loadConfigOrExample } from '../../../cli/artifacts.ts';
 import { runSandbox } from '../../../cli/sandbox.ts';
 import { keysOf } from '../../../sandbox/world/people.ts';
 import { HOSTILE, sendRaw } from './hostile.ts';
@@ -99,7 +99,7 @@ describe('the open ports', () => {
     const ahead_ms = async () =>
       Date.parse(((await sandbox.control('/state')).body as { now: string }).now) - Date.now();
     await vi.waitUntil(async () => (await ahead_ms()) > 320_000, { timeout: 50_000, interval: 1_000 });
-    const { people } = await loadConfig();
+    const { people } = await loadConfigOrExample();
     const { accessKeyId, secretAccessKey } = keysOf(people['ana']?.aws?.[0] ?? '');
     const env = {
       AWS_ACCESS_KEY_ID: accessKeyId,

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Config } from '../../../core/base/config/schema.ts';
-import { KINDS } from '../../../core/base/kinds.ts';
+import { OPERATION_KINDS } from '../../../core/base/kinds.ts';
 import { parseConfig } from '../../../core/config/parse.ts';
-import { FUNCTIONS } from '../../../core/operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../core/operations/functions.ts';
 import type { RunningApplication } from '../../../sandbox/world/applications.ts';
 import type { SeedChanges } from '../../../sandbox/world/seed.ts';
 import { createWorld, type World } from '../../../sandbox/world/world.ts';
@@ -16,9 +16,9 @@ const START_MS = Date.parse('2026-11-20T02:54:00Z');
 
 /** Functions and state machines that do nothing: these tests are about the world around them. */
 const ARTIFACTS = {
-  bundles: Object.fromEntries(FUNCTIONS.map(({ bundle }) => [bundle, 'exports.handler = async () => undefined;'])),
+  bundles: Object.fromEntries(MAIN_FUNCTIONS.map(({ bundle }) => [bundle, 'exports.handler = async () => undefined;'])),
   machines: Object.fromEntries(
-    KINDS.map((kind) => [kind, JSON.stringify({ StartAt: 'End', States: { End: { Type: 'Succeed' } } })]),
+    OPERATION_KINDS.map((kind) => [kind, JSON.stringify({ StartAt: 'End', States: { End: { Type: 'Succeed' } } })]),
   ),
 };
 

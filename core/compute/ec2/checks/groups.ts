@@ -38,7 +38,7 @@ const TemplateVersion = v.object({
 });
 
 /** The Auto Scaling group of a service, on one side. */
-export interface RegionalGroup {
+export interface RegionalAutoScalingGroup {
   readonly service: ServiceOfKind<'ec2'>;
   readonly side: Side;
   readonly region: string;
@@ -47,7 +47,11 @@ export interface RegionalGroup {
   readonly label: string;
 }
 
-export const toRegionalGroup = (app: ApplicationConfig, service: ServiceOfKind<'ec2'>, side: Side): RegionalGroup => ({
+export const toRegionalGroup = (
+  app: ApplicationConfig,
+  service: ServiceOfKind<'ec2'>,
+  side: Side,
+): RegionalAutoScalingGroup => ({
   service,
   side,
   region: app[side],
@@ -55,10 +59,13 @@ export const toRegionalGroup = (app: ApplicationConfig, service: ServiceOfKind<'
   label: `Auto Scaling group ${service[side].group} in ${app[side]}`,
 });
 
-export const listAutoScalingGroups = (app: ApplicationConfig, side: Side): readonly RegionalGroup[] =>
+export const listAutoScalingGroups = (app: ApplicationConfig, side: Side): readonly RegionalAutoScalingGroup[] =>
   listServicesOfKind(app, 'ec2').map((service) => toRegionalGroup(app, service, side));
 
-export async function readAutoScalingGroup(read: ReadAws, { service, side, region, id, label }: RegionalGroup) {
+export async function readAutoScalingGroup(
+  read: ReadAws,
+  { service, side, region, id, label }: RegionalAutoScalingGroup,
+) {
   const found = await read({
     action: 'autoscaling:DescribeAutoScalingGroups',
     region,
@@ -80,11 +87,14 @@ export interface LaunchSettings {
 }
 
 /** Returns undefined if the group has a launch configuration instead of a launch template. */
-export async function readLaunchSettings(read: ReadAws, regional: RegionalGroup): Promise<LaunchSettings | undefined> {
-  const { LaunchTemplate, MixedInstancesPolicy: mixed } = await readAutoScalingGroup(read, regional);
-  const template = LaunchTemplate ?? mixed?.LaunchTemplate.LaunchTemplateSpecification;
+export async function readLaunchSettings(
+  read: ReadAws,
+  regionalGroup: RegionalAutoScalingGroup,
+): Promise<LaunchSettings | undefined> {
+  const { LaunchTemplate, MixedInstancesPolicy: mixedPolicy } = await readAutoScalingGroup(read, regionalGroup);
+  const template = LaunchTemplate ?? mixedPolicy?.LaunchTemplate.LaunchTemplateSpecification;
   if (template === undefined) return undefined;
-  const { service, side, region, label } = regional;
+  const { service, side, region, label } = regionalGroup;
   const { LaunchTemplateData: data } = await read({
     action: 'ec2:DescribeLaunchTemplateVersions',
     region,
@@ -95,10 +105,10 @@ export async function readLaunchSettings(read: ReadAws, regional: RegionalGroup)
       fix: `aws autoscaling update-auto-scaling-group --region ${region} --auto-scaling-group-name ${service[side].group} --launch-template ...`,
     },
   });
-  const overrides = mixed?.LaunchTemplate.Overrides ?? [];
+  const overrides = mixedPolicy?.LaunchTemplate.Overrides ?? [];
   const candidates: typeof overrides = overrides.length > 0 ? overrides : [data];
-  const { OnDemandBaseCapacity: base = 0, OnDemandPercentageAboveBaseCapacity: percent = 100 } =
-    mixed?.InstancesDistribution ?? {};
+  const { OnDemandBaseCapacity: onDemandBase = 0, OnDemandPercentageAboveBaseCapacity: onDemand_percent = 100 } =
+    mixedPolicy?.InstancesDistribution ?? {};
   return {
     image: data.ImageId,
     types: candidates.flatMap(({ InstanceType: name, WeightedCapacity = 1 }) =>
@@ -107,6 +117,6 @@ export async function readLaunchSettings(read: ReadAws, regional: RegionalGroup)
     countOnDemand: (units) =>
       data.InstanceMarketOptions?.MarketType === 'spot'
         ? 0
-        : Math.min(units, Math.ceil(base + ((units - base) * percent) / 100)),
+        : Math.min(units, Math.ceil(onDemandBase + ((units - onDemandBase) * onDemand_percent) / 100)),
   };
 }

@@ -1,11 +1,11 @@
 import * as v from 'valibot';
-import { checkEach, fail, PASS, type ReadAws, type ReadinessCheck, unlessAbsent, warn } from '../../../checks/check.ts';
+import { checkEach, fail, ignoreAbsent, PASS, type ReadAws, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { checkVcpuQuota, IMAGES_CHECK, listAppsSharingQuotas, QUOTAS_CHECK } from '../../checks.ts';
 import {
   type LaunchSettings,
   listAutoScalingGroups,
-  type RegionalGroup,
+  type RegionalAutoScalingGroup,
   readLaunchSettings,
   toRegionalGroup,
 } from './groups.ts';
@@ -29,14 +29,14 @@ async function readAvailableTypes(read: ReadAws, region: string, { types }: Laun
   );
 }
 
-export const launchTemplates: ReadinessCheck = {
+export const launchTemplatesCheck: ReadinessCheck = {
   id: 'launch-templates',
   title: 'Launch templates of the standby’s groups',
   why: 'A group starts no instance without its launch template, or of a type that the region lacks. An idle group never shows that.',
   run: ({ app, read }) =>
-    checkEach(listAutoScalingGroups(app, 'standby'), async (regional) => {
-      const { id, label, region } = regional;
-      const launch = await readLaunchSettings(read, regional);
+    checkEach(listAutoScalingGroups(app, 'standby'), async (regionalGroup) => {
+      const { id, label, region } = regionalGroup;
+      const launch = await readLaunchSettings(read, regionalGroup);
       if (launch === undefined) {
         const what = `${label} has a launch configuration, so Muster checks neither its image nor its quota`;
         return warn(`configuration ${id}`, what, 'give the group a launch template');
@@ -57,30 +57,32 @@ const Image = v.object({ State: v.string(), CreationDate: v.optional(v.string(),
 const MAX_IMAGE_LAG_MS = 3600_000;
 
 /** Returns undefined if the group names no image by its id. Muster reads no parameter, so it follows no `resolve:ssm:`. */
-async function readImage(read: ReadAws, regional: RegionalGroup) {
-  const id = (await readLaunchSettings(read, regional))?.image;
+async function readImage(read: ReadAws, regionalGroup: RegionalAutoScalingGroup) {
+  const id = (await readLaunchSettings(read, regionalGroup))?.image;
   if (id?.startsWith('ami-') !== true) return undefined;
   const input = { ImageIds: [id], IncludeDisabled: true };
-  const found = await unlessAbsent(
-    read({ action: 'ec2:DescribeImages', region: regional.region, input, answer: listSchema('Images', Image) }),
+  const found = await ignoreAbsent(
+    read({ action: 'ec2:DescribeImages', region: regionalGroup.region, input, answer: listSchema('Images', Image) }),
   );
   return { id, state: found?.[0]?.State ?? 'missing', created_ms: Date.parse(found?.[0]?.CreationDate ?? '') };
 }
 
-export const images: ReadinessCheck = {
+export const ec2ImagesCheck: ReadinessCheck = {
   ...IMAGES_CHECK,
   run: ({ app, read }) =>
-    checkEach(listAutoScalingGroups(app, 'standby'), async (regional) => {
-      const image = await readImage(read, regional);
+    checkEach(listAutoScalingGroups(app, 'standby'), async (regionalGroup) => {
+      const image = await readImage(read, regionalGroup);
       if (image === undefined) return [];
-      const imageLabel = `the image ${image.id} of ${regional.label}`;
+      const imageLabel = `the image ${image.id} of ${regionalGroup.label}`;
       const fix = `aws ec2 copy-image --region ${app.standby} --source-region ${app.home} --source-image-id ... --name ..., then name the copy in the launch template`;
       if (image.state !== 'available')
         return fail(`${image.state} ${image.id}`, `${imageLabel} is ${image.state}`, fix);
       // A copy is newer than its source.
-      const home = await readImage(read, toRegionalGroup(app, regional.service, 'home'));
-      const isOlder = home !== undefined && home.created_ms - image.created_ms > MAX_IMAGE_LAG_MS;
-      return isOlder ? warn(`older ${image.id}`, `${imageLabel} is older than home’s ${home.id}`, fix) : PASS;
+      const homeImage = await readImage(read, toRegionalGroup(app, regionalGroup.service, 'home'));
+      const isOlderThanHome = homeImage !== undefined && homeImage.created_ms - image.created_ms > MAX_IMAGE_LAG_MS;
+      return isOlderThanHome
+        ? warn(`older ${image.id}`, `${imageLabel} is older than home’s ${homeImage.id}`, fix)
+        : PASS;
     }),
 };
 
@@ -99,24 +101,24 @@ const ON_DEMAND_QUOTAS = [
 ] as const;
 
 /** Counts each group's On-Demand instances as its first type. */
-export const quotas: ReadinessCheck = {
+export const ec2QuotasCheck: ReadinessCheck = {
   ...QUOTAS_CHECK,
   run: async (context) => {
     const groups = listAppsSharingQuotas(context).flatMap((app) => listAutoScalingGroups(app, 'standby'));
-    const found = groups.map(async (regional) => {
-      const launch = await readLaunchSettings(context.read, regional);
-      const [type] = launch === undefined ? [] : await readAvailableTypes(context.read, regional.region, launch);
+    const pendingVcpuNeeds = groups.map(async (regionalGroup) => {
+      const launch = await readLaunchSettings(context.read, regionalGroup);
+      const [type] = launch === undefined ? [] : await readAvailableTypes(context.read, regionalGroup.region, launch);
       if (launch === undefined || type === undefined) return [];
       const countVcpus = (units: number): number => Math.ceil(launch.countOnDemand(units) / type.units) * type.vcpus;
-      const { desired, max } = regional.service.active;
+      const { desired, max } = regionalGroup.service.active;
       return [{ type: type.name, desired: countVcpus(desired), max: countVcpus(max) }];
     });
-    const vcpuNeeds = (await Promise.all(found)).flat();
-    return checkEach(ON_DEMAND_QUOTAS, ([name, types, QuotaCode]) =>
+    const vcpuNeeds = (await Promise.all(pendingVcpuNeeds)).flat();
+    return checkEach(ON_DEMAND_QUOTAS, ([name, typePattern, QuotaCode]) =>
       checkVcpuQuota(
         context,
-        { title: `EC2 (On-Demand ${name} instances)`, ServiceCode: 'ec2', QuotaCode, suffix: ` ${QuotaCode}` },
-        vcpuNeeds.filter(({ type }) => types.test(type)),
+        { title: `EC2 (On-Demand ${name} instances)`, ServiceCode: 'ec2', QuotaCode, findingIdSuffix: ` ${QuotaCode}` },
+        vcpuNeeds.filter(({ type }) => typePattern.test(type)),
       ),
     );
   },

@@ -12,7 +12,7 @@ type Vpc = v.InferOutput<typeof Vpc>;
  * AWS peers no VPCs that overlap, so only a transit gateway can bring two of them together (Amazon VPC, "VPC peering
  * limitations" and "VPC attachments in AWS Transit Gateway").
  */
-export const addressRanges: ReadinessCheck = {
+export const addressRangesCheck: ReadinessCheck = {
   id: 'address-ranges',
   title: 'Address ranges of the two regions’ networks',
   why: 'A transit gateway leads to one of two networks that overlap, never to both: what must reach the other region does not. Networks that no gateway joins may overlap, and pass.',
@@ -28,8 +28,8 @@ export const addressRanges: ReadinessCheck = {
         answer: listSchema('Vpcs', Vpc),
       });
     };
-    const [home, standby] = await Promise.all([readVpcs('home'), readVpcs('standby')]);
-    const pairs = home.flatMap((vpc) => standby.map((otherVpc) => [vpc, otherVpc] as const));
+    const [homeVpcs, standbyVpcs] = await Promise.all([readVpcs('home'), readVpcs('standby')]);
+    const pairs = homeVpcs.flatMap((vpc) => standbyVpcs.map((otherVpc) => [vpc, otherVpc] as const));
     const checkPair = async ([vpc, otherVpc]: (typeof pairs)[number]): Promise<CheckOutcome> => {
       const overlap = findOverlap(vpc, otherVpc);
       if (overlap === undefined) return PASS;

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { PASS, type ReadinessCheck, unlessAbsent, warn } from '../../../checks/check.ts';
+import { ignoreAbsent, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
 import { checkEachEnvReference } from './env-references.ts';
 
@@ -17,7 +17,7 @@ const GlobalDatastore = v.object({
   Members: v.array(v.object({ ReplicationGroupRegion: v.string(), Status: v.string() })),
 });
 
-export const caches: ReadinessCheck = {
+export const cachesCheck: ReadinessCheck = {
   id: 'caches',
   title: 'Caches and their Global Datastores',
   why: 'A cache that is not replicated begins empty: sessions are lost, and every question goes to a database that was just promoted.',
@@ -25,7 +25,7 @@ export const caches: ReadinessCheck = {
     checkEachEnvReference(context, CACHE_ENDPOINT_PATTERN, async ({ match: [, name = ''] }) => {
       const { app, read } = context;
       const { home, standby } = app;
-      const group = await unlessAbsent(
+      const group = await ignoreAbsent(
         read({
           action: 'elasticache:DescribeReplicationGroups',
           region: home,

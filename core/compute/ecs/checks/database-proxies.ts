@@ -2,10 +2,10 @@ import * as v from 'valibot';
 import {
   type CheckOutcome,
   fail,
+  ignoreAbsent,
   PASS,
   type ReadAws,
   type ReadinessCheck,
-  unlessAbsent,
   warn,
 } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
@@ -18,20 +18,25 @@ import { checkEachEnvReference } from './env-references.ts';
 const PROXY_ENDPOINT_PATTERN = /([a-z][a-z0-9-]*)(\.endpoint)?\.proxy-[a-z0-9]+\.([a-z0-9-]+)\.rds\.amazonaws\.com/g;
 const SERVING_STATUSES = ['available', 'modifying'];
 
-export const databaseProxies: ReadinessCheck = {
+export const databaseProxiesCheck: ReadinessCheck = {
   id: 'database-proxies',
   title: 'RDS Proxy in front of the standby’s database',
   why: 'A proxy belongs to one region. Without it each task opens connections of its own, and the promoted database may refuse them.',
   run: (context) =>
-    checkEachEnvReference(context, PROXY_ENDPOINT_PATTERN, async ({ match: [, home = '...'], standbyValue = '' }) => {
-      const { app, read } = context;
-      const region = app.standby;
-      const [, name, endpointSuffix] =
-        [...standbyValue.matchAll(PROXY_ENDPOINT_PATTERN)].find(([, , , proxyRegion]) => proxyRegion === region) ?? [];
-      if (name !== undefined) return (endpointSuffix === undefined ? checkProxy : checkEndpoint)(name, region, read);
-      const what = `home’s tasks reach the database through the proxy ${home}, and those in ${region} through none`;
-      return warn(`none-there ${home}`, what, formatCreateCommand(home, region));
-    }),
+    checkEachEnvReference(
+      context,
+      PROXY_ENDPOINT_PATTERN,
+      async ({ match: [, homeProxyName = '...'], standbyValue = '' }) => {
+        const { app, read } = context;
+        const region = app.standby;
+        const [, name, endpointSuffix] =
+          [...standbyValue.matchAll(PROXY_ENDPOINT_PATTERN)].find(([, , , proxyRegion]) => proxyRegion === region) ??
+          [];
+        if (name !== undefined) return (endpointSuffix === undefined ? checkProxy : checkEndpoint)(name, region, read);
+        const what = `home’s tasks reach the database through the proxy ${homeProxyName}, and those in ${region} through none`;
+        return warn(`none-there ${homeProxyName}`, what, formatCreateCommand(homeProxyName, region));
+      },
+    ),
 };
 
 const formatCreateCommand = (name: string, region: string): string =>
@@ -39,21 +44,21 @@ const formatCreateCommand = (name: string, region: string): string =>
 
 async function checkProxy(DBProxyName: string, region: string, read: ReadAws): Promise<CheckOutcome> {
   const schema = firstItemSchema('DBProxies', v.object({ Status: v.string() }));
-  const found = await unlessAbsent(
+  const proxy = await ignoreAbsent(
     read({ action: 'rds:DescribeDBProxies', region, input: { DBProxyName }, answer: schema }),
   );
-  if (found === undefined)
+  if (proxy === undefined)
     return fail(
       `absent ${DBProxyName}`,
       `there is no proxy ${DBProxyName} in ${region}`,
       formatCreateCommand(DBProxyName, region),
     );
   const describeCommand = `aws rds describe-db-proxies --region ${region} --db-proxy-name ${DBProxyName}`;
-  return SERVING_STATUSES.includes(found.Status)
+  return SERVING_STATUSES.includes(proxy.Status)
     ? PASS
     : fail(
-        `${found.Status} ${DBProxyName}`,
-        `the proxy ${DBProxyName} in ${region} is ${found.Status}`,
+        `${proxy.Status} ${DBProxyName}`,
+        `the proxy ${DBProxyName} in ${region} is ${proxy.Status}`,
         describeCommand,
       );
 }
@@ -61,13 +66,13 @@ async function checkProxy(DBProxyName: string, region: string, read: ReadAws): P
 async function checkEndpoint(name: string, region: string, read: ReadAws): Promise<CheckOutcome> {
   const schema = firstItemSchema('DBProxyEndpoints', v.object({ Status: v.string(), DBProxyName: v.string() }));
   const input = { DBProxyEndpointName: name };
-  const found = await unlessAbsent(read({ action: 'rds:DescribeDBProxyEndpoints', region, input, answer: schema }));
+  const endpoint = await ignoreAbsent(read({ action: 'rds:DescribeDBProxyEndpoints', region, input, answer: schema }));
   const endpointArguments = `--region ${region} --db-proxy-endpoint-name ${name}`;
-  if (found === undefined) {
+  if (endpoint === undefined) {
     const createCommand = `aws rds create-db-proxy-endpoint ${endpointArguments} --db-proxy-name ... --vpc-subnet-ids ...`;
     return fail(`absent endpoint ${name}`, `no proxy in ${region} has the endpoint ${name}`, createCommand);
   }
-  if (SERVING_STATUSES.includes(found.Status)) return checkProxy(found.DBProxyName, region, read);
-  const what = `the endpoint ${name} of the proxy ${found.DBProxyName} in ${region} is ${found.Status}`;
-  return fail(`${found.Status} endpoint ${name}`, what, `aws rds describe-db-proxy-endpoints ${endpointArguments}`);
+  if (SERVING_STATUSES.includes(endpoint.Status)) return checkProxy(endpoint.DBProxyName, region, read);
+  const what = `the endpoint ${name} of the proxy ${endpoint.DBProxyName} in ${region} is ${endpoint.Status}`;
+  return fail(`${endpoint.Status} endpoint ${name}`, what, `aws rds describe-db-proxy-endpoints ${endpointArguments}`);
 }

@@ -1,19 +1,19 @@
 import { type CheckOutcome, checkEach, fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
-import { type EcsService, listEcsServices, type RegionalService, readEcsService } from './services.ts';
+import { type EcsService, listEcsServices, type RegionalEcsService, readEcsService } from './services.ts';
 
-export const deployments: ReadinessCheck = {
+export const deploymentsCheck: ReadinessCheck = {
   id: 'deployments',
   title: 'Deployments and rollouts under way',
   why: 'A promote in the middle of a deployment scales out a version that may never have run; one that fails keeps new tasks from starting.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app), async (regional) =>
-      evaluateRollout(regional, await readEcsService(read, regional)),
+    checkEach(listEcsServices(app), async (regionalService) =>
+      evaluateRollout(regionalService, await readEcsService(read, regionalService)),
     ),
 };
 
 /** Pure. */
 function evaluateRollout(
-  { id, config, side, region, label }: RegionalService,
+  { id, config, side, region, label }: RegionalEcsService,
   { deployments, taskSets }: EcsService,
 ): CheckOutcome {
   const { cluster, service } = config[side];
@@ -22,11 +22,11 @@ function evaluateRollout(
     return fail(`failed ${id}`, `the last deployment of ${label} failed`, describeCommand);
   }
   // Without a circuit breaker a deployment that cannot succeed stays under way for ever.
-  const isUnderWay =
+  const isRolloutUnderWay =
     deployments.length > 1 ||
     deployments.some(({ rolloutState }) => rolloutState === 'IN_PROGRESS') ||
     taskSets.some(({ stabilityStatus }) => stabilityStatus === 'STABILIZING');
-  return isUnderWay
+  return isRolloutUnderWay
     ? warn(`under-way ${id}`, `${label} is being deployed`, `let it end, or roll it back; ${describeCommand}`)
     : PASS;
 }

@@ -2,18 +2,20 @@ import { checkEach, fail, PASS, type ReadinessCheck, warn } from '../../../check
 import { listEcsServices } from './services.ts';
 import { type Container, readContainers } from './tasks.ts';
 
-export const homeReferences: ReadinessCheck = {
+export const homeReferencesCheck: ReadinessCheck = {
   id: 'home-references',
   title: 'What the standby’s tasks name in home',
   why: 'When home is lost its images and secrets are too, and no task starts without them; an address there leads nowhere.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regional) => {
-      const references = (await readContainers(read, regional)).flatMap((item) => findRegionReferences(item, app.home));
-      const fix = `register a task definition without ${app.home} for the ${regional.label}`;
+    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
+      const references = (await readContainers(read, regionalService)).flatMap((item) =>
+        findRegionReferences(item, app.home),
+      );
+      const fix = `register a task definition without ${app.home} for the ${regionalService.label}`;
       return references.length === 0
         ? PASS
         : references.map(({ id, description, blocksStart }) =>
-            (blocksStart ? fail : warn)(`${id} ${regional.id}`, `${regional.label}: ${description}`, fix),
+            (blocksStart ? fail : warn)(`${id} ${regionalService.id}`, `${regionalService.label}: ${description}`, fix),
           );
     }),
 };

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { checkEach, fail, PASS, type ReadAws, type ReadinessCheck, unlessAbsent, warn } from '../../../checks/check.ts';
+import { checkEach, fail, ignoreAbsent, PASS, type ReadAws, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
 import { IMAGES_CHECK } from '../../checks.ts';
 import { listEcsServices } from './services.ts';
@@ -16,30 +16,32 @@ async function readImageDigest(read: ReadAws, image: string): Promise<string | n
   const imageIds = [imageDigest === undefined ? { imageTag } : { imageDigest }];
   const input = { registryId, repositoryName, imageIds };
   const schema = firstItemSchema('imageDetails', v.object({ imageDigest: v.string() }));
-  return (await unlessAbsent(read({ action: 'ecr:DescribeImages', region, input, answer: schema })))?.imageDigest;
+  return (await ignoreAbsent(read({ action: 'ecr:DescribeImages', region, input, answer: schema })))?.imageDigest;
 }
 
-export const images: ReadinessCheck = {
+export const ecsImagesCheck: ReadinessCheck = {
   ...IMAGES_CHECK,
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regional) => {
-      const home = listEcsServices(app, ['home']).find(({ config }) => config.name === regional.config.name);
-      const standbyContainers = await readContainers(read, regional);
+    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
+      const homeService = listEcsServices(app, ['home']).find(
+        ({ config }) => config.name === regionalService.config.name,
+      );
+      const standbyContainers = await readContainers(read, regionalService);
       return checkEach(standbyContainers, async ({ name, image }) => {
         const digest = await readImageDigest(read, image);
         if (digest === null) return PASS;
         const replicateCommand = `aws ecr put-replication-configuration --region ${app.home} --replication-configuration file://...`;
         if (digest === undefined) return fail(`absent ${image}`, `the image ${image} does not exist`, replicateCommand);
-        const homeContainer = (home === undefined ? [] : await readContainers(read, home)).find(
+        const homeContainer = (homeService === undefined ? [] : await readContainers(read, homeService)).find(
           (container) => container.name === name,
         );
         const homeDigest = homeContainer === undefined ? null : await readImageDigest(read, homeContainer.image);
         return homeDigest === null || homeDigest === digest
           ? PASS
           : warn(
-              `differs ${name} ${regional.id}`,
-              `${name} of ${regional.label} has another image than at home`,
-              `deploy the same version to ${regional.region}`,
+              `differs ${name} ${regionalService.id}`,
+              `${name} of ${regionalService.label} has another image than at home`,
+              `deploy the same version to ${regionalService.region}`,
             );
       });
     }),

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { ReadAws } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
-import { type RegionalService, readEcsService } from './services.ts';
+import { type RegionalEcsService, readEcsService } from './services.ts';
 
 const Subnet = v.object({
   SubnetId: v.string(),
@@ -12,10 +12,10 @@ const Subnet = v.object({
 export type Subnet = v.InferOutput<typeof Subnet>;
 
 /** Returns the subnets from which a service's tasks get their addresses. Empty if they use those of their instances. */
-export async function readSubnets(read: ReadAws, regional: RegionalService): Promise<readonly Subnet[]> {
-  const { networkConfiguration } = await readEcsService(read, regional);
+export async function readSubnets(read: ReadAws, regionalService: RegionalEcsService): Promise<readonly Subnet[]> {
+  const { networkConfiguration } = await readEcsService(read, regionalService);
   const { subnets = [] } = networkConfiguration?.awsvpcConfiguration ?? {};
-  return subnets.length === 0 ? [] : readSubnetsById(read, regional.region, subnets);
+  return subnets.length === 0 ? [] : readSubnetsById(read, regionalService.region, subnets);
 }
 
 export function readSubnetsById(read: ReadAws, region: string, ids: readonly string[]): Promise<readonly Subnet[]> {

@@ -28,28 +28,32 @@ function parseParameterName(valueFrom: string, region: string): readonly string[
 /** A person who changes both by hand takes some minutes. */
 const MAX_SYNC_DELAY_MS = 3600_000;
 
-export const parameters: ReadinessCheck = {
+export const parametersCheck: ReadinessCheck = {
   id: 'parameters',
   title: 'Parameters of the standby’s tasks',
   why: 'Parameter Store replicates nothing: a task whose parameter is missing does not start, and one with an old value works wrongly.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regional) => {
-      const names = (await readContainers(read, regional)).flatMap(({ secrets }) =>
-        secrets.flatMap(({ valueFrom }) => parseParameterName(valueFrom, regional.region)),
+    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
+      const names = (await readContainers(read, regionalService)).flatMap(({ secrets }) =>
+        secrets.flatMap(({ valueFrom }) => parseParameterName(valueFrom, regionalService.region)),
       );
       return checkEach([...new Set(names)], async (name) => {
         const [standbyParameter, homeParameter] = await Promise.all([
-          readParameter(read, regional.region, name),
+          readParameter(read, regionalService.region, name),
           readParameter(read, app.home, name),
         ]);
-        const fix = `aws ssm put-parameter --region ${regional.region} --name ${name} --overwrite --value ...`;
+        const fix = `aws ssm put-parameter --region ${regionalService.region} --name ${name} --overwrite --value ...`;
         if (standbyParameter === undefined)
-          return fail(`absent ${name}`, `the parameter ${name} does not exist in ${regional.region}`, fix);
+          return fail(`absent ${name}`, `the parameter ${name} does not exist in ${regionalService.region}`, fix);
         const behind_ms =
           (homeParameter?.LastModifiedDate?.getTime() ?? 0) - (standbyParameter.LastModifiedDate?.getTime() ?? 0);
-        const isOld = homeParameter !== undefined && behind_ms > MAX_SYNC_DELAY_MS;
-        return isOld
-          ? warn(`older ${name}`, `the parameter ${name} is older in ${regional.region} than in ${app.home}`, fix)
+        const isOlderThanHome = homeParameter !== undefined && behind_ms > MAX_SYNC_DELAY_MS;
+        return isOlderThanHome
+          ? warn(
+              `older ${name}`,
+              `the parameter ${name} is older in ${regionalService.region} than in ${app.home}`,
+              fix,
+            )
           : PASS;
       });
     }),

@@ -3,10 +3,10 @@ import {
   type CheckContext,
   type CheckOutcome,
   fail,
+  ignoreAbsent,
   PASS,
   type ReadAws,
   type ReadinessCheck,
-  unlessAbsent,
   warn,
 } from '../../../checks/check.ts';
 import { checkEachEnvReference, type EnvReference } from './env-references.ts';
@@ -15,9 +15,9 @@ import { checkEachEnvReference, type EnvReference } from './env-references.ts';
 const QUEUE_URL_PATTERN = /https:\/\/sqs\.([a-z0-9-]+)\.amazonaws\.com(?:\.cn)?\/(\d{12})\/([\w-]{1,80}(?:\.fifo)?)/g;
 
 /** More is no ordinary backlog: what stays behind is missed. */
-const MAX_BACKLOG = 1_000;
+const MAX_BACKLOG_MESSAGES = 1_000;
 
-export const queues: ReadinessCheck = {
+export const queuesCheck: ReadinessCheck = {
   id: 'queues',
   title: 'Queues that home’s tasks use',
   why: 'SQS replicates nothing: without a queue in the standby requests fail, and what still waits at home waits there until home is back.',
@@ -38,7 +38,7 @@ async function checkStandbyQueue(
   const [, , QueueOwnerAWSAccountId, QueueName] = standbyMatch ?? match;
   const input = { QueueName, QueueOwnerAWSAccountId };
   const schema = v.object({ QueueUrl: v.string() });
-  const queue = await unlessAbsent(read({ action: 'sqs:GetQueueUrl', region, input, answer: schema }));
+  const queue = await ignoreAbsent(read({ action: 'sqs:GetQueueUrl', region, input, answer: schema }));
   const fix = `aws sqs create-queue --region ${region} --queue-name ${QueueName}`;
   return queue === undefined
     ? fail(`absent ${QueueName} ${variable}`, `there is no queue ${QueueName} in ${region} (${variable})`, fix)
@@ -56,10 +56,10 @@ async function checkHomeBacklog(
     answer: v.object({ Attributes: v.object({ ApproximateNumberOfMessages: v.string() }) }),
   });
   const describeCommand = `see why no consumer takes them: aws sqs get-queue-attributes --region ${region} --queue-url ${QueueUrl} --attribute-names All`;
-  return Number(Attributes.ApproximateNumberOfMessages) > MAX_BACKLOG
+  return Number(Attributes.ApproximateNumberOfMessages) > MAX_BACKLOG_MESSAGES
     ? warn(
         `waiting ${name}`,
-        `more than ${MAX_BACKLOG} messages wait in the queue ${name} in ${region}, and would stay there`,
+        `more than ${MAX_BACKLOG_MESSAGES} messages wait in the queue ${name} in ${region}, and would stay there`,
         describeCommand,
       )
     : PASS;

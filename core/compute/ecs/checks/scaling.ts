@@ -3,10 +3,10 @@ import { checkEach, type ReadAws, type ReadinessCheck, warn } from '../../../che
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { checkScaling, SCALING_CHECK } from '../../checks.ts';
 import { listSuspendedFlags, parseEcsScheduledAction } from '../scaling.ts';
-import { listEcsServices, type RegionalService } from './services.ts';
+import { listEcsServices, type RegionalEcsService } from './services.ts';
 
-const DIMENSION = { ServiceNamespace: 'ecs', ScalableDimension: 'ecs:service:DesiredCount' };
-const formatResourceId = ({ config, side }: RegionalService): string =>
+const DESIRED_COUNT_DIMENSION = { ServiceNamespace: 'ecs', ScalableDimension: 'ecs:service:DesiredCount' };
+const formatResourceId = ({ config, side }: RegionalEcsService): string =>
   `service/${config[side].cluster}/${config[side].service}`;
 
 const optionalNumber = v.optional(v.number());
@@ -17,26 +17,26 @@ const ScheduledAction = v.object({
   ScalableTargetAction: v.optional(v.object({ MinCapacity: optionalNumber, MaxCapacity: optionalNumber }), {}),
 });
 
-const readScalableTargets = (read: ReadAws, regional: RegionalService) =>
+const readScalableTargets = (read: ReadAws, regionalService: RegionalEcsService) =>
   read({
     action: 'application-autoscaling:DescribeScalableTargets',
-    region: regional.region,
-    input: { ...DIMENSION, ResourceIds: [formatResourceId(regional)] },
+    region: regionalService.region,
+    input: { ...DESIRED_COUNT_DIMENSION, ResourceIds: [formatResourceId(regionalService)] },
     answer: listSchema('ScalableTargets', ScalableTarget),
   });
 
-export const scaling: ReadinessCheck = {
+export const ecsScalingCheck: ReadinessCheck = {
   ...SCALING_CHECK,
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app, ['standby']), async (regional) => {
-      const { config, region } = regional;
-      const ResourceId = formatResourceId(regional);
+    checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
+      const { config, region } = regionalService;
+      const ResourceId = formatResourceId(regionalService);
       const [[target], actions] = await Promise.all([
-        readScalableTargets(read, regional),
+        readScalableTargets(read, regionalService),
         read({
           action: 'application-autoscaling:DescribeScheduledActions',
           region,
-          input: { ...DIMENSION, ResourceId },
+          input: { ...DESIRED_COUNT_DIMENSION, ResourceId },
           answer: listSchema('ScheduledActions', ScheduledAction),
         }),
       ]);
@@ -48,14 +48,18 @@ export const scaling: ReadinessCheck = {
     }),
 };
 
-export const scalingTargets: ReadinessCheck = {
+export const scalingTargetsCheck: ReadinessCheck = {
   id: null,
   title: 'Scaling targets of the services',
   why: 'Only its desired count is set; min and max of muster.yaml are not used.',
   run: ({ app, read }) =>
-    checkEach(listEcsServices(app), async (regional) =>
-      (await readScalableTargets(read, regional)).length > 0
+    checkEach(listEcsServices(app), async (regionalService) =>
+      (await readScalableTargets(read, regionalService)).length > 0
         ? []
-        : warn(`unscaled ${regional.id}`, `${regional.label} has no scaling target`, 'nothing, if it does not scale'),
+        : warn(
+            `unscaled ${regionalService.id}`,
+            `${regionalService.label} has no scaling target`,
+            'nothing, if it does not scale',
+          ),
     ),
 };

@@ -1,24 +1,24 @@
 import * as v from 'valibot';
-import { checkEach, fail, PASS, type ReadAws, type ReadinessCheck, unlessAbsent, warn } from '../../../checks/check.ts';
+import { checkEach, fail, ignoreAbsent, PASS, type ReadAws, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { listEcsServices } from './services.ts';
 import { readContainers } from './tasks.ts';
 
 const SecretMetadata = v.object({ Name: v.string(), LastChangedDate: v.optional(v.date()) });
 
 const readSecretMetadata = (read: ReadAws, region: string, SecretId: string) =>
-  unlessAbsent(read({ action: 'secretsmanager:DescribeSecret', region, input: { SecretId }, answer: SecretMetadata }));
+  ignoreAbsent(read({ action: 'secretsmanager:DescribeSecret', region, input: { SecretId }, answer: SecretMetadata }));
 
 /** Replication takes seconds. A person who changes a secret by hand in both regions takes some minutes. */
 const MAX_SYNC_DELAY_MS = 3600_000;
 
-export const secrets: ReadinessCheck = {
+export const secretsCheck: ReadinessCheck = {
   id: 'secrets',
   title: 'Secrets of the standby’s tasks',
   why: 'A task whose secret is missing does not start; one with an old password starts and cannot log in.',
   run: async ({ app, read }) => {
     const region = app.standby;
-    return checkEach(listEcsServices(app, ['standby']), async (regional) => {
-      const references = (await readContainers(read, regional)).flatMap((container) => container.secrets);
+    return checkEach(listEcsServices(app, ['standby']), async (regionalService) => {
+      const references = (await readContainers(read, regionalService)).flatMap((container) => container.secrets);
       // Another check covers secrets at home (home-references.ts). A version or a key may follow the ARN.
       const standbyArns = references.flatMap(({ valueFrom }) =>
         valueFrom.includes(`:secretsmanager:${region}:`) ? [valueFrom.split(':').slice(0, 7).join(':')] : [],
@@ -28,8 +28,8 @@ export const secrets: ReadinessCheck = {
         const replicateCommand = `aws secretsmanager replicate-secret-to-regions --region ${app.home} --secret-id ... --add-replica-regions Region=${region}`;
         if (secret === undefined) return fail(`absent ${arn}`, `the secret ${arn} does not exist`, replicateCommand);
         const homeSecret = await readSecretMetadata(read, app.home, secret.Name);
-        const changed_ms = homeSecret?.LastChangedDate?.getTime() ?? 0;
-        return changed_ms - (secret.LastChangedDate?.getTime() ?? changed_ms) > MAX_SYNC_DELAY_MS
+        const homeChangedAt_ms = homeSecret?.LastChangedDate?.getTime() ?? 0;
+        return homeChangedAt_ms - (secret.LastChangedDate?.getTime() ?? homeChangedAt_ms) > MAX_SYNC_DELAY_MS
           ? warn(
               `older ${arn}`,
               `the secret ${secret.Name} is older in ${region} than in ${app.home}`,

@@ -46,7 +46,7 @@ const EcsServiceSchema = v.object({
 export type EcsService = v.InferOutput<typeof EcsServiceSchema>;
 
 /** An ECS service of the application, on one side. */
-export interface RegionalService {
+export interface RegionalEcsService {
   /** `web@us-west-2` */
   readonly id: string;
   readonly config: EcsConfig;
@@ -56,7 +56,7 @@ export interface RegionalService {
   readonly label: string;
 }
 
-const toRegionalService = (app: ApplicationConfig, config: EcsConfig, side: Side): RegionalService => ({
+const toRegionalService = (app: ApplicationConfig, config: EcsConfig, side: Side): RegionalEcsService => ({
   id: `${config.name}@${app[side]}`,
   config,
   side,
@@ -64,13 +64,16 @@ const toRegionalService = (app: ApplicationConfig, config: EcsConfig, side: Side
   label: `ECS service ${config[side].cluster}/${config[side].service} in ${app[side]}`,
 });
 
-export const listEcsServices = (app: ApplicationConfig, sides: readonly Side[] = SIDES): readonly RegionalService[] =>
+export const listEcsServices = (
+  app: ApplicationConfig,
+  sides: readonly Side[] = SIDES,
+): readonly RegionalEcsService[] =>
   app.services.flatMap((config) =>
     config.kind === 'ecs' ? sides.map((side) => toRegionalService(app, config, side)) : [],
   );
 
 /** Each ECS service of the application with itself in the other region. */
-export const listEcsServicePairs = (app: ApplicationConfig): readonly Readonly<Record<Side, RegionalService>>[] =>
+export const listEcsServicePairs = (app: ApplicationConfig): readonly Readonly<Record<Side, RegionalEcsService>>[] =>
   app.services.flatMap((config) =>
     config.kind === 'ecs'
       ? [{ home: toRegionalService(app, config, 'home'), standby: toRegionalService(app, config, 'standby') }]
@@ -79,7 +82,7 @@ export const listEcsServicePairs = (app: ApplicationConfig): readonly Readonly<R
 
 export async function readEcsService(
   read: ReadAws,
-  { id, config, side, region, label }: RegionalService,
+  { id, config, side, region, label }: RegionalEcsService,
 ): Promise<EcsService> {
   const { cluster, service } = config[side];
   const missing = { what: `there is no active ${label}`, fix: formatServiceFix(config, side) };

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { listBlueGreenGroups } from '../../../aws/target-groups.ts';
 import { checkEach, fail, PASS, type ReadAws, type ReadinessCheck } from '../../../checks/check.ts';
-import { readGroupListeners } from '../../../checks/listeners.ts';
+import { readTargetGroupListeners } from '../../../checks/listeners.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { listEcsServices, readEcsService } from './services.ts';
 
@@ -15,20 +15,20 @@ const Rule = v.object({ RuleArn: v.string(), Actions: v.array(Action) });
 
 const getGroupName = (group: string): string => group.split('/')[1] ?? group;
 
-export const targetGroups: ReadinessCheck = {
+export const targetGroupsCheck: ReadinessCheck = {
   id: 'target-groups',
   title: 'Target groups that users are led to',
   why: 'A blue/green deployment moves the tasks to another target group. A load balancer that still leads to the empty one answers 503.',
   run: ({ app, read }) =>
     checkEach(
       listEcsServices(app, ['standby']).filter(({ config }) => config.standby.targetGroupArn !== undefined),
-      async (regional) => {
-        const service = await readEcsService(read, regional);
-        const { id, region, label, config } = regional;
+      async (regionalService) => {
+        const service = await readEcsService(read, regionalService);
+        const { id, region, label, config } = regionalService;
         if (service.runningCount === 0) return PASS;
         const groups = listBlueGreenGroups(service, config.standby.targetGroupArn ?? '');
-        const counts = await Promise.all(groups.map((group) => countRegisteredTargets(read, region, group)));
-        const nonEmptyGroups = groups.filter((_, index) => (counts[index] ?? 0) > 0);
+        const targetCounts = await Promise.all(groups.map((group) => countRegisteredTargets(read, region, group)));
+        const nonEmptyGroups = groups.filter((_, index) => (targetCounts[index] ?? 0) > 0);
         const names = groups.map(getGroupName).join(', ');
         if (nonEmptyGroups.length === 0) {
           const describeCommand = `aws ecs describe-services --region ${region} --cluster ${config.standby.cluster} --services ${config.standby.service} --query 'services[0].events[:5]'`;
@@ -62,7 +62,7 @@ async function countRegisteredTargets(read: ReadAws, region: string, TargetGroup
 
 /** The rules that send users to a group, default ones too. */
 async function readRulesForwardingTo(read: ReadAws, region: string, group: string) {
-  const listeners = (await readGroupListeners(read, region, group, v.object({ ListenerArn: v.string() }))) ?? [];
+  const listeners = (await readTargetGroupListeners(read, region, group, v.object({ ListenerArn: v.string() }))) ?? [];
   const rules = await Promise.all(
     listeners.map(({ ListenerArn }) =>
       read({

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { ReadAws } from '../../../checks/check.ts';
-import { type RegionalService, readEcsService } from './services.ts';
+import { type RegionalEcsService, readEcsService } from './services.ts';
 
 const EnvironmentVariable = v.object({ name: v.optional(v.string(), ''), value: v.optional(v.string(), '') });
 const Secret = v.object({ name: v.optional(v.string(), ''), valueFrom: v.string() });
@@ -30,18 +30,20 @@ export type Container = v.InferOutput<typeof Container>;
  */
 export async function readTaskDefinition(
   read: ReadAws,
-  regional: RegionalService,
+  regionalService: RegionalEcsService,
 ): Promise<v.InferOutput<typeof TaskDefinitionResponse> | undefined> {
-  const { taskDefinition } = await readEcsService(read, regional);
+  const { taskDefinition } = await readEcsService(read, regionalService);
   if (taskDefinition === undefined) return undefined;
   return read({
     action: 'ecs:DescribeTaskDefinition',
-    region: regional.region,
+    region: regionalService.region,
     input: { taskDefinition },
     answer: TaskDefinitionResponse,
   });
 }
 
 /** An application's containers name most of what it needs. */
-export const readContainers = async (read: ReadAws, regional: RegionalService): Promise<readonly Container[]> =>
-  (await readTaskDefinition(read, regional))?.containerDefinitions ?? [];
+export const readContainers = async (
+  read: ReadAws,
+  regionalService: RegionalEcsService,
+): Promise<readonly Container[]> => (await readTaskDefinition(read, regionalService))?.containerDefinitions ?? [];

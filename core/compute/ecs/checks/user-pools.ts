@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { fail, PASS, type ReadinessCheck, unlessAbsent } from '../../../checks/check.ts';
+import { fail, ignoreAbsent, PASS, type ReadinessCheck } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import { checkEachEnvReference } from './env-references.ts';
 
@@ -7,21 +7,22 @@ const Replica = v.object({ RegionName: v.string(), Status: v.string() });
 const Pool = v.object({ UserPool: v.object({ EstimatedNumberOfUsers: v.number() }) });
 
 /** A pool and its replicas share one id (Cognito Developer Guide, "Multi-Region replication for user pools"). */
-const poolIdPattern = (region: string): RegExp => new RegExp(`(?<![\\w-])${region}_[0-9A-Za-z]{9}(?![0-9A-Za-z])`, 'g');
+const buildPoolIdPattern = (region: string): RegExp =>
+  new RegExp(`(?<![\\w-])${region}_[0-9A-Za-z]{9}(?![0-9A-Za-z])`, 'g');
 
-export const userPools: ReadinessCheck = {
+export const userPoolsCheck: ReadinessCheck = {
   id: 'user-pools',
   title: 'Cognito user pools and their replicas',
   why: 'While home is lost, users cannot sign in. Passwords cannot be exported: in another pool, all users must set new ones.',
   run: (context) => {
     const { app, read } = context;
-    return checkEachEnvReference(context, poolIdPattern(app.home), async ({ match: [UserPoolId] }) => {
+    return checkEachEnvReference(context, buildPoolIdPattern(app.home), async ({ match: [UserPoolId] }) => {
       const request = { region: app.home, input: { UserPoolId } } as const;
       const { UserPool } = await read({ ...request, action: 'cognito-idp:DescribeUserPool', answer: Pool });
       const schema = listSchema('UserPoolReplicas', Replica);
       // A pool that cannot be replicated refuses the question.
       const replicas =
-        (await unlessAbsent(read({ ...request, action: 'cognito-idp:ListUserPoolReplicas', answer: schema }))) ?? [];
+        (await ignoreAbsent(read({ ...request, action: 'cognito-idp:ListUserPoolReplicas', answer: schema }))) ?? [];
       const replica = replicas.find(({ RegionName }) => RegionName === app.standby);
       if (replica?.Status === 'ACTIVE') return PASS;
       const replicaArguments = `--region ${app.home} --user-pool-id ${UserPoolId} --region-name ${app.standby}`;
@@ -33,7 +34,7 @@ export const userPools: ReadinessCheck = {
           activateCommand,
         );
       }
-      const userCount = roundToFirstDigit(UserPool.EstimatedNumberOfUsers);
+      const userCount = floorToFirstDigit(UserPool.EstimatedNumberOfUsers);
       const what = `the user pool ${UserPoolId} has no replica in ${app.standby}: ${formatUserCount(userCount)} would have to set a new password`;
       return fail(
         `absent ${UserPoolId} ${userCount}`,
@@ -45,7 +46,7 @@ export const userPools: ReadinessCheck = {
 };
 
 /** Only the first digit counts, so that a person more or less is no news. */
-function roundToFirstDigit(users: number): number {
+function floorToFirstDigit(users: number): number {
   const magnitude = 10 ** Math.max(0, String(users).length - 1);
   return users < 10 ? 0 : Math.floor(users / magnitude) * magnitude;
 }

@@ -1,25 +1,28 @@
 import { formatCount } from '../../../base/units.ts';
 import { type CheckOutcome, checkEach, fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { readSubnets, type Subnet } from './networks.ts';
-import { listEcsServicePairs, type RegionalService } from './services.ts';
+import { listEcsServicePairs, type RegionalEcsService } from './services.ts';
 
-export const zones: ReadinessCheck = {
+export const subnetZonesCheck: ReadinessCheck = {
   id: 'zones',
   title: 'Subnets of the standby: their zones and free addresses',
   why: 'Each task needs an address of its own: without a free one it does not start, and in a single zone all of them fall together.',
   run: ({ app, read }) =>
     checkEach(listEcsServicePairs(app), async ({ home, standby }) => {
-      const inStandby = await readSubnets(read, standby);
-      if (inStandby.length === 0) return [];
+      const standbySubnets = await readSubnets(read, standby);
+      if (standbySubnets.length === 0) return [];
       return [
-        checkFreeAddresses(standby, inStandby),
-        checkZoneCount(standby, inStandby, await readSubnets(read, home)),
+        checkFreeAddresses(standby, standbySubnets),
+        checkZoneCount(standby, standbySubnets, await readSubnets(read, home)),
       ];
     }),
 };
 
 /** Checks the addresses for the tasks that a promote adds. Running tasks already have theirs. Pure. */
-function checkFreeAddresses({ id, config, region, label }: RegionalService, subnets: readonly Subnet[]): CheckOutcome {
+function checkFreeAddresses(
+  { id, config, region, label }: RegionalEcsService,
+  subnets: readonly Subnet[],
+): CheckOutcome {
   const freeAddresses = subnets.reduce((sum, subnet) => sum + subnet.AvailableIpAddressCount, 0);
   const { active, idle } = config;
   const fix = `aws ec2 create-subnet --region ${region} --vpc-id ${subnets[0]?.VpcId} --cidr-block ... --availability-zone ..., then name it in the service`;
@@ -33,19 +36,19 @@ function checkFreeAddresses({ id, config, region, label }: RegionalService, subn
 }
 
 function checkZoneCount(
-  { id, config, region, label }: RegionalService,
+  { id, config, region, label }: RegionalEcsService,
   subnets: readonly Subnet[],
   homeSubnets: readonly Subnet[],
 ): CheckOutcome {
   const listZones = (all: readonly Subnet[]): readonly string[] =>
     [...new Set(all.map((subnet) => subnet.AvailabilityZone))].toSorted();
-  const [inStandby, homeZones] = [listZones(subnets), listZones(homeSubnets)];
+  const [standbyZones, homeZones] = [listZones(subnets), listZones(homeSubnets)];
   const { cluster, service } = config.standby;
   const fix = `aws ecs update-service --region ${region} --cluster ${cluster} --service ${service} --network-configuration 'awsvpcConfiguration={subnets=[...],securityGroups=[...]}'`;
-  return inStandby.length < homeZones.length
+  return standbyZones.length < homeZones.length
     ? warn(
-        `zones ${id} ${inStandby.join()} ${homeZones.length}`,
-        `${label} has subnets in ${inStandby.join(', ')} only, and at home in ${homeZones.length} zones`,
+        `zones ${id} ${standbyZones.join()} ${homeZones.length}`,
+        `${label} has subnets in ${standbyZones.join(', ')} only, and at home in ${homeZones.length} zones`,
         fix,
       )
     : PASS;

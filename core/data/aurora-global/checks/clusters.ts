@@ -20,7 +20,11 @@ const Cluster = v.object({
 export type Cluster = v.InferOutput<typeof Cluster>;
 
 /** Returns the application's cluster on one side, or undefined if it has no database. */
-export async function readCluster(read: ReadAws, app: ApplicationConfig, side: Side): Promise<Cluster | undefined> {
+export async function readAuroraCluster(
+  read: ReadAws,
+  app: ApplicationConfig,
+  side: Side,
+): Promise<Cluster | undefined> {
   const { database } = app;
   if (database.kind !== 'aurora-global') return undefined;
   return read({

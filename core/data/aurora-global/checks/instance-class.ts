@@ -1,13 +1,13 @@
 import * as v from 'valibot';
 import { findServerlessProblem, formatServerlessCommand } from '../../../aws/aurora-limits.ts';
 import {
-  ACU_GIB,
   chooseProvisionedClass,
-  findLargest,
+  findLargestInstanceSize,
   findMemory_GiB,
   formatInstanceSize,
+  GIB_PER_ACU,
+  hasLessMemory,
   type InstanceSize,
-  isSmaller,
   SERVERLESS_CLASS,
   toInstanceSize,
 } from '../../../aws/instance-sizes.ts';
@@ -20,23 +20,23 @@ import {
   PASS,
   type ReadAws,
   type ReadinessCheck,
-  runSafely,
+  runCheckSafely,
   warn,
 } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import type { AddedInstance } from '../../added-instance.ts';
 import { formatFirstInstanceCommand, getAddedInstance } from '../instances.ts';
-import { type Cluster, readCluster } from './clusters.ts';
+import { type Cluster, readAuroraCluster } from './clusters.ts';
 
 const Instance = v.object({ DBInstanceIdentifier: v.string(), DBInstanceClass: v.string() });
-type NamedSize = InstanceSize & { readonly id: string };
+type InstanceWithSize = InstanceSize & { readonly id: string };
 
 /** Returns undefined if the side has no instance, or the application no Aurora database. */
 export async function readLargestInstance(
   read: ReadAws,
   app: ApplicationConfig,
   side: Side,
-): Promise<NamedSize | undefined> {
+): Promise<InstanceWithSize | undefined> {
   if (app.database.kind !== 'aurora-global') return undefined;
   const instances = await read({
     action: 'rds:DescribeDBInstances',
@@ -44,14 +44,14 @@ export async function readLargestInstance(
     input: { Filters: [{ Name: 'db-cluster-id', Values: [app.database[side]] }] },
     answer: listSchema('DBInstances', Instance),
   });
-  const isServerless = instances.some(({ DBInstanceClass }) => DBInstanceClass === SERVERLESS_CLASS);
-  const limitsOutcome = isServerless
-    ? (await readCluster(read, app, side))?.ServerlessV2ScalingConfiguration
+  const hasServerlessInstance = instances.some(({ DBInstanceClass }) => DBInstanceClass === SERVERLESS_CLASS);
+  const serverlessRange = hasServerlessInstance
+    ? (await readAuroraCluster(read, app, side))?.ServerlessV2ScalingConfiguration
     : undefined;
-  return findLargest(
+  return findLargestInstanceSize(
     instances.map(({ DBInstanceIdentifier: id, DBInstanceClass }) => ({
       id,
-      ...toInstanceSize(DBInstanceClass, limitsOutcome?.MaxCapacity),
+      ...toInstanceSize(DBInstanceClass, serverlessRange?.MaxCapacity),
     })),
   );
 }
@@ -64,49 +64,62 @@ export const instanceClass: ReadinessCheck = {
     const { app, read } = context;
     const { database } = app;
     if (database.kind !== 'aurora-global') return [];
-    const [required, largest, cluster] = await Promise.all([
+    const [largestAtHome, largestInStandby, cluster] = await Promise.all([
       readLargestInstance(read, app, 'home'),
       readLargestInstance(read, app, 'standby'),
-      readCluster(read, app, 'standby'),
+      readAuroraCluster(read, app, 'standby'),
     ]);
     if (cluster === undefined) return [];
-    const added = getAddedInstance(database);
+    const addedInstance = getAddedInstance(database);
     const maxAcu = cluster.ServerlessV2ScalingConfiguration?.MaxCapacity;
-    const addedSize = added === null ? undefined : { id: added.id, ...toInstanceSize(added.class, maxAcu) };
-    const best = findLargest([largest, addedSize]);
-    if (best === undefined) {
-      const command = formatFirstInstanceCommand(app.standby, database.standby, cluster.Engine, required);
+    const addedSize =
+      addedInstance === null ? undefined : { id: addedInstance.id, ...toInstanceSize(addedInstance.class, maxAcu) };
+    const largestAfterMove = findLargestInstanceSize([largestInStandby, addedSize]);
+    if (largestAfterMove === undefined) {
+      const command = formatFirstInstanceCommand(app.standby, database.standby, cluster.Engine, largestAtHome);
       const fix = `${command} # or set database.addInstance in muster.yaml`;
       return [fail(`none ${database.standby}`, `${database.standby} has no instance`, fix)];
     }
-    const isServerless = best.class === SERVERLESS_CLASS;
-    const limitsOutcome = isServerless ? await checkServerlessLimits(context, cluster, required) : undefined;
+    const isServerless = largestAfterMove.class === SERVERLESS_CLASS;
+    const limitsOutcome = isServerless ? await checkServerlessLimits(context, cluster, largestAtHome) : undefined;
     return [
-      limitsOutcome ?? (required === undefined ? PASS : compareMemory(context, best, required, best === addedSize)),
-      ...(added === null ? [] : await runSafely(() => checkAddedInstance(context, cluster, added))),
+      limitsOutcome ??
+        (largestAtHome === undefined
+          ? PASS
+          : compareMemory(context, largestAfterMove, largestAtHome, largestAfterMove === addedSize)),
+      ...(addedInstance === null
+        ? []
+        : await runCheckSafely(() => checkAddedInstance(context, cluster, addedInstance))),
     ];
   },
 };
 
 /** A new class is an outage of the instance, and a higher maximum raises `max_connections` only after a reboot. */
-const formatTiming = ({ isAway }: CheckContext): string =>
-  isAway === true ? 'after the failback: it interrupts users' : 'apply it now, while the standby serves no one';
+const formatWhenToApply = ({ isIntendedInStandby }: CheckContext): string =>
+  isIntendedInStandby === true
+    ? 'after the failback: it interrupts users'
+    : 'apply it now, while the standby serves no one';
 
-function compareMemory(context: CheckContext, standby: NamedSize, home: NamedSize, isAdded: boolean): CheckOutcome {
+function compareMemory(
+  context: CheckContext,
+  standby: InstanceWithSize,
+  home: InstanceWithSize,
+  isAddedInstance: boolean,
+): CheckOutcome {
   const id = `${standby.id} ${standby.class} ${home.class}`;
-  const name = isAdded ? 'the class in database.addInstance' : standby.id;
+  const name = isAddedInstance ? 'the class in database.addInstance' : standby.id;
   const what = `${name} has ${formatInstanceSize(standby)}, and home has ${formatInstanceSize(home)}`;
-  const isShort = isSmaller(standby, home);
-  if (isShort === undefined) {
+  const isStandbySmaller = hasLessMemory(standby, home);
+  if (isStandbySmaller === undefined) {
     const unknownClass = findMemory_GiB(standby) === undefined ? standby.class : home.class;
     const fix = 'compare their memory yourself: Muster knows the families t, r and x2g, and serverless';
     return { verdict: 'unknown', id: `memory ${id}`, what: `${what}: the memory of ${unknownClass} is not known`, fix };
   }
-  if (!isShort) return PASS;
-  const required = chooseProvisionedClass(standby, home);
-  const fix = isAdded
-    ? `write "class: ${required}" under database.addInstance in muster.yaml, and deploy Muster`
-    : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${required} --apply-immediately # ${formatTiming(context)}`;
+  if (!isStandbySmaller) return PASS;
+  const requiredClass = chooseProvisionedClass(standby, home);
+  const fix = isAddedInstance
+    ? `write "class: ${requiredClass}" under database.addInstance in muster.yaml, and deploy Muster`
+    : `aws rds modify-db-instance --region ${context.app.standby} --db-instance-identifier ${standby.id} --db-instance-class ${requiredClass} --apply-immediately # ${formatWhenToApply(context)}`;
   return warn(`smaller ${id}`, what, fix);
 }
 
@@ -117,16 +130,18 @@ async function checkServerlessLimits(
   home: InstanceSize | undefined,
 ): Promise<CheckOutcome | undefined> {
   const { app, read } = context;
-  const isAlike = home?.class === SERVERLESS_CLASS;
-  const homeRange = isAlike ? (await readCluster(read, app, 'home'))?.ServerlessV2ScalingConfiguration : undefined;
-  const required = homeRange ?? { MaxCapacity: ((home && findMemory_GiB(home)) ?? 0) / ACU_GIB };
-  const command = formatServerlessCommand({ region: app.standby, cluster }, [range, required]);
-  const fix = `${command} # then reboot its instances, to raise max_connections; ${formatTiming(context)}`;
+  const isHomeServerless = home?.class === SERVERLESS_CLASS;
+  const homeRange = isHomeServerless
+    ? (await readAuroraCluster(read, app, 'home'))?.ServerlessV2ScalingConfiguration
+    : undefined;
+  const requiredRange = homeRange ?? { MaxCapacity: ((home && findMemory_GiB(home)) ?? 0) / GIB_PER_ACU };
+  const command = formatServerlessCommand({ region: app.standby, cluster }, [range, requiredRange]);
+  const fix = `${command} # then reboot its instances, to raise max_connections; ${formatWhenToApply(context)}`;
   if (range === undefined) return fail(`no-limits ${cluster}`, `${cluster} has no range for serverless instances`, fix);
   const problem = findServerlessProblem(
     range,
-    required,
-    isAlike || home === undefined ? undefined : formatInstanceSize(home),
+    requiredRange,
+    isHomeServerless || home === undefined ? undefined : formatInstanceSize(home),
   );
   const id = `limits ${cluster} ${JSON.stringify([range, homeRange])}`;
   return problem === undefined ? undefined : warn(id, `${cluster} ${problem}`, fix);

@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { isKeyUsable } from '../../../aws/key-state.ts';
-import { type CheckOutcome, fail, PASS, type ReadinessCheck, unlessAbsent, warn } from '../../../checks/check.ts';
+import { type CheckOutcome, fail, ignoreAbsent, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
-import { readCluster } from './clusters.ts';
+import { readAuroraCluster } from './clusters.ts';
 
 const Key = v.object({ KeyState: v.string(), KeyManager: v.optional(v.string()) });
 const KeyResponse = v.pipe(
@@ -15,12 +15,12 @@ export const kmsKeys: ReadinessCheck = {
   title: 'The standby database’s key and its grants',
   why: 'Without its key Aurora cannot open the standby’s storage: there is nothing to promote, and no snapshot of it can be restored.',
   run: async ({ app, read }) => {
-    const cluster = await readCluster(read, app, 'standby');
+    const cluster = await readAuroraCluster(read, app, 'standby');
     if (cluster === undefined) return [];
     if (!cluster.StorageEncrypted || cluster.KmsKeyId === undefined) return [PASS];
     const { KmsKeyId: KeyId } = cluster;
     const region = app.standby;
-    const key = await unlessAbsent(read({ action: 'kms:DescribeKey', region, input: { KeyId }, answer: KeyResponse }));
+    const key = await ignoreAbsent(read({ action: 'kms:DescribeKey', region, input: { KeyId }, answer: KeyResponse }));
     if (key === undefined) {
       const fix = `aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${cluster.DBClusterIdentifier}`;
       return [

@@ -1,17 +1,20 @@
 import { pass, type ReadinessCheck, warn } from '../../../checks/check.ts';
 
 /** CloudWatch shows the lag so late that the bound of the loss is three minutes and more, even if nothing is lost. */
-const MIN_USEFUL_LOSS_S = 240;
+const MIN_USEFUL_LOSS_LIMIT_S = 240;
 
-export const armedLimit: ReadinessCheck = {
+export const armedLimitCheck: ReadinessCheck = {
   id: null,
   title: 'The limits of an armed application',
   why: 'CloudWatch shows the lag late, so the bound of the loss is about 200 s even if less than a second is lost.',
   run: async ({ name, app: { armed } }) => {
     if (armed === undefined) return [];
     const what = `${name} is armed: if home is lost, Muster promotes it by itself after a veto window of ${armed.veto_s} s`;
-    const low = `armed.maxLoss_s of ${name} is ${armed.maxLoss_s}, so Muster may never move it by itself`;
-    const fix = `set armed.maxLoss_s to ${MIN_USEFUL_LOSS_S} or more in muster.yaml, and deploy`;
-    return [pass(what), ...(armed.maxLoss_s < MIN_USEFUL_LOSS_S ? [warn('armed-limit', low, fix)] : [])];
+    const lowLimitWarning = `armed.maxLoss_s of ${name} is ${armed.maxLoss_s}, so Muster may never move it by itself`;
+    const fix = `set armed.maxLoss_s to ${MIN_USEFUL_LOSS_LIMIT_S} or more in muster.yaml, and deploy`;
+    return [
+      pass(what),
+      ...(armed.maxLoss_s < MIN_USEFUL_LOSS_LIMIT_S ? [warn('armed-limit', lowLimitWarning, fix)] : []),
+    ];
   },
 };

@@ -1,18 +1,23 @@
 import * as v from 'valibot';
-import { hasMetrics, isKmsAlgorithm } from '../../../aws/replication-rules.ts';
-import type { BucketCopy } from '../../../aws/stores.ts';
+import { hasReplicationMetrics, isKmsAlgorithm } from '../../../aws/replication-rules.ts';
+import type { BucketReplicationPair } from '../../../aws/stores.ts';
 import {
   type CheckContext,
   type CheckOutcome,
   checkEach,
   fail,
+  ignoreAbsent,
   pass,
   type ReadinessCheck,
-  runSafely,
-  unlessAbsent,
+  runCheckSafely,
   warn,
 } from '../../../checks/check.ts';
-import { FAULT_FIXES, findReplicationGaps, lacksObjects, listDecidingRules } from '../../../data/s3-bucket/coverage.ts';
+import {
+  FIX_BY_COPY_FAULT,
+  findReplicationGaps,
+  lacksObjects,
+  listDecidingRules,
+} from '../../../data/s3-bucket/coverage.ts';
 import { listStoresOfKind } from '../../../data/stores.ts';
 
 const OptionalString = v.optional(v.string());
@@ -41,17 +46,17 @@ const UsesKms = v.pipe(
   ),
 );
 
-export const buckets: ReadinessCheck = {
+export const bucketsCheck: ReadinessCheck = {
   id: 'buckets',
   title: 'Buckets that S3 replicates',
   why: 'Objects that are not replicated are gone with home, or missing there after a failback. Without metrics Muster cannot measure the loss.',
   run: ({ app, read }) =>
     checkEach(listStoresOfKind(app, 's3-bucket'), async ({ home, standby, prefix }) => [
-      ...(await runSafely(() =>
+      ...(await runCheckSafely(() =>
         checkReplication({ source: home, destination: standby, prefix }, app.home, read, fail),
       )),
       // Before an outage this is cheap to fix. After one, the failback waits for it.
-      ...(await runSafely(() =>
+      ...(await runCheckSafely(() =>
         checkReplication({ source: standby, destination: home, prefix }, app.standby, read, warn),
       )),
     ]),
@@ -59,7 +64,7 @@ export const buckets: ReadinessCheck = {
 
 /** Checks one direction. `missing` makes the finding if objects are not copied. */
 async function checkReplication(
-  copy: BucketCopy,
+  copy: BucketReplicationPair,
   region: string,
   read: CheckContext['read'],
   reportMissing: typeof fail,
@@ -67,20 +72,20 @@ async function checkReplication(
   const { source, destination } = copy;
   const input = { Bucket: source };
   const allRules =
-    (await unlessAbsent(read({ action: 's3:GetReplicationConfiguration', region, input, answer: Rules }))) ?? [];
+    (await ignoreAbsent(read({ action: 's3:GetReplicationConfiguration', region, input, answer: Rules }))) ?? [];
   const rules = listDecidingRules(allRules, copy);
   const fix = `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration file://...`;
   if (rules.length === 0) {
     return [reportMissing(`not-replicated ${source}`, `${source} is not replicated to ${destination}`, fix)];
   }
-  const usesKms = await unlessAbsent(read({ action: 's3:GetEncryptionConfiguration', region, input, answer: UsesKms }));
+  const usesKms = await ignoreAbsent(read({ action: 's3:GetEncryptionConfiguration', region, input, answer: UsesKms }));
   const problems = [
     ...findReplicationGaps(allRules, copy, usesKms === true).map((gap) =>
       lacksObjects(gap)
-        ? reportMissing(`${gap.kind} ${source}`, `replication of ${source}: ${gap.says}`, FAULT_FIXES[gap.kind])
+        ? reportMissing(`${gap.kind} ${source}`, `replication of ${source}: ${gap.says}`, FIX_BY_COPY_FAULT[gap.kind])
         : warn(`delete-markers ${source}`, `delete markers of ${source} are not replicated to ${destination}`, fix),
     ),
-    ...(rules.every(hasMetrics)
+    ...(rules.every(hasReplicationMetrics)
       ? []
       : [warn(`metrics ${source}`, `the rule that copies ${source} to ${destination} publishes no metrics`, fix)]),
   ];

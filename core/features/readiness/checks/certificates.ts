@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { checkEach, fail, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
-import { checkHasLoadBalancer, readGroupListeners } from '../../../checks/listeners.ts';
+import { checkHasLoadBalancer, readTargetGroupListeners } from '../../../checks/listeners.ts';
 
 const Listener = v.object({
   Certificates: v.optional(v.array(v.object({ CertificateArn: v.optional(v.string()) })), []),
@@ -16,15 +16,15 @@ const CertificateResponse = v.pipe(
  */
 const EXPIRY_WARNING_MS = 30 * 24 * 3600_000;
 
-export const certificates: ReadinessCheck = {
+export const certificatesCheck: ReadinessCheck = {
   id: 'certificates',
   title: 'Certificates of the standby’s load balancers',
   why: 'With a certificate that is not valid every browser turns the users away who were just moved.',
   run: async ({ app, read, now }) => {
     const region = app.standby;
-    const groups = app.services.flatMap(({ standby }) => standby.targetGroupArn ?? []);
-    return checkEach([...new Set(groups)], async (arn) => {
-      const listeners = await readGroupListeners(read, region, arn, Listener);
+    const targetGroupArns = app.services.flatMap(({ standby }) => standby.targetGroupArn ?? []);
+    return checkEach([...new Set(targetGroupArns)], async (arn) => {
+      const listeners = await readTargetGroupListeners(read, region, arn, Listener);
       if (listeners === undefined) return checkHasLoadBalancer(read, region, arn);
       const certificateArns = listeners.flatMap((listener) =>
         listener.Certificates.flatMap(({ CertificateArn }) => CertificateArn ?? []),

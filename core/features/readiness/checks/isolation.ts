@@ -5,10 +5,10 @@ import {
   type CheckOutcome,
   checkEach,
   fail,
+  ignoreAbsent,
   PASS,
   type ReadAws,
   type ReadinessCheck,
-  unlessAbsent,
   warn,
 } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
@@ -24,7 +24,7 @@ const RouteTable = v.object({
 });
 const RouteTables = listSchema('RouteTables', RouteTable);
 
-export const isolation: ReadinessCheck = {
+export const isolationCheck: ReadinessCheck = {
   id: 'isolation',
   title: 'The subnets that a live drill cuts off from home',
   why: 'With other subnets than those of the tasks, a drill proves nothing and may hit others. Without room for its routes, FIS fails.',
@@ -32,7 +32,7 @@ export const isolation: ReadinessCheck = {
     const subnets = context.app.drill?.isolate?.subnets;
     return subnets === undefined
       ? []
-      : checkEach([checkTasks, checkRoutes, checkNeighbours], (check) => check(context, subnets));
+      : checkEach([checkTaskSubnets, checkRoutesQuota, checkNeighbours], (check) => check(context, subnets));
   },
 };
 
@@ -47,47 +47,60 @@ const readServiceSubnets = (read: ReadAws, app: ApplicationConfig): Promise<stri
     ),
   ]);
 
-async function checkTasks({ app, name, read }: CheckContext, subnets: readonly string[]): Promise<CheckOutcome> {
-  const byService = await readServiceSubnets(read, app);
-  const used = [...new Set(byService.flat())];
-  const foreign = subnets.filter((id) => !used.includes(id)).join(', ');
-  const uncut = used.filter((id) => !subnets.includes(id)).join(', ');
+async function checkTaskSubnets({ app, name, read }: CheckContext, subnets: readonly string[]): Promise<CheckOutcome> {
+  const subnetsByService = await readServiceSubnets(read, app);
+  const taskSubnets = [...new Set(subnetsByService.flat())];
+  const subnetsWithoutTasks = subnets.filter((id) => !taskSubnets.includes(id)).join(', ');
+  const unisolatedSubnets = taskSubnets.filter((id) => !subnets.includes(id)).join(', ');
   const fix = `name the subnets of the tasks in ${app.standby} in drill.isolate.subnets`;
-  const isComplete = byService.length > 0 && byService.every((ids) => ids.length > 0);
-  const what = `AWS shows no service of ${name} in ${foreign}, which a live drill cuts off`;
-  if (foreign !== '') return (isComplete ? fail : warn)(`foreign ${foreign}`, what, fix);
-  return uncut === '' ? PASS : warn(`uncut ${uncut}`, `tasks in ${uncut} still reach ${app.home} in a live drill`, fix);
+  const areAllSubnetsKnown = subnetsByService.length > 0 && subnetsByService.every((ids) => ids.length > 0);
+  const what = `AWS shows no service of ${name} in ${subnetsWithoutTasks}, which a live drill cuts off`;
+  if (subnetsWithoutTasks !== '')
+    return (areAllSubnetsKnown ? fail : warn)(`foreign ${subnetsWithoutTasks}`, what, fix);
+  return unisolatedSubnets === ''
+    ? PASS
+    : warn(`uncut ${unisolatedSubnets}`, `tasks in ${unisolatedSubnets} still reach ${app.home} in a live drill`, fix);
 }
 
 /** FIS copies a subnet's route table, and adds routes for home's address ranges. */
-async function checkRoutes(
+async function checkRoutesQuota(
   { app: { home, standby: region }, read }: CheckContext,
   subnets: readonly string[],
 ): Promise<CheckOutcome> {
-  const counts = (await readSubnetsById(read, region, subnets)).map(async ({ SubnetId, VpcId }) => {
+  const routeCounts = (await readSubnetsById(read, region, subnets)).map(async ({ SubnetId, VpcId }) => {
     const input = { Filters: [{ Name: 'vpc-id', Values: [VpcId] }] };
     const tables = await read({ action: 'ec2:DescribeRouteTables', region, input, answer: RouteTables });
-    const own = tables.find(({ Associations }) => Associations.some((entry) => entry.SubnetId === SubnetId));
-    return (own ?? tables.find(({ Associations }) => Associations.some(({ Main }) => Main)))?.Routes.length ?? 0;
+    const associatedTable = tables.find(({ Associations }) =>
+      Associations.some((entry) => entry.SubnetId === SubnetId),
+    );
+    return (
+      (associatedTable ?? tables.find(({ Associations }) => Associations.some(({ Main }) => Main)))?.Routes.length ?? 0
+    );
   });
-  const needed = Math.max(...(await Promise.all(counts))) + (home === 'us-east-1' ? 350 : 250);
+  const neededRoutes = Math.max(...(await Promise.all(routeCounts))) + (home === 'us-east-1' ? 350 : 250);
   const limit = await readQuota(read, region, ROUTES_QUOTA);
-  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_QUOTA.QuotaCode} --desired-value ${needed}`;
-  return limit >= needed
+  const fix = `aws service-quotas request-service-quota-increase --region ${region} --service-code vpc --quota-code ${ROUTES_QUOTA.QuotaCode} --desired-value ${neededRoutes}`;
+  return limit >= neededRoutes
     ? PASS
-    : warn(`routes ${limit}`, `${region} allows ${limit} ${ROUTES_QUOTA.title}, and a live drill needs ${needed}`, fix);
+    : warn(
+        `routes ${limit}`,
+        `${region} allows ${limit} ${ROUTES_QUOTA.title}, and a live drill needs ${neededRoutes}`,
+        fix,
+      );
 }
 
 function checkNeighbours(
   { app, name, fleet, read }: CheckContext,
   subnets: readonly string[],
 ): Promise<readonly CheckOutcome[]> {
-  const neighbours = Object.entries(fleet).filter(([other, { account }]) => other !== name && account === undefined);
-  return checkEach(neighbours, async ([other, config]) => {
-    const used = (await unlessAbsent(readServiceSubnets(read, config)))?.flat() ?? [];
-    const shared = subnets.filter((id) => used.includes(id)).join(', ');
-    const what = `a live drill of ${name} also cuts ${other} off from ${app.home}, in ${shared}`;
-    const fix = `give ${name} subnets of its own, or add the alarms of ${other} to verify.alarms`;
-    return shared === '' ? PASS : warn(`shared ${other}`, what, fix);
+  const neighbours = Object.entries(fleet).filter(
+    ([otherName, { account }]) => otherName !== name && account === undefined,
+  );
+  return checkEach(neighbours, async ([otherName, otherApp]) => {
+    const neighbourSubnets = (await ignoreAbsent(readServiceSubnets(read, otherApp)))?.flat() ?? [];
+    const sharedSubnets = subnets.filter((id) => neighbourSubnets.includes(id)).join(', ');
+    const what = `a live drill of ${name} also cuts ${otherName} off from ${app.home}, in ${sharedSubnets}`;
+    const fix = `give ${name} subnets of its own, or add the alarms of ${otherName} to verify.alarms`;
+    return sharedSubnets === '' ? PASS : warn(`shared ${otherName}`, what, fix);
   });
 }

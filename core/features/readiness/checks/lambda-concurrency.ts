@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { fail, PASS, type ReadAws, type ReadinessCheck, warn } from '../../../checks/check.ts';
-import { FUNCTIONS } from '../../../operations/functions.ts';
+import { MAIN_FUNCTIONS } from '../../../operations/functions.ts';
 
 const AccountLimitResponse = v.pipe(
   v.object({
@@ -14,11 +14,11 @@ const readAccountLimits = (read: ReadAws, region: string) =>
 /**
  * The number of Muster's functions that share the account's unreserved concurrency. Each may run once at the same time.
  */
-const UNRESERVED_FUNCTION_COUNT = FUNCTIONS.filter(
+const UNRESERVED_FUNCTION_COUNT = MAIN_FUNCTIONS.filter(
   ({ reservedConcurrency }) => reservedConcurrency === undefined,
 ).length;
 
-export const lambdaConcurrency: ReadinessCheck = {
+export const lambdaConcurrencyCheck: ReadinessCheck = {
   id: 'lambda-concurrency',
   title: 'How many functions the standby may run at once',
   why: 'New accounts may run ten. What is over the limit is refused: consumers fall behind, and Muster’s own steps wait.',

@@ -1,24 +1,24 @@
 import * as v from 'valibot';
-import { OWN_POINTS } from '../../../base/config/own-steps.ts';
-import { checkEach, fail, PASS, type ReadinessCheck, unlessAbsent } from '../../../checks/check.ts';
-import { listOwnRegions } from '../../../plan/own-steps.ts';
+import { OWN_STEP_POINTS } from '../../../base/config/own-steps.ts';
+import { checkEach, fail, ignoreAbsent, PASS, type ReadinessCheck } from '../../../checks/check.ts';
+import { listOwnStepRegions } from '../../../plan/own-steps.ts';
 
 /** Unlike GetFunction, this call shows neither code nor variables. */
 const ConcurrencyResponse = v.object({ ReservedConcurrentExecutions: v.optional(v.number()) });
 
-export const ownSteps: ReadinessCheck = {
+export const ownStepsCheck: ReadinessCheck = {
   id: 'own-steps',
   title: 'The functions of your own steps',
   why: 'A step whose function cannot be called pauses the move, and users may wait meanwhile.',
   run: ({ app, read }) => {
-    const functions = OWN_POINTS.flatMap((point) => {
+    const functions = OWN_STEP_POINTS.flatMap((point) => {
       const step = app.steps?.[point];
       if (step?.function === undefined) return [];
-      return listOwnRegions(step, app).map((region) => ({ point, region, name: step.function }));
+      return listOwnStepRegions(step, app).map((region) => ({ point, region, name: step.function }));
     });
     return checkEach(functions, async ({ point, region, name }) => {
       const input = { FunctionName: name };
-      const concurrency = await unlessAbsent(
+      const concurrency = await ignoreAbsent(
         read({ action: 'lambda:GetFunctionConcurrency', region, input, answer: ConcurrencyResponse }),
       );
       const subject = `the function ${name} of steps.${point}`;

@@ -4,30 +4,34 @@ import { checkEach, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { checkHasLoadBalancer } from '../../../checks/listeners.ts';
 import { readTrafficRecords } from '../../../traffic/read-records.ts';
 
-export const loadBalancedGroups: ReadinessCheck = {
+export const targetGroupsCheck: ReadinessCheck = {
   id: null,
   title: 'The target groups that muster.yaml names',
   why: 'Without a target group behind a load balancer, the service never counts as up.',
   run: ({ app, read }) =>
     checkEach(SIDES, (side) => {
-      const groups = app.services.flatMap((service) => service[side].targetGroupArn ?? []);
-      return checkEach(groups, (group) => checkHasLoadBalancer(read, app[side], group));
+      const targetGroupArns = app.services.flatMap((service) => service[side].targetGroupArn ?? []);
+      return checkEach(targetGroupArns, (group) => checkHasLoadBalancer(read, app[side], group));
     }),
 };
 
-export const ipv6: ReadinessCheck = {
+export const ipv6Check: ReadinessCheck = {
   id: null,
   title: 'AAAA records that muster.yaml does not know of',
   why: 'A promote does not wait until they lead to the standby, and the stack Stop makes no pair for them.',
   run: async ({ app, read }) => {
-    const sets = app.traffic.ipv6 ? [] : (await readTrafficRecords(read, app)).filter(({ type }) => type === 'AAAA');
+    const unexpectedAaaaSets = app.traffic.ipv6
+      ? []
+      : (await readTrafficRecords(read, app)).filter(({ type }) => type === 'AAAA');
     const fix = 'set traffic.ipv6: true in muster.yaml';
-    return sets.map(({ name }) => warn(name, `${name} has AAAA records, and muster.yaml says nothing of IPv6`, fix));
+    return unexpectedAaaaSets.map(({ name }) =>
+      warn(name, `${name} has AAAA records, and muster.yaml says nothing of IPv6`, fix),
+    );
   },
 };
 
 /** API Gateway's addresses change and belong to many APIs, so only the application can tell where users are. */
-export const regionHeader: ReadinessCheck = {
+export const regionHeaderCheck: ReadinessCheck = {
   id: null,
   title: 'A header that names the region',
   why: 'Muster cannot see that users of a planned move have arrived, and asks people.',

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { checkEach, fail, pass, type ReadinessCheck, unlessAbsent } from '../../../checks/check.ts';
+import { checkEach, fail, ignoreAbsent, pass, type ReadinessCheck } from '../../../checks/check.ts';
 import {
   formatCreateReplicaCommand,
   formatDescribeReplicasCommand,
@@ -17,14 +17,14 @@ const Table = v.object({
   }),
 });
 
-export const tables: ReadinessCheck = {
+export const tablesCheck: ReadinessCheck = {
   id: 'tables',
   title: 'DynamoDB tables and their replicas',
   why: 'Without a replica in the standby the table’s data is gone as long as home is.',
   run: ({ app, read }) => {
     const { home, standby } = app;
     return checkEach(listStoresOfKind(app, 'dynamodb-table'), async ({ name: TableName }) => {
-      const response = await unlessAbsent(
+      const response = await ignoreAbsent(
         read({ action: 'dynamodb:DescribeTable', region: standby, input: { TableName }, answer: Table }),
       );
       const createCommand = formatCreateReplicaCommand(TableName, { from: home, to: standby });

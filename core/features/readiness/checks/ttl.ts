@@ -7,7 +7,7 @@ import { readTrafficRecords } from '../../../traffic/read-records.ts';
  */
 const MAX_TTL_S = 60;
 
-export const ttl: ReadinessCheck = {
+export const ttlCheck: ReadinessCheck = {
   id: 'ttl',
   title: 'How long resolvers keep the old address',
   why: 'The TTL is part of the downtime: for so long after the traffic has moved users still reach the region that was left.',

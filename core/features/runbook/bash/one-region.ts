@@ -1,7 +1,7 @@
 import { bash } from '../../../base/shell.ts';
 
 /** How long DynamoDB needs to copy the last writes, by the rules of core/data/dynamodb-table/last-writes.ts. */
-export const LAST_WRITES_BASH = bash`
+export const AWAIT_LAST_WRITES_BASH = bash`
 # ---- Tables that only one region may write to ----
 
 # Prints ten times the largest replication latency of the last 10 minutes, in seconds.

@@ -98,7 +98,7 @@ verify_traffic() {
 `;
 
 /** A listener of the standby that leads elsewhere while it stands by (lambdas/steps/switch-listener/step.ts). */
-export const LISTENER_BASH = bash`
+export const SWITCH_LISTENER_BASH = bash`
 # The target group that has the tasks, of those between which deployments move them.
 find_active_target_group() {
   local target_arn count largest=0

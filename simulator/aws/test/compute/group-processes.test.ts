@@ -1,7 +1,7 @@
 import type { PutScheduledUpdateGroupActionCommandInput } from '@aws-sdk/client-auto-scaling';
 import { describe, expect, it } from 'vitest';
-import { planStop } from '../../../../core/aws/capacity.ts';
-import { STARTING_PROCESSES } from '../../../../core/compute/ec2/scaling.ts';
+import { planServiceStop } from '../../../../core/aws/capacity.ts';
+import { INSTANCE_STARTING_PROCESSES } from '../../../../core/compute/ec2/scaling.ts';
 import { sdkWorld, thrown } from './sdk.ts';
 import { HOUR, MINUTE, STANDBY, START_MS } from './world.ts';
 
@@ -181,7 +181,7 @@ describe('a warm pool', () => {
   it('starts instances when the desired capacity goes down, unless Launch is suspended', async () => {
     expect(await poolOf([])).toBe(3);
     expect(await poolOf(['AZRebalance', 'AlarmNotification', 'ScheduledActions'])).toBe(3);
-    expect(await poolOf(planStop(GROUP, STARTING_PROCESSES)?.suspended ?? [])).toBe(0);
+    expect(await poolOf(planServiceStop(GROUP, INSTANCE_STARTING_PROCESSES)?.suspended ?? [])).toBe(0);
   });
 });
 

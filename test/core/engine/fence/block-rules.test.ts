@@ -4,12 +4,12 @@ import { type ListenerRule, MATCH_ALL_CONDITIONS, planBlockRules } from '../../.
 
 const host = (name: string) => [{ Field: 'host-header', HostHeaderConfig: { Values: [name] } }];
 const rule = (priority: number | undefined, group: string | readonly string[], conditions: readonly object[] = []) =>
-  ({ priority, targetGroups: [group].flat(), conditions, isOurs: false }) satisfies ListenerRule;
+  ({ priority, targetGroups: [group].flat(), conditions, isMusterBlockRule: false }) satisfies ListenerRule;
 const ours = (priority: number, conditions: readonly object[]): ListenerRule => ({
   priority,
   conditions,
   targetGroups: [],
-  isOurs: true,
+  isMusterBlockRule: true,
 });
 const blocks = (...rules: readonly ListenerRule[]) => planBlockRules('L', rules, ['shop', 'shop-green']);
 

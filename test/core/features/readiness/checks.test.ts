@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { CHECK_IDS } from '../../../../core/base/readiness-ids.ts';
+import { READINESS_CHECK_IDS } from '../../../../core/base/readiness-ids.ts';
 import { READ_ACTIONS, type ReadAction } from '../../../../core/checks/actions.ts';
-import { type ReadAws, ReadError, runSafely } from '../../../../core/checks/check.ts';
-import { getCheck } from '../../../../core/features/readiness/checks.ts';
+import { type ReadAws, ReadError, runCheckSafely } from '../../../../core/checks/check.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { HEALTHY } from './healthy.ts';
 import { answering, NOW, ready, verdicts } from './world.ts';
 
 /** Which of the answers that it needs a check asks for. */
-async function asked(id: (typeof CHECK_IDS)[number]): Promise<ReadonlySet<ReadAction>> {
+async function asked(id: (typeof READINESS_CHECK_IDS)[number]): Promise<ReadonlySet<ReadAction>> {
   const actions = new Set<ReadAction>();
   const answers = answering(HEALTHY);
   const read: ReadAws = (question) => {
@@ -15,17 +15,17 @@ async function asked(id: (typeof CHECK_IDS)[number]): Promise<ReadonlySet<ReadAc
     return answers(question);
   };
   const app = ready();
-  await getCheck(id).run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW });
+  await getReadinessCheck(id).run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW });
   return actions;
 }
 
 // The example has no Auto Scaling group (ec2.test.ts), and no steps of its own (own-steps.test.ts).
 describe.each(
-  CHECK_IDS.filter(
+  READINESS_CHECK_IDS.filter(
     (id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'read-replica' && id !== 'isolation',
   ),
 )('%s', (id) => {
-  const check = getCheck(id);
+  const check = getReadinessCheck(id);
 
   test('passes where the standby is ready, and says what happens if it is not', async () => {
     expect(new Set(await verdicts(check, HEALTHY))).toEqual(new Set(['pass']));
@@ -40,7 +40,7 @@ describe.each(
         const answers = answering(HEALTHY);
         const read: ReadAws = (question) =>
           question.action === action ? Promise.reject(new ReadError(why, action, why, 'wait')) : answers(question);
-        const all = await runSafely(() => check.run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW }));
+        const all = await runCheckSafely(() => check.run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW }));
         expect(
           all.map(({ verdict }) => verdict),
           `${action} ${why}`,
@@ -56,7 +56,7 @@ describe.each(
 });
 
 test('every action that a check may ask is asked by one', async () => {
-  const all = await Promise.all(CHECK_IDS.map(asked));
+  const all = await Promise.all(READINESS_CHECK_IDS.map(asked));
   // The example has no Auto Scaling group (ec2.test.ts). Its quota was raised once, and it moves by a flag (verdicts.test.ts).
   const others = READ_ACTIONS.filter(
     (action) => !/^autoscaling:|DefaultServiceQuota$|GetHostedZone$|RoutingControlState$/.test(action),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { CheckId } from '../../../../core/base/readiness-ids.ts';
+import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import { ReadError, type ReadRequest } from '../../../../core/checks/check.ts';
-import { getCheck } from '../../../../core/features/readiness/checks.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { shop } from '../../fixture.ts';
 import { type Answers, gone, inStandby, verdicts } from './world.ts';
 
@@ -49,7 +49,7 @@ const WELL: Answers = {
   },
 };
 
-test.each<[CheckId, string, Answers, string[]]>([
+test.each<[ReadinessCheckId, string, Answers, string[]]>([
   ['launch-templates', 'one that exists', {}, ['pass']],
   ['launch-templates', 'a deleted one', { 'ec2:DescribeLaunchTemplateVersions': absent }, ['fail: absent it']],
   [
@@ -106,10 +106,10 @@ test.each<[CheckId, string, Answers, string[]]>([
   ],
   ['quotas', 'Spot alone', { ...template({ InstanceMarketOptions: { MarketType: 'spot' } }), ...quota(0) }, []],
 ])('%s of a group: %s', async (id, _, answers, found) => {
-  expect(await verdicts(getCheck(id), { ...WELL, ...answers }, app)).toEqual(found);
+  expect(await verdicts(getReadinessCheck(id), { ...WELL, ...answers }, app)).toEqual(found);
 });
 
-test.each<[CheckId, keyof Answers]>([
+test.each<[ReadinessCheckId, keyof Answers]>([
   ['launch-templates', 'ec2:DescribeLaunchTemplateVersions'],
   ['launch-templates', 'ec2:DescribeInstanceTypes'],
   ['images', 'ec2:DescribeImages'],
@@ -120,7 +120,7 @@ test.each<[CheckId, keyof Answers]>([
     throw new ReadError('denied', action, 'no', 'allow it');
   };
   for (const answer of [denied, {}])
-    expect(await verdicts(getCheck(id), { ...WELL, [action]: answer }, app)).toEqual([
+    expect(await verdicts(getReadinessCheck(id), { ...WELL, [action]: answer }, app)).toEqual([
       expect.stringMatching(/^unknown/),
     ]);
 });

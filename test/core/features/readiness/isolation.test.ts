@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import { type ReadRequest, runSafely } from '../../../../core/checks/check.ts';
-import { getCheck } from '../../../../core/features/readiness/checks.ts';
+import { type ReadRequest, runCheckSafely } from '../../../../core/checks/check.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { asGroup } from '../../../../sandbox/rehearsal/scenarios/aws.ts';
 import { withIsolation } from '../../../../sandbox/rehearsal/scenarios/isolation.ts';
 import { config, shop } from '../../fixture.ts';
@@ -40,7 +40,7 @@ const SOUND: Answers = {
 
 async function find(answers: Answers, app: ApplicationConfig = isolated): Promise<readonly string[]> {
   const context = { name: 'shop', app, fleet, read: answering({ ...SOUND, ...answers }), now: NOW };
-  const outcomes = await runSafely(() => getCheck('isolation').run(context));
+  const outcomes = await runCheckSafely(() => getReadinessCheck('isolation').run(context));
   return outcomes.flatMap((outcome) => (outcome.verdict === 'pass' ? [] : [`${outcome.verdict}: ${outcome.id}`]));
 }
 
@@ -70,7 +70,7 @@ test('an Auto Scaling group has its subnets too', async () => {
 });
 
 test('without the key it asks nothing', async () => {
-  expect(await getCheck('isolation').run({ name: 'shop', app: shop(), fleet, read: answering({}), now: NOW })).toEqual(
-    [],
-  );
+  expect(
+    await getReadinessCheck('isolation').run({ name: 'shop', app: shop(), fleet, read: answering({}), now: NOW }),
+  ).toEqual([]);
 });

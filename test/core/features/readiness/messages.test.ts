@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { loadConfig } from '../../../../cli/artifacts.ts';
+import { loadConfigOrExample } from '../../../../cli/artifacts.ts';
 import type { ReadinessFinding } from '../../../../core/engine/readiness.ts';
 import { formatReadiness, renderReadinessChanges } from '../../../../core/features/readiness/readiness-message.ts';
 import { readable } from '../../messages-text.ts';
@@ -26,7 +26,7 @@ test('news about a whole fleet has five findings, the worst first, and counts th
 });
 
 test('of one application the checks that passed are counted, and a finding names its check', async () => {
-  const app = (await loadConfig()).applications['shop'];
+  const app = (await loadConfigOrExample()).applications['shop'];
   if (app === undefined) throw new Error('the example has no shop');
   const state = { findings: [finding('the key is off')], passed: ['ttl', 'images'] } as const;
   const seen = { name: 'shop', app, state, history: [] };

@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../../../core/base/config/schema.ts';
-import type { CheckId } from '../../../../core/base/readiness-ids.ts';
+import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import type { ReadRequest } from '../../../../core/checks/check.ts';
 import { shop } from '../../fixture.ts';
 import { environmentIn } from './healthy.ts';
@@ -167,4 +167,4 @@ export const NEEDED = {
       ['warn: overlap vpc-us-east-1 vpc-us-west-2', '172.16.4.0/24'],
     ],
   ],
-} satisfies { readonly [Id in CheckId]?: readonly Row[] };
+} satisfies { readonly [Id in ReadinessCheckId]?: readonly Row[] };

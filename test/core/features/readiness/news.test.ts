@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckOutcome } from '../../../../core/checks/check.ts';
 import { EMPTY_READINESS, type Readiness, type ReadinessSnapshot } from '../../../../core/engine/readiness.ts';
-import { findReadinessChanges, markNotified } from '../../../../core/features/readiness/changes.ts';
+import { findReadinessChanges, markChangesNotified } from '../../../../core/features/readiness/changes.ts';
 import { applyCheckResults, type CheckRunResults, isSameReadiness } from '../../../../core/features/readiness/ready.ts';
 
 const at = (hours: number): string => new Date(Date.UTC(2026, 10, 20) + hours * 3600_000).toISOString();
@@ -17,7 +17,7 @@ function play(judged: readonly CheckOutcome[], posted: (hour: number) => boolean
     const look: CheckRunResults = new Map([['kms-keys', [one]]]);
     const next = applyCheckResults(state, look, at(hour), at(hour - 1));
     const news = findReadinessChanges(next, written, at(hour));
-    const kept = posted(hour) ? markNotified(next, news) : next;
+    const kept = posted(hour) ? markChangesNotified(next, news) : next;
     if (!isSameReadiness(state, kept)) written.push({ at: at(hour), state: kept });
     state = written.at(-1)?.state ?? EMPTY_READINESS;
     return posted(hour) ? [...news.added.map(({ verdict }) => verdict), ...news.resolved.map(() => 'gone')].join() : '';

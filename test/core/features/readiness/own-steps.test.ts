@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type ReadAws, ReadError } from '../../../../core/checks/check.ts';
-import { ownSteps } from '../../../../core/features/readiness/checks/own-steps.ts';
+import { ownStepsCheck } from '../../../../core/features/readiness/checks/own-steps.ts';
 import { config, HOME, STANDBY, shop } from '../../fixture.ts';
 import { NOW } from './world.ts';
 
@@ -30,7 +30,7 @@ test.each([
     if (region === HOME && atHome instanceof Error) throw atHome;
     return region === HOME ? atHome : {};
   }) as ReadAws;
-  const outcomes = await ownSteps.run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW });
+  const outcomes = await ownStepsCheck.run({ name: 'shop', app, fleet: { shop: app }, read, now: NOW });
   expect(asked).toEqual([`pods ${STANDBY}`, `pods ${HOME}`, `status ${STANDBY}`]);
   expect(outcomes).toMatchObject([{ verdict: 'pass' }, outcome, { verdict: 'pass' }]);
 });

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import type { CheckId } from '../../../../core/base/readiness-ids.ts';
-import { getCheck } from '../../../../core/features/readiness/checks.ts';
+import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { HEALTHY } from './healthy.ts';
 import { joined } from './needed-rows.ts';
 import { judgedBy, verdicts } from './world.ts';
 
 test('networks on transit gateways that do not overlap pass', async () => {
   const apart = joined(['10.0.0.0/16'], '10.1.0.0/16');
-  expect(await verdicts(getCheck('address-ranges'), { ...HEALTHY, ...apart })).toEqual(['pass']);
+  expect(await verdicts(getReadinessCheck('address-ranges'), { ...HEALTHY, ...apart })).toEqual(['pass']);
 });
 
 test.each(['queues', 'user-pools', 'database-proxies', 'caches'] as const)(
@@ -15,7 +15,7 @@ test.each(['queues', 'user-pools', 'database-proxies', 'caches'] as const)(
   async (id) => {
     const plain = { taskDefinition: { containerDefinitions: [{ name: 'web', image: 'web:1' }] } };
     expect(
-      await verdicts(getCheck(id), {
+      await verdicts(getReadinessCheck(id), {
         'ecs:DescribeServices': HEALTHY['ecs:DescribeServices'] ?? {},
         'ecs:DescribeTaskDefinition': plain,
       }),
@@ -23,7 +23,7 @@ test.each(['queues', 'user-pools', 'database-proxies', 'caches'] as const)(
   },
 );
 
-test.each<[CheckId, object]>([
+test.each<[ReadinessCheckId, object]>([
   [
     'tables',
     {
@@ -43,7 +43,7 @@ test.each<[CheckId, object]>([
     },
   ],
 ])('%s: a resource that is being changed serves', async (id, answers) => {
-  expect(new Set((await judgedBy(getCheck(id), { ...HEALTHY, ...answers })).map(({ verdict }) => verdict))).toEqual(
-    new Set(['pass']),
-  );
+  expect(
+    new Set((await judgedBy(getReadinessCheck(id), { ...HEALTHY, ...answers })).map(({ verdict }) => verdict)),
+  ).toEqual(new Set(['pass']));
 });

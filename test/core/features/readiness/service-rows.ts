@@ -1,4 +1,4 @@
-import type { CheckId } from '../../../../core/base/readiness-ids.ts';
+import type { ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import type { ReadRequest } from '../../../../core/checks/check.ts';
 import { GROUP } from './healthy.ts';
 import type { Row } from './world.ts';
@@ -88,4 +88,4 @@ export const OF_SERVICES = {
       'warn: undone web evening',
     ],
   ],
-} satisfies { readonly [Id in CheckId]?: readonly Row[] };
+} satisfies { readonly [Id in ReadinessCheckId]?: readonly Row[] };

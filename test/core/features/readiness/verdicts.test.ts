@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { CHECK_IDS, type CheckId } from '../../../../core/base/readiness-ids.ts';
+import { READINESS_CHECK_IDS, type ReadinessCheckId } from '../../../../core/base/readiness-ids.ts';
 import { ReadError, type ReadRequest } from '../../../../core/checks/check.ts';
-import { getCheck } from '../../../../core/features/readiness/checks.ts';
+import { getReadinessCheck } from '../../../../core/features/readiness/checks.ts';
 import { byControls } from '../../../../sandbox/rehearsal/scenarios/arc.ts';
 import { config, shop } from '../../fixture.ts';
 import { HEALTHY, SECRET } from './healthy.ts';
@@ -82,7 +82,10 @@ const healthCheck = (change: object) => ({
 
 /** ec2.test.ts has the checks of Auto Scaling groups. */
 const ROWS: {
-  readonly [Id in Exclude<CheckId, 'launch-templates' | 'own-steps' | 'isolation' | 'read-replica'>]: readonly Row[];
+  readonly [Id in Exclude<
+    ReadinessCheckId,
+    'launch-templates' | 'own-steps' | 'isolation' | 'read-replica'
+  >]: readonly Row[];
 } = {
   'record-sets': [
     [
@@ -379,12 +382,12 @@ const ROWS: {
   ],
 };
 
-const EVERY = CHECK_IDS.filter(
+const EVERY = READINESS_CHECK_IDS.filter(
   (id) => id !== 'launch-templates' && id !== 'own-steps' && id !== 'isolation' && id !== 'read-replica',
 ).flatMap((id) => ROWS[id].map((row) => ({ id, what: row[0], row })));
 
 test.each(EVERY)('$id does not pass: $what', async ({ id, row: [, answers, finds, app] }) => {
-  const all = await judgedBy(getCheck(id), { ...HEALTHY, ...answers }, app);
+  const all = await judgedBy(getReadinessCheck(id), { ...HEALTHY, ...answers }, app);
   const first = all.find((one) => one.verdict !== 'pass');
   const [found, named = ''] = [finds].flat();
   expect(first).toMatchObject({ what: expect.stringContaining(named), fix: expect.any(String) });

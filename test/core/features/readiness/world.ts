@@ -7,7 +7,7 @@ import {
   ReadError,
   type ReadinessCheck,
   type ReadRequest,
-  runSafely,
+  runCheckSafely,
 } from '../../../../core/checks/check.ts';
 import { shop } from '../../fixture.ts';
 
@@ -62,7 +62,7 @@ export function judgedBy(
   app: ApplicationConfig = ready(),
 ): Promise<readonly CheckOutcome[]> {
   const context = { name: 'shop', app, fleet: { shop: app }, read: answering(answers), now: NOW };
-  return runSafely(() => check.run(context));
+  return runCheckSafely(() => check.run(context));
 }
 
 /** The same as one word each: the verdict, and the id of what was found. */

@@ -32,8 +32,8 @@ function told(change: Partial<ReminderContent> = {}): ReminderContent {
     person: 'ana',
     passedOver: [],
     lastPassedDrill,
-    lastRecovery: undefined,
-    openFindings: 0,
+    lastRecoveryText: undefined,
+    openFindingCount: 0,
     ...change,
   };
 }
@@ -45,7 +45,7 @@ describe('a reminder', () => {
   test('says what is due when, whose turn it is, what was before, and offers what to do', () => {
     const message = renderReminderMessage(
       config(),
-      [told({ lastRecovery: 'The last recovery took 5 min 12 s, on Friday 2 October.', openFindings: 2 })],
+      [told({ lastRecoveryText: 'The last recovery took 5 min 12 s, on Friday 2 October.', openFindingCount: 2 })],
       0,
       TODAY,
     );
@@ -92,7 +92,14 @@ test('one message for many stays within the limits of Slack, whatever names and 
 });
 
 test('each dialog is one that Slack takes, and says what stands now', () => {
-  const postponement = { kind: 'snoozed', after: null, seq: 3, on: '2026-12-25', by: 'bo', reason: LONG } as const;
+  const postponement = {
+    kind: 'snoozed',
+    after: null,
+    seq: 3,
+    remindOn: '2026-12-25',
+    by: 'bo',
+    reason: LONG,
+  } as const;
   const rehearsal = getNextRehearsal(INTERVAL, PASSED, NOTHING, TODAY);
   const ids = { reminder: 'shop', after: PASSED.id };
   const now = { ids, rehearsal, postponement, person: 'ana', nextPerson: 'chen', today: TODAY };

@@ -120,7 +120,7 @@ export class Play {
       lastPassedDrill,
       reminders: foldReminders(events),
       openIssues,
-      isOnHold: false,
+      isRehearsalOnHold: false,
     }));
   }
 

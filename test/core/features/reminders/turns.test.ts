@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Turn } from '../../../../core/features/reminders/fold.ts';
+import type { RotaTurn } from '../../../../core/features/reminders/fold.ts';
 import {
   pickNextPerson,
   pickSuccessor,
@@ -62,7 +62,7 @@ describe('the person who is reminded', () => {
 
   test('is no one if all have left, and a person who passed it on if no other is left', () => {
     expect(resolveTurn(ROTA, new Set(ROTA), undefined, [])).toMatchObject({ person: null });
-    const passed: Turn = { after: null, person: 'chen', since: '1', passedBy: ['ana', 'bo'] };
+    const passed: RotaTurn = { after: null, person: 'chen', since: '1', passedBy: ['ana', 'bo'] };
     expect(resolveTurn(ROTA, new Set(['chen']), passed, [])).toMatchObject({ person: 'ana' });
   });
 });

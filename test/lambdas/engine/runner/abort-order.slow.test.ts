@@ -150,7 +150,7 @@ const aborting = (who: 'bo' | 'chen'): Actor => ({
         reason: 'home is back',
         click: `typed by ${who}`,
         nonce: undefined,
-        typed: undefined,
+        typedConfirmation: undefined,
       },
       async () => undefined,
     );

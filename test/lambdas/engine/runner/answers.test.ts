@@ -9,25 +9,25 @@ test.each([throttled, silence(), fails()])(
   'an answer stands in for one that AWS does not give now (%s)',
   async (error) => {
     const answers = new ResponseCache(() => 0);
-    await expect(answers.call('a', asked(error))).rejects.toBe(error);
-    expect(await answers.call('a', asked())).toBe('writer');
-    expect(await answers.call('a', asked(error))).toBe('writer');
-    await expect(answers.call('b', asked(error))).rejects.toBe(error);
+    await expect(answers.callOrUseLast('a', asked(error))).rejects.toBe(error);
+    expect(await answers.callOrUseLast('a', asked())).toBe('writer');
+    expect(await answers.callOrUseLast('a', asked(error))).toBe('writer');
+    await expect(answers.callOrUseLast('b', asked(error))).rejects.toBe(error);
   },
 );
 
 test('a refusal is an answer, and takes the place of the last one', async () => {
   const answers = new ResponseCache(() => 0);
-  await answers.call('a', asked());
-  await expect(answers.call('a', asked(no('DBClusterNotFoundFault')))).rejects.toThrow();
+  await answers.callOrUseLast('a', asked());
+  await expect(answers.callOrUseLast('a', asked(no('DBClusterNotFoundFault')))).rejects.toThrow();
 });
 
 test('an answer says nothing a minute later', async () => {
   let now_ms = 0;
   const answers = new ResponseCache(() => now_ms);
-  await answers.call('a', asked());
+  await answers.callOrUseLast('a', asked());
   now_ms = 60_000;
-  expect(await answers.call('a', asked(throttled))).toBe('writer');
+  expect(await answers.callOrUseLast('a', asked(throttled))).toBe('writer');
   now_ms = 60_001;
-  await expect(answers.call('a', asked(throttled))).rejects.toBe(throttled);
+  await expect(answers.callOrUseLast('a', asked(throttled))).rejects.toBe(throttled);
 });

@@ -47,7 +47,7 @@ export function ledgerWith(
     table: '',
     macKeyId: '',
     secrets: { signing: '', botToken: '', selfTest: '' },
-    machines: '',
+    stateMachineArnPrefix: '',
   };
   const now_ms = (): number => Date.parse(later(seconds));
   const world = { config: config(), environment, ledger, now_ms, createNonce: () => 'n0nce' } as StepDependencies;

@@ -49,7 +49,7 @@ async function attempt(events: readonly Timed[], of = healthy, change: Partial<S
     decide: () => ({ do: 'wait', why: 'it is under way' }),
     perform: () => Promise.resolve(),
     needsOldRegion: () => true,
-    renew: async (): Promise<RenewalResult> => ({ ok: true, value: forced }),
+    replan: async (): Promise<RenewalResult> => ({ ok: true, value: forced }),
     ...change,
   };
   await runStep(step, { operation: ID, step: 'scale-out' }, world);
@@ -67,7 +67,7 @@ describe('the region that a planned move leaves is lost', () => {
     ['it answers', [[]]],
     ['it answers again', [[LOST, observed(false, 120)]]],
     ['the step does not need it', [[LOST], healthy, { needsOldRegion: () => false }]],
-    ['a new observation finds it well', [[LOST], healthy, { renew: async () => ({ ok: true, value: healthy }) }]],
+    ['a new observation finds it well', [[LOST], healthy, { replan: async () => ({ ok: true, value: healthy }) }]],
     ['the move is forced', [[LOST], forced]],
   ])('no one is asked if %s', async (_, given) => {
     expect(await attempt(...given)).toMatchObject({ hasObserved: true, rounds: [{ round: 1 }], pause: undefined });
@@ -84,7 +84,7 @@ describe('the region that a planned move leaves is lost', () => {
     },
   );
   test('it pauses with the reason if no plan is possible', async () => {
-    const { pause } = await attempt([LOST], healthy, { renew: async () => ({ ok: false, failure: 'RDS is silent' }) });
+    const { pause } = await attempt([LOST], healthy, { replan: async () => ({ ok: false, failure: 'RDS is silent' }) });
     expect(pause).toMatchObject({ why: expect.stringContaining('RDS is silent'), lostRegion: HOME });
   });
 });

@@ -5,7 +5,7 @@ import { hashPlan } from '../../../../core/plan/plan.ts';
 import { promoteDatabase } from '../../../../core/steps/promote-database/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import { finishStep, pauseStep, requireOperation } from '../../../../lambdas/engine/runner/entries.ts';
-import { passNoReturn, withdrawRefusedCall } from '../../../../lambdas/engine/runner/no-return.ts';
+import { tryPassNoReturn, withdrawRefusedCall } from '../../../../lambdas/engine/runner/no-return.ts';
 import { applyPauseVerdict } from '../../../../lambdas/engine/runner/paused.ts';
 import { recordRoundDecision } from '../../../../lambdas/engine/runner/round.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
@@ -58,7 +58,7 @@ test.each([
   const { of, aborts } = world(undefined, [by({ act: CALL, noReturn: true }, 'step-acting')]);
   const operation = await requireOperation(of, ID);
   const refused = () => withdrawRefusedCall(of, operation, STEP, CALL, 'it moves already', { isFirstTry: true });
-  for (const isFirstTry of tries) await passNoReturn(of, operation, STEP, CALL, 'called', { isFirstTry });
+  for (const isFirstTry of tries) await tryPassNoReturn(of, operation, STEP, CALL, 'called', { isFirstTry });
   expect(await refused()).toBe(false);
   expect(aborts()).toEqual(['no-return', 'no-return']);
 });

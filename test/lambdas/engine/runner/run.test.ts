@@ -247,7 +247,7 @@ test('a refusal for good of what was tried again takes the act back, and asks ab
   const { plan, facts } = from;
   const gone: Step<null, string> = {
     ...step(changes, failing('InvalidStateFault', 400, 1)),
-    handleRefusal: () => ({ do: 'ask', why: 'no', plan, facts, isCertain: true }),
+    handleRefusal: () => ({ do: 'ask', why: 'no', plan, facts, surelyHadNoEffect: true }),
   };
   const { world, told } = ledgerWith(tried, 300);
   await run(gone, world);
@@ -308,7 +308,7 @@ describe('an approval that has grown too old', () => {
   const renewing = (decision = changes, ends?: Error): Step<null, string> => ({
     ...step(decision, ends),
     limit_s: () => 9_000,
-    renew: async () => ({ ok: true, value: { plan, facts } }),
+    replan: async () => ({ ok: true, value: { plan, facts } }),
   });
   const asked = (more: object) => ({
     round: 2,

@@ -92,7 +92,7 @@ export class Aws {
         return { do: 'ask', why: 'the loss is another', plan: wanted, facts: renewed(operation) };
       },
       perform: async (_, context) => this.#perform(context),
-      renew: async ({ operation }) => ({ ok: true, value: { plan: operation.plan, facts: renewed(operation) } }),
+      replan: async ({ operation }) => ({ ok: true, value: { plan: operation.plan, facts: renewed(operation) } }),
     };
   }
 
@@ -101,10 +101,10 @@ export class Aws {
     return {
       ...switchTraffic,
       observe: async () => ({
-        answer: known({ answer: this.hasMoved ? 'standby' : 'home', addresses: [] }),
+        routing: known({ answer: this.hasMoved ? 'standby' : 'home', addresses: [] }),
         isSet: this.hasMoved,
         changes: this.hasMoved ? [] : [switchChange(PUT_FLAG)],
-        note: '',
+        detailSuffix: '',
       }),
       perform: async (_, context) => this.#perform(context),
     };

@@ -4,7 +4,7 @@ import type { evaluateQuorum, evaluateVote } from '../../../../core/engine/appro
 import type { findApprovalStaleness } from '../../../../core/engine/freshness.ts';
 import { getCurrentRound, type Operation } from '../../../../core/engine/operation.ts';
 import { createTerms } from '../../../../core/engine/terms.ts';
-import { forDirection } from '../../../../core/plan/direction.ts';
+import { orientAppForMove } from '../../../../core/plan/direction.ts';
 import type { applyPlanToApp } from '../../../../core/plan/targets.ts';
 import type { withdrawNoReturn, withdrawRefusedCall } from '../../../../lambdas/engine/runner/no-return.ts';
 import type { isOrderedWithAbort } from '../../../../lambdas/engine/runner/step.ts';
@@ -193,7 +193,7 @@ export const DEFECTS: Readonly<Record<string, Defect>> = {
     targetsOf:
       ({ applications }) =>
       (plan, configured) =>
-        forDirection(applications['shop'] ?? configured, plan),
+        orientAppForMove(applications['shop'] ?? configured, plan),
   },
   'a refusal takes back what another invocation called': {
     from: 'twice',

@@ -233,7 +233,7 @@ export class RulesWorld {
       nonce,
       step: isDecision ? this.aws.mover : undefined,
       reason: 'because',
-      typed: this.#from.plan.to,
+      typedConfirmation: this.#from.plan.to,
       click: `click-${this.#clicks.length + 1}`,
     };
     this.#clicks.push([incoming, press]);

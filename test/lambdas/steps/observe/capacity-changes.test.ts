@@ -25,7 +25,7 @@ describe('the cause of lost capacity', () => {
   const asked = async (activities: readonly object[], service = web) => {
     const calls = fakeAws({ DescribeScalingActivities: { ScalingActivities: activities, Activities: activities } });
     if (service === undefined) throw new Error('the example has two services');
-    return { said: await client().findLastActivity(service, 1_000_000), calls };
+    return { said: await client().findLastScalingCause(service, 1_000_000), calls };
   };
   test.each<[string, readonly object[], string | undefined]>([
     ['no activity that AWS knows of', [], undefined],

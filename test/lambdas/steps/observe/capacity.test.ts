@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { ServiceConfig } from '../../../../core/base/config/schema.ts';
-import { GROUP_PROCESSES } from '../../../../core/compute/ec2/scaling.ts';
+import { AUTO_SCALING_PROCESSES } from '../../../../core/compute/ec2/scaling.ts';
 import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
 import { createCapacityClient } from '../../../../lambdas/compute/capacity.ts';
@@ -336,7 +336,7 @@ describe('a capacity is set', () => {
     ]);
     const up = await set(fleet, { min: 1, desired: 2, max: 4, suspended: [] });
     expect(up.done).toEqual(['UpdateAutoScalingGroup', 'ResumeProcesses']);
-    expect(up.calls[1]?.input['ScalingProcesses']).toEqual([...GROUP_PROCESSES]);
+    expect(up.calls[1]?.input['ScalingProcesses']).toEqual([...AUTO_SCALING_PROCESSES]);
     expect((await set(fleet, { min: 1, desired: 2, max: 4 })).done).toEqual(['UpdateAutoScalingGroup']);
   });
 });

@@ -11,7 +11,7 @@ export function looking(step: StepId, seconds: number, options: Parameters<typeo
   const known = contextOf(step, seconds, options);
   const context: StepContext = {
     ...known,
-    configured: known.app,
+    configuredApp: known.app,
     environment: ENVIRONMENT,
     ledger,
     token: undefined,

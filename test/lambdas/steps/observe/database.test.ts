@@ -2,16 +2,20 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { DatabasePlan } from '../../../../core/data/database-plan.ts';
 import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
-import { isRetryable } from '../../../../lambdas/base/retryable.ts';
-import { createRegionClient, getArnRegion, observeDatabase } from '../../../../lambdas/data/aurora-global/database.ts';
-import { hasWrittenSince } from '../../../../lambdas/plan/home-writes.ts';
+import { isRetryableRefusal } from '../../../../lambdas/base/retryable.ts';
+import {
+  createAuroraRegionClient,
+  getArnRegion,
+  observeAuroraDatabase,
+} from '../../../../lambdas/data/aurora-global/database.ts';
+import { hasHomeWrittenSince } from '../../../../lambdas/plan/home-writes.ts';
 import { HOME_CLUSTER, STANDBY_CLUSTER, shop } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, no, silence } from '../../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const NOW_MS = Date.parse('2026-11-20T23:14:00.000Z');
-const client = () => createRegionClient('us-west-2', getClientOptions({}, STANDARD_RETRY));
+const client = () => createAuroraRegionClient('us-west-2', getClientOptions({}, STANDARD_RETRY));
 const global = (change: object = {}) => ({
   DescribeGlobalClusters: {
     GlobalClusters: [
@@ -97,7 +101,7 @@ describe('a cluster', () => {
       DescribeDBClusters: { DBClusters: one === undefined ? [] : [one] },
       DescribeDBInstances: { DBInstances: instances },
     });
-    return { calls, observed: client().cluster('shop-usw2') };
+    return { calls, observed: client().readCluster('shop-usw2') };
   };
   test('has its own instances, whatever they are at', async () => {
     const { calls, observed } = seen(cluster, [{ DBInstanceIdentifier: 'a', DBInstanceStatus: 'creating' }, {}]);
@@ -240,8 +244,8 @@ test.each([
   ['DBClusterNotFoundFault', false],
   ['AccessDenied', false],
 ])('a call that is refused with %s may pass by itself: %s', (code, passes) => {
-  expect(isRetryable({ kind: 'refused', code, text: '' })).toBe(passes);
-  expect(isRetryable({ kind: 'failing', text: code })).toBe(false);
+  expect(isRetryableRefusal({ kind: 'refused', code, text: '' })).toBe(passes);
+  expect(isRetryableRefusal({ kind: 'failing', text: code })).toBe(false);
 });
 
 test('an ARN says its region, and what is none says nothing', () => {
@@ -258,8 +262,8 @@ describe('all that is seen of a database', () => {
   };
   const observe = (answers: Readonly<Record<string, Answer>>, now_ms: number | undefined = NOW_MS) => {
     const calls = fakeAws({ ...well, ...answers });
-    const home = createRegionClient('us-east-1', getClientOptions({}, STANDARD_RETRY));
-    return observeDatabase(client(), home, names, now_ms).then((seen) => ({ seen, calls }));
+    const home = createAuroraRegionClient('us-east-1', getClientOptions({}, STANDARD_RETRY));
+    return observeAuroraDatabase(client(), home, names, now_ms).then((seen) => ({ seen, calls }));
   };
   test('without its global cluster’s answer is unknown, whatever else answers', async () => {
     expect((await observe({ DescribeGlobalClusters: silence() })).seen).toEqual({
@@ -300,7 +304,7 @@ describe('a home that fell silent', () => {
   const NOW_S = NOW_MS / 1000;
   const wrote = (answer: Answer) => {
     fakeAws({ GetMetricData: answer });
-    return hasWrittenSince(new Date((NOW_S - 300) * 1000).toISOString(), shop(), NOW_MS);
+    return hasHomeWrittenSince(new Date((NOW_S - 300) * 1000).toISOString(), shop(), NOW_MS);
   };
   const point = (age_s: number, lag_ms: number): Answer => ({
     MetricDataResults: [{ Id: 'metric0', Values: [lag_ms], Timestamps: [new Date((NOW_S - age_s) * 1000)] }],

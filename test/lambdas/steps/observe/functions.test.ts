@@ -6,7 +6,7 @@ import {
   wakeExecution,
 } from '../../../../lambdas/aws/executions.ts';
 import { invokeRedraw } from '../../../../lambdas/aws/functions.ts';
-import { publishPage } from '../../../../lambdas/aws/pages.ts';
+import { publishPagerMessage } from '../../../../lambdas/aws/pages.ts';
 import { invokeApprove } from '../../../../lambdas/slack/functions.ts';
 import { ID } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, inputsOf, no, SILENT, silence } from '../../aws.ts';
@@ -153,7 +153,7 @@ describe('a page', () => {
   const page = { name: ID, subject: 'approval needed', text: 'You are paged because "no one" answered.' };
   const sent = async (change: object = {}) => {
     const calls = fakeAws({ Publish: {} });
-    await publishPage(TOPIC, { ...page, ...change });
+    await publishPagerMessage(TOPIC, { ...page, ...change });
     const { Subject, Message, ...rest } = calls[0]?.input ?? {};
     const texts = JSON.parse(String(Message)) as Record<string, string>;
     return { region: calls[0]?.region, subject: String(Subject), texts, rest };
@@ -180,6 +180,6 @@ describe('a page', () => {
   });
   test('that SNS did not take was not sent', async () => {
     fakeAws({ Publish: no('NotFound') });
-    await expect(publishPage(TOPIC, page)).rejects.toThrow('NotFound');
+    await expect(publishPagerMessage(TOPIC, page)).rejects.toThrow('NotFound');
   });
 });

@@ -103,9 +103,9 @@ describe('the goal, checked once more', () => {
     ['a worker', { DescribeRule: { State: 'DISABLED' } }, /nightly.*DISABLED/],
     ['the flag', { HeadObject: no('NotFound') }, /s3:\/\/muster-flag-usw2\/shop\/standby-is-active/],
   ])('%s that fell back is named, alone', async (_, answers, said) => {
-    const { regressions, unobserved } = await look(answers);
+    const { regressions, unobservedNotes } = await look(answers);
     expect(regressions).toEqual([expect.stringMatching(said)]);
-    expect(unobserved).toEqual([]);
+    expect(unobservedNotes).toEqual([]);
   });
   test('a host name that points home again is reported by name', async () => {
     const well = net.resolve;
@@ -119,13 +119,13 @@ describe('the goal, checked once more', () => {
     ['a worker', 'nightly', { DescribeRule: silence() }],
     ['the flag', 'flag', { HeadObject: silence() }],
   ])('%s that cannot be seen is not said to be there, nor to be gone', async (_, said, answers) => {
-    const { regressions, unobserved } = await look(answers);
-    expect([regressions, unobserved]).toEqual([[], [expect.stringContaining(said)]]);
+    const { regressions, unobservedNotes } = await look(answers);
+    expect([regressions, unobservedNotes]).toEqual([[], [expect.stringContaining(said)]]);
   });
   test('the names that no resolver tells are not said to be there', async () => {
     led(new Error('SERVFAIL'));
-    const { regressions, unobserved } = await look();
-    expect([regressions, unobserved]).toEqual([[], [expect.any(String)]]);
+    const { regressions, unobservedNotes } = await look();
+    expect([regressions, unobservedNotes]).toEqual([[], [expect.any(String)]]);
   });
   test('parts that the operation did not reach, or people skipped, are not checked', async () => {
     const skipped = [...done, 'switch-workers', 'switch-traffic'].map((step) =>
@@ -167,13 +167,13 @@ describe('the goal, checked once more', () => {
       80,
     );
     expect(
-      (await look({ ...less, DescribeScalingActivities: activity(100) }, [began, ...everything])).loweredBy,
+      (await look({ ...less, DescribeScalingActivities: activity(100) }, [began, ...everything])).scaleInCauses,
     ).toEqual({ web: 'scheduled action nightly', orders: 'scheduled action nightly' });
     expect(
-      (await look({ ...less, DescribeScalingActivities: activity(79) }, [began, ...everything])).loweredBy,
+      (await look({ ...less, DescribeScalingActivities: activity(79) }, [began, ...everything])).scaleInCauses,
     ).toEqual({});
-    expect((await look({ ...less, DescribeScalingActivities: silence() }, [began, ...everything])).loweredBy).toEqual(
-      {},
-    );
+    expect(
+      (await look({ ...less, DescribeScalingActivities: silence() }, [began, ...everything])).scaleInCauses,
+    ).toEqual({});
   });
 });

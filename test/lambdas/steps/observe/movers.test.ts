@@ -179,7 +179,7 @@ describe('the record of the strategy record', () => {
   test('that was accepted long ago is not known where Route 53 is silent: resolvers say', async () => {
     led('home');
     const { seen, decision } = await look(silence(), 400, [acted('switch-traffic', POINT, 110), noted(111)]);
-    expect(seen.note).toEqual(expect.any(String));
+    expect(seen.detailSuffix).toEqual(expect.any(String));
     expect(decision).toMatchObject({ do: 'wait' });
   });
   test('is pointed in one batch, and that Route 53 took it is in the ledger', async () => {
@@ -279,7 +279,10 @@ describe('the writer, as promote-database observes it', () => {
     const calls = fakeAws({ ...world(), ...running, RegisterScalableTarget: {}, UpdateService: {} });
     const { context } = looking('promote-database', 200, { events, from: planned('healthy') });
     const seen = await promoteDatabase.observe(context);
-    expect(seen.home?.services).toMatchObject([{ ok: true, value: { region: 'us-east-1', running: 6 } }, { ok: true }]);
+    expect(seen.homeFence?.services).toMatchObject([
+      { ok: true, value: { region: 'us-east-1', running: 6 } },
+      { ok: true },
+    ]);
     expect(promoteDatabase.decide(seen, context)).toMatchObject({
       do: 'change',
       changes: [{ action: { part: 'services', service: 'web', capacity: { desired: 0 } } }, {}],
@@ -293,7 +296,7 @@ describe('the writer, as promote-database observes it', () => {
   test('is news where it is not what was written last, and AWS’s no is judged by what was called', async () => {
     const { database } = await look(world({ GlobalClusterMembers: members(STANDBY_CLUSTER) }));
     const { context } = looking('promote-database', 110, { from: planned('lost') });
-    const seen = { database, home: undefined };
+    const seen = { database, homeFence: undefined };
     expect(promoteDatabase.eventsToRecord?.(seen, context)).toMatchObject([
       { type: 'database-observed', data: { writer: 'us-west-2', movement: 'settled' } },
     ]);

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import {
-  bestEffort,
+  bestEffortRetry,
   cachePerRegion,
   createClientConfig,
   type RetryPolicy,
@@ -28,9 +28,9 @@ async function triesOf(
 /** Written out, not derived: how long and how often a call is tried, on which the minutes of a promote hang. */
 test('a needed call is tried four times, and a throttled one eight; a best-effort one once, and says that it is one', async () => {
   expect(STANDARD_RETRY).toEqual({ timeout_ms: 10_000, attempts: 4, throttledAttempts: 8, bestEffort: false });
-  expect(bestEffort(3_000)).toEqual({ timeout_ms: 3_000, attempts: 1, bestEffort: true });
+  expect(bestEffortRetry(3_000)).toEqual({ timeout_ms: 3_000, attempts: 1, bestEffort: true });
   setUserAgentTag('test');
-  const settings = createClientConfig('us-east-1', bestEffort(1_000));
+  const settings = createClientConfig('us-east-1', bestEffortRetry(1_000));
   expect(settings.requestHandler).not.toHaveProperty('connectionTimeout');
   expect(settings.customUserAgent).toEqual([
     ['muster', 'test'],
@@ -72,5 +72,5 @@ test('a client is kept for its region, patience and account, and a best-effort o
   ];
   expect(new Set([make('a', STANDARD_RETRY), ...others]).size).toBe(6);
   expect(make('a', of('1'))).toBe(others[3]);
-  expect(make('a', bestEffort(1_000))).not.toBe(make('a', bestEffort(1_000)));
+  expect(make('a', bestEffortRetry(1_000))).not.toBe(make('a', bestEffortRetry(1_000)));
 });

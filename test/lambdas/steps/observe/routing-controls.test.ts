@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { isRoutedToStandby, setRoutingControls } from '../../../../lambdas/traffic/arc/controls.ts';
+import { areControlsSetToStandby, setRoutingControls } from '../../../../lambdas/traffic/arc/controls.ts';
 import { recordTraffic } from '../../../../sandbox/rehearsal/scenarios/routing.ts';
 import { shop } from '../../../core/fixture.ts';
 import { fakeAws, namesOf, no, silence } from '../../aws.ts';
@@ -42,5 +42,5 @@ test('a silent endpoint is followed by the next, home’s last; a refusal is an 
 
 test('users are away only if home is Off and the standby On', async () => {
   fakeAws({ GetRoutingControlState: { RoutingControlState: 'On' } });
-  expect(await isRoutedToStandby(app, traffic)).toBe(false);
+  expect(await areControlsSetToStandby(app, traffic)).toBe(false);
 });

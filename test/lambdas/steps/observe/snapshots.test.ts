@@ -1,12 +1,12 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
-import { createSnapshotClient } from '../../../../lambdas/data/aurora-global/snapshots.ts';
+import { createClusterSnapshotClient } from '../../../../lambdas/data/aurora-global/snapshots.ts';
 import { fails, fakeAws, inputsOf, inTurn, no, silence } from '../../aws.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const RESCUE = 'rds:unplanned-global-failover-shop-use1-2026-11-21-02-10';
-const client = () => createSnapshotClient('us-east-1', { ...STANDARD_RETRY, account: undefined });
+const client = () => createClusterSnapshotClient('us-east-1', { ...STANDARD_RETRY, account: undefined });
 const shown = (id: string, more: object = {}) => ({ DBClusterSnapshotIdentifier: id, Status: 'available', ...more });
 
 test('the snapshots of a cluster are on every page, and only those that Aurora or Muster made for it count', async () => {

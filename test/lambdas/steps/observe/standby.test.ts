@@ -219,11 +219,11 @@ describe('a worker', () => {
       GetSchedule: whole,
       UpdateSchedule: {},
     });
-    await client().set(rule, true, NOW_MS);
-    await client('home').set(rule, false, NOW_MS);
-    await client().set(queue, true, NOW_MS);
-    await client('home').set(queue, false, NOW_MS);
-    await client().set(hourly, false, NOW_MS);
+    await client().setEnabled(rule, true, NOW_MS);
+    await client('home').setEnabled(rule, false, NOW_MS);
+    await client().setEnabled(queue, true, NOW_MS);
+    await client('home').setEnabled(queue, false, NOW_MS);
+    await client().setEnabled(hourly, false, NOW_MS);
     expect(calls.map(({ region, name, input }) => [region, name, input])).toEqual([
       ['us-west-2', 'EnableRule', { Name: 'n-usw2', EventBusName: 'jobs' }],
       ['us-east-1', 'DisableRule', { Name: 'n-use1', EventBusName: 'default' }],
@@ -239,7 +239,7 @@ describe('a worker', () => {
     ['cannot be read', silence()],
   ])('schedule that %s is not written back', async (_, answer) => {
     const calls = fakeAws({ GetSchedule: answer, UpdateSchedule: {} });
-    await expect(client().set(hourly, true, NOW_MS)).rejects.toThrow();
+    await expect(client().setEnabled(hourly, true, NOW_MS)).rejects.toThrow();
     expect(inputsOf(calls, 'UpdateSchedule')).toEqual([]);
   });
   test('’s role is all that follows role/, path included', () => {

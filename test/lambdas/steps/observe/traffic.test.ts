@@ -5,7 +5,7 @@ import { observeRecordSets, writeRecordSets } from '../../../../lambdas/aws/reco
 import { getClientOptions } from '../../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../../lambdas/base/clients.ts';
 import { deleteFlag, flagExists, setFlag } from '../../../../lambdas/traffic/stop/flag.ts';
-import { isPinned, pinHealthCheck } from '../../../../lambdas/traffic/stop/pin.ts';
+import { isHealthCheckPinned, pinHealthCheck } from '../../../../lambdas/traffic/stop/pin.ts';
 import { shop } from '../../../core/fixture.ts';
 import { type Answer, fails, fakeAws, no, silence } from '../../aws.ts';
 
@@ -53,7 +53,7 @@ describe('alarms', () => {
 describe('the pin of a health check', () => {
   const pinned = (HealthCheckConfig: object | undefined) => {
     fakeAws({ GetHealthCheck: HealthCheckConfig === undefined ? {} : { HealthCheck: { HealthCheckConfig } } });
-    return isPinned({}, 'hc-1');
+    return isHealthCheckPinned({}, 'hc-1');
   };
   test.each<[object | undefined, boolean]>([
     [{ Disabled: true, Inverted: true }, true],
@@ -81,7 +81,7 @@ describe('the pin of a health check', () => {
   });
   test.each([silence(), fails()])('does not hold because Route 53 does not say (%s)', async (error) => {
     fakeAws({ GetHealthCheck: error });
-    await expect(isPinned({}, 'hc-1')).rejects.toBe(error);
+    await expect(isHealthCheckPinned({}, 'hc-1')).rejects.toBe(error);
   });
 });
 
