@@ -14,7 +14,7 @@ afterEach(() => rm(folder, { recursive: true }));
 
 /** Writes 9,000 characters where a file may have 512 or 1,024 bytes, as on a disk that is full. */
 function writeTooMuch(file: string): void {
-  const code = `import { writeNew } from '${join(ROOT, 'cli/files.ts')}'; await writeNew('${file}', 'x'.repeat(9000), true);`;
+  const code = `import { writeWholeFile } from '${join(ROOT, 'cli/files.ts')}'; await writeWholeFile('${file}', 'x'.repeat(9000), true);`;
   const command = `trap '' XFSZ; ulimit -f 1; exec "$0" --input-type=module -e "$1"`;
   expect(() => execFileSync('bash', ['-c', command, process.execPath, code], { stdio: 'pipe' })).toThrow(/EFBIG/);
 }

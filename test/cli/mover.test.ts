@@ -92,8 +92,8 @@ test('Terraform state tells routing controls, calculated checks and the endpoint
   await writeFile(file, JSON.stringify({ version: 4, resources }));
   const found = await readTerraform([file], PAIR).finally(() => rm(folder, { recursive: true }));
   expect(found.healthChecks.items).toMatchObject([
-    { control: control('home1'), calculated: undefined },
-    { control: undefined, calculated: { children: ['flag', 'own'], needed: 2 } },
+    { routingControlArn: control('home1'), calculated: undefined },
+    { routingControlArn: undefined, calculated: { children: ['flag', 'own'], healthThreshold: 2 } },
   ]);
   expect(found.controlClusters.items).toEqual([{ arn, endpoints: ENDPOINTS, controlPanelArns: [PANEL] }]);
 });

@@ -129,5 +129,5 @@ test('every feature with dialogs is registered', () => {
   );
   const table = sources().find(({ path }) => path === 'lambdas/functions/modals.ts')?.text ?? '';
   expect(named.length).toBeGreaterThan(1);
-  for (const [, name] of named) expect(table).toMatch(new RegExp(`FEATURE_MODALS = \\[[^\\]]*\\b${name}\\b`));
+  for (const [, name] of named) expect(table).toMatch(new RegExp(`FEATURE_MODAL_LOOKUPS = \\[[^\\]]*\\b${name}\\b`));
 });

@@ -45,7 +45,7 @@ test('the planned day of the next drill, and late findings, stand beside its due
     { type: 'finding-assigned', data: { finding: 'a', owner: 'bo', due: '2026-11-19' } },
     { type: 'finding-closed', data: { finding: 'c', how: 'done' } },
   );
-  const given = { records: { ...NOTHING, drills } };
+  const given = { records: { ...NOTHING, drillEvents: drills } };
   expect(statusOf(given).drills).toEqual({
     today: '2026-11-20',
     passed: null,

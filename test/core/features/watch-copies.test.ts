@@ -22,14 +22,17 @@ test.each<[string, LedgerEvent[], LaggingReplica[], boolean, unknown]>([
     [read(carts), told()],
     [],
     true,
-    { behind: [], edits: { channel: 'C1', ts: '1.2', isOver: false } },
+    { behind: [], messageToEdit: { channel: 'C1', ts: '1.2', isOver: false } },
   ],
   ['a new fault later', [read(carts), told(), read(), told(true)], [photos], true, undefined],
-])('%s', (_, history, behind, isChanged, notification) => {
-  expect(findReplicationUpdate(history, behind, Date.parse(AT) + 300_000)).toEqual({ isChanged, notification });
+])('%s', (_, history, behind, isLaggingListChanged, notification) => {
+  expect(findReplicationUpdate(history, behind, Date.parse(AT) + 300_000)).toEqual({
+    isLaggingListChanged,
+    notification,
+  });
 });
 
 test('a read of yesterday does not count as the one before', () => {
   const news = findReplicationUpdate([read(carts)], [carts], Date.parse(AT) + 86_400_000);
-  expect(news).toEqual({ isChanged: true, tell: undefined });
+  expect(news).toEqual({ isLaggingListChanged: true, notification: undefined });
 });

@@ -214,7 +214,10 @@ describe('a move outside Muster', () => {
   const usersHome = { writer: 'none', users: [HOME] };
 
   test('is the writer or all users in the region that was left', () => {
-    expect(findExternalMove(factsOf(AT_HOME, { holder: forced }))).toEqual({ to: HOME, moved: ['writer', 'users'] });
+    expect(findExternalMove(factsOf(AT_HOME, { holder: forced }))).toEqual({
+      to: HOME,
+      movedParts: ['writer', 'users'],
+    });
     expect(moved({ writer: HOME, users: [STANDBY] }, plannedMove)).toEqual(['writer']);
     expect(moved(usersHome, plannedMove)).toEqual(['users']);
     expect(moved(AWAY, turned(plannedMove))).toEqual(['writer', 'users']);

@@ -62,7 +62,7 @@ describe('credentials of another account', () => {
     expect(await (await fresh()).ask()).toBe('one');
     expect(calls).toMatchObject([
       {
-        functionName: 'AssumeRole',
+        name: 'AssumeRole',
         region: 'us-west-2',
         input: {
           RoleArn: 'arn:aws:iam::222233334444:role/muster-step-verify-us-west-2',
@@ -154,7 +154,7 @@ describe('the environment of a function', () => {
       table: 't',
       macKeyId: 'k',
       secrets: { signing: 's', botToken: 'b', selfTest: 'e' },
-      machines: 'arn:aws:states:us-west-2:1:stateMachine:muster',
+      stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster',
       experimentTemplates: {},
     });
   });

@@ -11,7 +11,7 @@ afterEach(() => {
 });
 
 const app = { ...shop(), data: [{ kind: 's3-bucket', home: 'files-a', standby: 'files-b' } as const] };
-const machines = 'arn:aws:states:us-west-2:111122223333:stateMachine:muster';
+const stateMachineArnPrefix = 'arn:aws:states:us-west-2:111122223333:stateMachine:muster';
 const VARIABLES = [
   'PREFIX',
   'TABLE',
@@ -36,7 +36,8 @@ const jobs = (Description: string, NumberOfTasksSucceeded: number, NumberOfTasks
 });
 
 test('the watch remembers failed copies until a job of that bucket has copied objects without a failure', async () => {
-  for (const name of [...VARIABLES.map((one) => `MUSTER_${one}`), 'AWS_REGION']) vi.stubEnv(name, machines);
+  for (const name of [...VARIABLES.map((one) => `MUSTER_${one}`), 'AWS_REGION'])
+    vi.stubEnv(name, stateMachineArnPrefix);
   const records: object[] = [];
   const ledger = {
     ...createStreamNames(app.standby),
@@ -51,7 +52,7 @@ test('the watch remembers failed copies until a job of that bucket has copied ob
       ListJobs: {},
       ...answers,
     });
-    const behind = await recordCopyFaults({ ledger, environment: { machines } } as never, 'shop', app);
+    const behind = await recordCopyFaults({ ledger, environment: { stateMachineArnPrefix } } as never, 'shop', app);
     expect(new Set(calls.map(({ region }) => region))).toEqual(new Set([app.home]));
     return behind.map(({ says }) => says).join();
   };

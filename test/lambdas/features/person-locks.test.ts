@@ -45,7 +45,7 @@ const slack = {
 const context = () =>
   ({
     config: CONFIG,
-    environment: { ...ENVIRONMENT, machines: 'arn:aws:states:us-west-2:1:stateMachine:muster' },
+    environment: { ...ENVIRONMENT, stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster' },
     ledger,
     slack,
   }) as unknown as RequestContext;

@@ -18,7 +18,7 @@ import { end, lost } from '../reconciler/operations.ts';
 const environment = {
   ...ENVIRONMENT,
   secrets: { signing: 's', botToken: 'b', selfTest: 't' },
-  machines: 'arn:aws:states:us-west-2:1:stateMachine:muster',
+  stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster',
 };
 const NOW_S = 1_800_000_000;
 const SLACK_KEY = 'a-signing-secret-of-slack-000000';

@@ -34,7 +34,7 @@ export async function found(
   put(ledger.vote(ID), votes);
   put(ledger.abort(ID), abortsOf(events, votes));
   at = later(seconds);
-  const environment = { ...ENVIRONMENT, machines: 'arn:aws:states:us-west-2:1:stateMachine:muster' };
+  const environment = { ...ENVIRONMENT, stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster' };
   const world = { config: config(), environment, ledger, observer, now_ms: at_ms(seconds) };
   const watch = { name: 'shop', app: shop(), ...(await loadRecentOperations(ledger, 'shop')) };
   const before = ledger.streams.get(ledger.op(ID))?.length ?? 0;

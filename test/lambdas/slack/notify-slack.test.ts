@@ -81,7 +81,7 @@ describe('a request from Slack', () => {
       user: 'U9',
       team: 'T0ELSEWHERE',
       channel: 'C0DR',
-      click: '1.5/U9/retry/2.5',
+      clickDedupeKey: '1.5/U9/retry/2.5',
       ids: { operation: 'promote-shop-1', round: 2, step: 'verify' },
     });
   });

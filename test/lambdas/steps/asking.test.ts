@@ -51,7 +51,7 @@ function at(seconds: number, events: readonly Timed[], votes: readonly Timed[] =
   put(ledger.vote(ID), votes);
   put(ledger.abort(ID), aborts);
   now = later(seconds);
-  const environment = { ...ENVIRONMENT, machines: 'arn:aws:states:us-west-2:1:stateMachine:muster' };
+  const environment = { ...ENVIRONMENT, stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster' };
   const world: PagingDependencies = {
     config: config(),
     environment,

@@ -106,7 +106,12 @@ describe('before a failback', () => {
       to: HOME,
       traffic: { ...traffic, target: configured.traffic.home.target },
     };
-    return { ...context, configured, app: applyPlanToApp(plan, configured), operation: { ...context.operation, plan } };
+    return {
+      ...context,
+      configuredApp: configured,
+      app: applyPlanToApp(plan, configured),
+      operation: { ...context.operation, plan },
+    };
   }
   test('a set that a person changed needs people, who read both versions', async () => {
     hasSets({ ...moved.after, Weight: 7 });
@@ -190,7 +195,7 @@ describe('what a move needs was deleted', () => {
     [no('AccessDenied'), undefined],
   ])('the health check of the pair answers %s', async (GetHealthCheck, why) => {
     const { traffic } = shop();
-    const app = { ...shop(), traffic: { ...traffic, healthCheckId: 'hc', record, homeFence: home, standby } };
+    const app = { ...shop(), traffic: { ...traffic, healthCheckId: 'hc', record, home, standby } };
     const secondary = alias(standby.target, { Failover: 'SECONDARY', SetIdentifier: 'b' });
     fakeAws({
       ListResourceRecordSets: { ResourceRecordSets: [...sets.ResourceRecordSets, secondary] },
@@ -262,7 +267,7 @@ test.each([
   const data = isOneRegion ? [{ kind: 'dynamodb-table', name: 'carts', writes: 'one-region' } as const] : [];
   const services = byRecord.services.map((one) => ({
     ...one,
-    homeFence: { ...one.home, targetGroupArn: 'arn:group' },
+    home: { ...one.home, targetGroupArn: 'arn:group' },
   }));
   const app = { ...byRecord, database: { kind: 'none' }, data, services } as typeof byRecord;
   expect((await findPlannedMoveBlocker(promote(app)))?.why).toEqual(why);

@@ -43,7 +43,7 @@ describe('the cache of the region that takes over', () => {
   });
 
   test('stays where another application writes to it, and the report says whose it is', () => {
-    const needed = seen('us-east-1').map((one) => ({ ...one, neededBy: 'blog' }));
+    const needed = seen('us-east-1').map((one) => ({ ...one, otherWritingApp: 'blog' }));
     expect(decideCaches(needed, at())).toEqual({
       do: 'done',
       outcome: 'unconfirmed',

@@ -156,7 +156,7 @@ test('the ledger has since when nothing runs, and that something runs again', ()
 test('it observes and stops all services and workers of the old region, and no listener', async () => {
   const calls = fakeAws();
   const app = { ...bare, workers: WORKERS.slice(0, 1), fence: { listeners: ['arn:listener'] } };
-  const context = { ...looking(101, [], app), configured: app };
+  const context = { ...looking(101, [], app), configuredApp: app };
   const seen = await stopWrites.observe(context as never);
   expect(
     [seen.oldRegion.listeners, seen.oldRegion.services, seen.oldRegion.workers, seen.tables].map((all) => all.length),

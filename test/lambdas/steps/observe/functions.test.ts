@@ -14,7 +14,7 @@ import { ENVIRONMENT } from '../../memory-ledger.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-const environment = { ...ENVIRONMENT, machines: 'arn:aws:states:us-west-2:1:stateMachine:muster' };
+const environment = { ...ENVIRONMENT, stateMachineArnPrefix: 'arn:aws:states:us-west-2:1:stateMachine:muster' };
 const MACHINE = 'arn:aws:states:us-west-2:1:stateMachine:muster-promote';
 const EXECUTION = `arn:aws:states:us-west-2:1:execution:muster-promote:${ID}`;
 

@@ -71,8 +71,8 @@ describe('the goal, checked once more', () => {
   test('is all there', async () => {
     expect(await look()).toMatchObject({
       regressions: [],
-      unobserved: [],
-      loweredBy: {},
+      unobservedNotes: [],
+      scaleInCauses: {},
       capacity: [{ known: true }, { known: true }],
     });
   });
@@ -134,9 +134,9 @@ describe('the goal, checked once more', () => {
     for (const events of [[], skipped]) {
       expect(await look({}, events)).toEqual({
         capacity: [],
-        loweredBy: {},
+        scaleInCauses: {},
         regressions: [],
-        unobserved: [],
+        unobservedNotes: [],
         calls: [],
       });
     }

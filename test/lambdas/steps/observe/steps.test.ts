@@ -244,7 +244,7 @@ describe('early-traffic', () => {
 
   test('calls no API before the move was called', async () => {
     const { calls, seen } = await see([silent], {});
-    expect([calls, seen]).toEqual([[], { global: undefined, pendingChanges: [], fault: undefined }]);
+    expect([calls, seen]).toEqual([[], { membership: undefined, pendingChanges: [], fault: undefined }]);
   });
   test('asks for the flag only once Aurora is seen failing over', async () => {
     const before = await see(ready, GLOBAL({ Status: 'available', FailoverState: {} }));
