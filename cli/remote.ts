@@ -12,7 +12,7 @@ import { createCliClientConfig, describeAwsError } from './aws-account.ts';
 import { readConfig } from './config-file.ts';
 import { exists, writeWholeFile } from './files.ts';
 import { chooseReportDocument, getReportOptionsHelp, type ReportDocument } from './report-document.ts';
-import { UsageError, withUsageErrors } from './usage.ts';
+import { requireWebUrl, UsageError, withUsageErrors } from './usage.ts';
 
 const OPTIONS_HELP = `  --json           print only JSON; while it watches, one line for each change
   --no-watch       do not watch the operation afterwards
@@ -160,11 +160,13 @@ export async function connectToMuster({
   config,
   prefix = DEFAULT_PREFIX,
 }: ConnectOptions): Promise<MusterConnection> {
+  const givenUrl =
+    url === undefined ? undefined : requireWebUrl('--url', url, 'https://abc.lambda-url.us-west-2.on.aws/');
   const region = regionFlag ?? parseUrlRegion(url) ?? (await readConfiguredRegion(config));
   const lambda = new LambdaClient(createCliClientConfig(region));
   let skew_ms = 0;
   return {
-    url: new URL(url ?? (await readFunctionUrl(lambda, region, functionName(prefix, 'api')))),
+    url: givenUrl ?? new URL(await readFunctionUrl(lambda, region, functionName(prefix, 'api'))),
     region,
     credentials: async () => {
       try {

@@ -105,3 +105,10 @@ export function requireKnownRegion(
   const anyRegionHint = isWellFormed ? ' If AWS has it by now, add --any-region.' : '';
   throw new UsageError(`--${flag} '${name}' is no AWS region that Muster knows${hint}${anyRegionHint}`);
 }
+
+/** `source` is the flag or variable that has the text. Throws UsageError. */
+export function requireWebUrl(source: string, text: string, example: string): URL {
+  // `localhost:4567` is a URL too, of the scheme `localhost`.
+  if (/^\s*https?:\/\//i.test(text) && URL.canParse(text)) return new URL(text);
+  throw new UsageError(`${source} '${text}' is not a URL: write it like ${example}`);
+}

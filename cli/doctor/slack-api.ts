@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
+import { requireWebUrl } from '../usage.ts';
 
 /** Slack's Web API, read only. SLACK_API_URL can name another one, such as the sandbox's. */
 const SLACK_API_BASE_URL = 'https://slack.com/api/';
@@ -25,8 +26,9 @@ export type SlackCall = (method: string, args?: Readonly<Record<string, string>>
 
 export function createSlackCaller(
   token: string,
-  baseUrl = process.env['SLACK_API_URL'] ?? SLACK_API_BASE_URL,
+  baseUrl = process.env['SLACK_API_URL'] || SLACK_API_BASE_URL,
 ): SlackCall {
+  const { host } = requireWebUrl('SLACK_API_URL', baseUrl, SLACK_API_BASE_URL);
   const baseUrlWithSlash = baseUrl.endsWith('/') ? baseUrl : `${baseUrl}/`;
   const call = async (method: string, args = {}, attempt = 1): Promise<SlackApiResponse> => {
     try {
@@ -49,9 +51,7 @@ export function createSlackCaller(
       return { ok: body['ok'] === true, error, body, scopes };
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      throw new SlackUnavailableError(`Slack's ${method} at ${new URL(baseUrlWithSlash).host}: ${why}`, {
-        cause: error,
-      });
+      throw new SlackUnavailableError(`Slack's ${method} at ${host}: ${why}`, { cause: error });
     }
   };
   return call;

@@ -28,7 +28,14 @@ export const SlackUser = patternSchema(
   /^[UW][A-Z0-9]{2,}$/,
   "a Slack user id, such as 'U024BE7LH' (profile, 'Copy member ID')",
 );
-export const HttpsUrl = patternSchema(/^https:\/\/[^\s/]+\/?\S*$/, "an address that starts with 'https://'");
+const HTTPS_URL_PATTERN = /^https:\/\/[^\s/]+\/?\S*$/;
+export const HttpsUrl = v.pipe(
+  patternSchema(HTTPS_URL_PATTERN, "an address that starts with 'https://'"),
+  v.check(
+    (text) => !HTTPS_URL_PATTERN.test(text) || URL.canParse(text),
+    "correct its host or port, as in 'https://shop.example.com:8443/'",
+  ),
+);
 /** Route 53 ends names with a dot. */
 export const Hostname = v.pipe(
   patternSchema(/^(?=.{4,254}$)([A-Za-z0-9_-]+\.)+[A-Za-z]{2,}\.?$/, "a host name, such as 'shop.example.com'"),

@@ -125,3 +125,8 @@ describe('a slip is named with its line, its value and the fix, and nothing else
     expect(lines).toEqual(lines.toSorted((a, b) => a - b));
   });
 });
+
+test.each(['https://<host>/healthz', 'https://shop.example.com:port/'])('the address %s is refused', (url) => {
+  const yaml = YAML.replace(/healthUrl: \S+/, `healthUrl: ${url}`);
+  expect(problemsOf(parseConfig(yaml))).toEqual([expect.stringMatching(/healthUrl .*correct its host or port/)]);
+});
