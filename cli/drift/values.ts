@@ -1,4 +1,5 @@
 import { isScalar, parseDocument } from 'yaml';
+import { tokenizeHcl } from './hcl-tokens.ts';
 
 /** The place where a file of infrastructure code sets a variable. */
 export interface Assignment {
@@ -46,53 +47,35 @@ function findInJson(text: string, names: readonly string[], path: readonly strin
   });
 }
 
-const ATTRIBUTE_PATTERN =
-  /^\s*"?([A-Za-z_][\w-]*)"?\s*=\s*("(?:[^"\\]|\\.)*"|true|false|-?\d+(?:\.\d+)?)\s*(?:#.*|\/\/.*)?\r?$/;
-const VARIABLE_PATTERN = /^\s*variable\s+"([^"]+)"\s*\{/;
-const HEREDOC_PATTERN = /<<[-~]?\s*([A-Za-z_]\w*)\s*\r?$/;
+const LITERAL_PATTERN = /^(?:".*"|true|false|-?\d+(?:\.\d+)?)$/;
 
-/** Line by line, with the depth of braces: an attribute of the same name inside a map is another one. */
+/** Counts the depth of brackets, because an attribute of the same name inside a map is another one. */
 function findInHcl(text: string, names: readonly string[], kind: 'tf' | 'tfvars'): readonly Assignment[] {
+  const tokens = tokenizeHcl(text);
+  const getText = (index: number): string => tokens[index]?.text ?? '\n';
   const assignments: Assignment[] = [];
-  let [depth, offset] = [0, 0];
+  let depth = 0;
   let variable: string | undefined;
-  let heredocDelimiter: string | undefined;
-  for (const line of text.split('\n')) {
-    const lineStart = offset;
-    offset += line.length + 1;
-    if (heredocDelimiter !== undefined) {
-      if (line.trim() === heredocDelimiter) heredocDelimiter = undefined;
-      continue;
-    }
-    heredocDelimiter = HEREDOC_PATTERN.exec(line)?.[1];
-    if (depth === 0) variable = VARIABLE_PATTERN.exec(line)?.[1];
-    const [, attribute, literal] = ATTRIBUTE_PATTERN.exec(line) ?? [];
+  for (const [index, { text: token, from }] of tokens.entries()) {
+    if (depth === 0) variable = getText(index - 2) === 'variable' ? unquote(getText(index - 1)) : undefined;
+    if (['{', '[', '('].includes(token)) depth += 1;
+    if (['}', ']', ')'].includes(token)) depth -= 1;
+    const isWholeValue = getText(index - 1) === '=' && ['\n', '}'].includes(getText(index + 1));
+    if (!isWholeValue || !LITERAL_PATTERN.test(token)) continue;
+    const attribute = unquote(getText(index - 2));
     const name =
       kind === 'tfvars' ? (depth === 0 ? attribute : undefined) : findDefaultedVariable(variable, attribute, depth);
-    if (name !== undefined && literal !== undefined && names.includes(name)) {
-      const from = lineStart + line.indexOf(literal, line.indexOf('=') + 1);
-      const isQuoted = literal.startsWith('"');
-      const value = isQuoted ? unquote(literal) : literal;
-      assignments.push({ name, value, isQuoted, from, to: from + literal.length });
-    }
-    depth += countDepthChange(line);
+    if (name !== undefined && names.includes(name))
+      assignments.push({ name, value: unquote(token), isQuoted: token.startsWith('"'), from, to: from + token.length });
   }
   return assignments;
 }
 
-const findDefaultedVariable = (
-  variable: string | undefined,
-  attribute: string | undefined,
-  depth: number,
-): string | undefined => (depth === 1 && attribute === 'default' ? variable : undefined);
+const findDefaultedVariable = (variable: string | undefined, attribute: string, depth: number): string | undefined =>
+  depth === 1 && attribute === 'default' ? variable : undefined;
 
-/** How much deeper the line ends than it began; what is in quotation marks or a comment does not count. */
-function countDepthChange(line: string): number {
-  const code = line.replace(/"(?:[^"\\]|\\.)*"/g, '').replace(/(?:#|\/\/).*$/, '');
-  return (code.match(/[{[]/g) ?? []).length - (code.match(/[}\]]/g) ?? []).length;
-}
-
-const unquote = (literal: string): string => literal.slice(1, -1).replace(/\\(["\\])/g, '$1');
+const unquote = (token: string): string =>
+  token.startsWith('"') ? token.slice(1, -1).replace(/\\(["\\])/g, '$1') : token;
 
 /** A value as the file writes it: bare where it was bare and still can be. */
 export function toCodeLiteral(value: string, { isQuoted }: Pick<Assignment, 'isQuoted'>, kind: CodeFileKind): string {

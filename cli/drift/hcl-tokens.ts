@@ -1,0 +1,38 @@
+/** A word, a number, a string with its quotation marks, a heredoc, a line break, or one other character. */
+export interface HclToken {
+  readonly text: string;
+  /** Its offset in the file. */
+  readonly from: number;
+}
+
+const COMMENT_PATTERN = /^(?:#|\/\/|\/\*)/;
+
+/** Splits Terraform's language into tokens, and leaves out comments (Terraform language, "Syntax"). */
+export function tokenizeHcl(text: string): readonly HclToken[] {
+  const pattern = /(?:#|\/\/).*|\/\*[\s\S]*?\*\/|<<-?([\w-]+)\r?$[\s\S]*?^[ \t]*\1[ \t]*$|[\w.-]+|\n|\S/gm;
+  const tokens: HclToken[] = [];
+  for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
+    if (match[0] === '"') pattern.lastIndex = findStringEnd(text, match.index);
+    if (!COMMENT_PATTERN.test(match[0]))
+      tokens.push({ text: text.slice(match.index, pattern.lastIndex), from: match.index });
+  }
+  return tokens;
+}
+
+/** Returns the offset behind the string that opens at `from`. Its templates may hold further strings. */
+function findStringEnd(text: string, from: number): number {
+  const pattern = /\\.|\$\$\{|%%\{|[$%]?\{|["}\n]/g;
+  pattern.lastIndex = from + 1;
+  let templateDepth = 0;
+  for (let match = pattern.exec(text); match !== null; match = pattern.exec(text)) {
+    const [mark] = match;
+    if (mark === '${' || mark === '%{') templateDepth += 1;
+    else if (templateDepth === 0) {
+      if (mark === '"') return pattern.lastIndex;
+      if (mark === '\n') return match.index;
+    } else if (mark === '"') pattern.lastIndex = findStringEnd(text, match.index);
+    else if (mark === '{') templateDepth += 1;
+    else if (mark === '}') templateDepth -= 1;
+  }
+  return text.length;
+}
