@@ -16,14 +16,15 @@ const SIDE_WORDS = [
   'passive',
 ];
 
-/** `us-west-2` -> `us-west-2`, `uswest2`, `usw2`, `usw`, `west`, `us`, ... */
+/** `us-west-2` -> `us-west-2`, `uswest2`, `usw2`, `us-west`, `west-2`, `west`. `ap-southeast-2` is both `apse2` and `aps2`. */
 function listRegionForms(region: string): readonly string[] {
   const [area = '', direction = '', digit = ''] = region.split('-');
-  const directionInitial = direction.replace(/(north|south)(?=.)/, (word) => word.charAt(0)).charAt(0);
+  const directionInitials = direction.replace(/north|south|east|west|central/g, (word) => word.charAt(0));
   return [
     region,
     `${area}${direction}${digit}`,
-    `${area}${directionInitial}${digit}`,
+    `${area}${directionInitials}${digit}`,
+    `${area}${direction.charAt(0)}${digit}`,
     `${area}-${direction}`,
     `${direction}-${digit}`,
     direction,
