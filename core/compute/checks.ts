@@ -74,10 +74,11 @@ export const listAppsSharingQuotas = ({ app, fleet }: CheckContext): readonly Ap
 export interface LoadReader {
   /** Returns the larger desired count of both regions. Rejects if one of them does not answer. */
   readDesiredCount(read: ReadAws, app: ApplicationConfig, service: string): Promise<number>;
-  /** Returns the share of the growth to `getCount` that fits the standby's quota. Null if no quota caps the kind. */
+  /** Returns the share of a service's growth to `getCount` that fits the standby's quota. Null if no quota caps the kind. */
   readonly readGrowthShareInQuota:
     | ((
         context: Pick<CheckContext, 'app' | 'fleet' | 'read'>,
+        serviceName: string,
         getCount: (application: string, service: ServiceConfig) => number,
       ) => Promise<number>)
     | null;

@@ -50,7 +50,7 @@ export async function sampleFleetLoad(
 const findServiceLoad = (loads: readonly ApplicationLoad[], name: string, service: string): ServiceLoad | undefined =>
   loads.find(({ application }) => application === name)?.services.find((load) => load.service === service);
 
-/** All applications that leave one home get the same share, so that the growth of one cannot starve another. */
+/** All services that leave one home and use one quota get the same share, so that the growth of one cannot starve another. */
 async function addQuotaShares(
   load: ApplicationLoad,
   fleet: Config['applications'],
@@ -63,16 +63,13 @@ async function addQuotaShares(
     findGrowth(service, { counts: findServiceLoad(loads, name, service.name)?.counts ?? [] })?.count ??
     service.active.desired;
   const context = { app, fleet, read: await getReader(app) };
-  const shares = new Map(
-    [...new Set(app.services.map(({ kind }) => kind))].map((kind) => [
-      kind,
-      LOAD_READERS[kind].readGrowthShareInQuota?.(context, getWantedCount).catch(() => undefined) ?? 1,
-    ]),
-  );
   const services = load.services.map(async ({ share: previousShare = 1, ...rest }): Promise<ServiceLoad> => {
     const kind = app.services.find(({ name }) => name === rest.service)?.kind;
+    const pendingShare =
+      kind &&
+      (LOAD_READERS[kind].readGrowthShareInQuota?.(context, rest.service, getWantedCount).catch(() => undefined) ?? 1);
     // If the quota cannot be read, the last share stays.
-    const share = (kind && (await shares.get(kind))) ?? previousShare;
+    const share = (await pendingShare) ?? previousShare;
     return share < 1 ? { ...rest, share } : rest;
   });
   return { ...load, services: await Promise.all(services) };

@@ -7,15 +7,27 @@ import {
   QUOTAS_CHECK,
   readQuota,
 } from '../../checks.ts';
-import { listEcsServices, type RegionalEcsService, readEcsService } from './services.ts';
+import { type EcsService, listEcsServices, type RegionalEcsService, readEcsService } from './services.ts';
 import { readTaskDefinition } from './tasks.ts';
 
 /** "Fargate On-Demand vCPU resource count" (Fargate service quotas; Service Quotas shows the code). */
 const FARGATE_VCPU_QUOTA = { title: 'Fargate', ServiceCode: 'fargate', QuotaCode: 'L-3032A538' };
 const CPU_UNITS_PER_VCPU = 1_024;
 
-const readVcpusPerTask = async (read: ReadAws, regionalService: RegionalEcsService): Promise<number> =>
-  Number((await readTaskDefinition(read, regionalService))?.cpu ?? 0) / CPU_UNITS_PER_VCPU;
+/**
+ * A service has a launch type or capacity providers (API reference, CreateService). One that names neither, or that mixes
+ * On-Demand with Spot, counts in full.
+ */
+const mayUseFargateOnDemand = ({ launchType = 'FARGATE', capacityProviderStrategy: strategy }: EcsService): boolean =>
+  strategy.length === 0
+    ? launchType === 'FARGATE'
+    : strategy.some(({ capacityProvider }) => capacityProvider === 'FARGATE');
+
+/** Returns what one task takes of the quota. */
+async function readVcpusPerTask(read: ReadAws, regionalService: RegionalEcsService): Promise<number> {
+  if (!mayUseFargateOnDemand(await readEcsService(read, regionalService))) return 0;
+  return Number((await readTaskDefinition(read, regionalService))?.cpu ?? 0) / CPU_UNITS_PER_VCPU;
+}
 
 export const ecsQuotasCheck: ReadinessCheck = {
   ...QUOTAS_CHECK,
@@ -42,7 +54,7 @@ export const ECS_LOAD_READER: LoadReader = {
       ),
     );
   },
-  readGrowthShareInQuota: async ({ app, fleet, read }, getCount) => {
+  readGrowthShareInQuota: async ({ app, fleet, read }, serviceName, getCount) => {
     const services = Object.entries(fleet).flatMap(([name, other]) =>
       (hasSameHomeAndAccount(app, other) ? listEcsServices(other, ['standby']) : []).map((regionalService) => {
         const { desired } = regionalService.config.active;
@@ -50,6 +62,8 @@ export const ECS_LOAD_READER: LoadReader = {
       }),
     );
     if (services.every(({ growth }) => growth === 0)) return 1;
+    const ownService = listEcsServices(app, ['standby']).find(({ config }) => config.name === serviceName);
+    if (ownService !== undefined && (await ignoreAbsent(readVcpusPerTask(read, ownService))) === 0) return 1;
     const vcpus = await Promise.all(
       services.map(({ regional: regionalService }) => ignoreAbsent(readVcpusPerTask(read, regionalService))),
     );

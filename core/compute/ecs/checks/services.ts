@@ -24,6 +24,7 @@ const EcsServiceSchema = v.object({
     v.array(v.object({ id: v.optional(v.string(), ''), status: v.string(), rolloutState: v.optional(v.string()) })),
     [],
   ),
+  launchType: v.optional(v.string()),
   capacityProviderStrategy: v.optional(v.array(v.object({ capacityProvider: v.string() })), []),
   networkConfiguration: v.optional(
     v.object({ awsvpcConfiguration: v.optional(v.object({ subnets: v.array(v.string()) })) }),
