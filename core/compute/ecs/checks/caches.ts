@@ -1,14 +1,24 @@
 import * as v from 'valibot';
-import { ignoreAbsent, PASS, type ReadinessCheck, warn } from '../../../checks/check.ts';
+import { ignoreAbsent, PASS, type ReadAws, type ReadinessCheck, warn } from '../../../checks/check.ts';
 import { firstItemSchema } from '../../../checks/response-schemas.ts';
 import { checkEachEnvReference } from './env-references.ts';
 
+const CACHE_ENDPOINT_PATTERN = /([a-z][a-z0-9-]*(?:\.[a-z0-9-]+)+)\.cache\.amazonaws\.com/g;
+
 /**
- * Finds the name in an endpoint: `master.shop.abc123.use1.cache.amazonaws.com` -> `shop` (ElastiCache User Guide,
- * "Finding connection endpoints"). With encryption, the role comes before the name.
+ * Returns the replication groups that an endpoint may belong to (ElastiCache User Guide, "Finding connection endpoints").
+ * With encryption, the role or node comes before the name: `master.shop.abc123.use1`, `shop-001.shop.abc123.use1`.
+ * Without, it is a suffix, which may also be part of the name: `shop-ro.abc123.ng.0001.use1`, `shop-001.abc123.0001.use1`.
  */
-const CACHE_ENDPOINT_PATTERN =
-  /(?:(?:master|replica|clustercfg)\.)?([a-z][a-z0-9-]*)\.[a-z0-9.]+\.cache\.amazonaws\.com/g;
+function listGroupIds(endpoint: string): readonly string[] {
+  const labels = endpoint.split('.');
+  const [first = '', second = '', third = ''] = labels;
+  if (labels.length === 4 && !/^(?:clustercfg|cfg|\d{4})$/.test(third)) return [second];
+  if (third === 'ng') return [...new Set([first, first.replace(/-ro$/, '')])];
+  if (!/^\d{4}$/.test(third)) return [first];
+  // In cluster mode, a node has the number of its shard before its own.
+  return [...new Set([first, first.replace(/-\d{3}$/, ''), first.replace(/-\d{4}-\d{3}$/, '')])];
+}
 
 const ReplicationGroup = v.object({
   GlobalReplicationGroupInfo: v.optional(v.object({ GlobalReplicationGroupId: v.optional(v.string()) })),
@@ -17,22 +27,37 @@ const GlobalDatastore = v.object({
   Members: v.array(v.object({ ReplicationGroupRegion: v.string(), Status: v.string() })),
 });
 
+/** Returns the first of these groups that exists. */
+async function findReplicationGroup(
+  read: ReadAws,
+  region: string,
+  ids: readonly string[],
+): Promise<(v.InferOutput<typeof ReplicationGroup> & { readonly id: string }) | undefined> {
+  for (const id of ids) {
+    const group = await ignoreAbsent(
+      read({
+        action: 'elasticache:DescribeReplicationGroups',
+        region,
+        input: { ReplicationGroupId: id },
+        answer: firstItemSchema('ReplicationGroups', ReplicationGroup),
+      }),
+    );
+    if (group !== undefined) return { ...group, id };
+  }
+  return undefined;
+}
+
 export const cachesCheck: ReadinessCheck = {
   id: 'caches',
   title: 'Caches and their Global Datastores',
   why: 'A cache that is not replicated begins empty: sessions are lost, and every question goes to a database that was just promoted.',
   run: (context) =>
-    checkEachEnvReference(context, CACHE_ENDPOINT_PATTERN, async ({ match: [, name = ''] }) => {
+    checkEachEnvReference(context, CACHE_ENDPOINT_PATTERN, async ({ match: [, endpoint = ''] }) => {
       const { app, read } = context;
       const { home, standby } = app;
-      const group = await ignoreAbsent(
-        read({
-          action: 'elasticache:DescribeReplicationGroups',
-          region: home,
-          input: { ReplicationGroupId: name },
-          answer: firstItemSchema('ReplicationGroups', ReplicationGroup),
-        }),
-      );
+      const ids = listGroupIds(endpoint);
+      const group = await findReplicationGroup(read, home, ids);
+      const name = group?.id ?? ids[0];
       // Serverless caches and Memcached have no Global Datastore (ElastiCache User Guide, "Global datastores:
       // prerequisites and limitations").
       if (group === undefined)
