@@ -138,7 +138,7 @@ function checkPagingTopic(config: Config): KeyProblem[] {
 function checkDrillSchedule({ drills, people }: Config): KeyProblem[] {
   const { rota = [], quietHours } = drills;
   const rotaProblems = rota.flatMap((id, index) => {
-    const fix = !(id in people)
+    const fix = !Object.hasOwn(people, id)
       ? 'remove it, or list this person in people: people has no such name'
       : rota.indexOf(id) < index
         ? 'remove it: it is there twice'

@@ -18,6 +18,9 @@ export interface NormalizedInput {
   toOriginalPath(path: KeyPath): KeyPath;
 }
 
+/** Valibot drops these keys from a record, and reports nothing. */
+const RESERVED_NAMES = ['__proto__', 'constructor', 'prototype'];
+
 /**
  * Corrects what people type differently from the schema: ARNs in place of names, and regions and keys with a typing
  * error.
@@ -47,8 +50,15 @@ export function normalizeInput(schema: object, raw: unknown): NormalizedInput {
         : value.map((child, index) => normalizeValue(item, child, [...path, index], schemaPath));
     }
     if (isMapping(value)) {
-      if (at.type === 'record' && valueSchema !== undefined)
+      if (at.type === 'record' && valueSchema !== undefined) {
+        for (const name of RESERVED_NAMES.filter((key) => Object.hasOwn(value, key)))
+          problems.push({
+            path: [...path, name],
+            value: value[name],
+            fix: 'choose another name: this one is reserved',
+          });
         return mapValues(value, (child, key) => normalizeValue(valueSchema, child, [...path, key], schemaPath));
+      }
       const corrected = correctKeys(at, value, path);
       const entries = findMatchingVariant(at, corrected)?.entries ?? {};
       for (const [key, entry] of Object.entries(entries)) {

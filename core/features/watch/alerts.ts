@@ -23,7 +23,7 @@ interface AlarmEvent {
  * application that names it. Pure.
  */
 export function parseAlerts(event: unknown, { applications }: Config): readonly Alert[] {
-  if (isAlert(event)) return event.application in applications ? [event] : [];
+  if (isAlert(event)) return Object.hasOwn(applications, event.application) ? [event] : [];
   if (!isAlarmEvent(event) || event.detail.state.value !== 'ALARM') return [];
   const { alarmName, state } = event.detail;
   return Object.entries(applications)

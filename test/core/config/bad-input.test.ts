@@ -130,3 +130,13 @@ test.each(['https://<host>/healthz', 'https://shop.example.com:port/'])('the add
   const yaml = YAML.replace(/healthUrl: \S+/, `healthUrl: ${url}`);
   expect(problemsOf(parseConfig(yaml))).toEqual([expect.stringMatching(/healthUrl .*correct its host or port/)]);
 });
+
+test.each([
+  ['applications', 'blog', 'prototype'],
+  ['people', 'chen', 'constructor'],
+])('in %s, %s cannot be called %s, and is not dropped silently', (section, name, reservedName) => {
+  const yaml = changed(YAML, `\n  ${name}:`, `\n  ${reservedName}:`);
+  expect(problemsOf(parseConfig(yaml))).toContainEqual(
+    expect.stringMatching(new RegExp(`${section}.${reservedName} .*choose another name`)),
+  );
+});

@@ -38,6 +38,7 @@ describe('is refused, with what to write instead', () => {
     ['an impossible time', { quietHours: { from: '24:00' } }, 'drills.quietHours.from', /'09:00'/],
     ['a day without an hour for reminders', { quietHours: { from: '10:00', to: '09:00' } }, 'drills.quietHours', /two/],
     ['a person who has left', { rota: ['ana', 'eve'] }, 'drills.rota.1', /people/],
+    ['a name that every object inherits', { rota: ['constructor'] }, 'drills.rota.0', /people/],
     ['a person who is listed twice', { rota: ['ana', 'bo', 'ana'] }, 'drills.rota.2', /twice/],
   ])('%s', (_, drills, key, fix) => {
     expect(wrong(drills)).toEqual([[key, expect.stringMatching(fix)]]);
