@@ -1,4 +1,4 @@
-import type { DnsTarget } from './front.ts';
+import type { DnsTarget } from './discovered-app.ts';
 import type { ApiGatewayDomain, RegionInventory } from './inventory.ts';
 import { createLookup } from './lookup.ts';
 import { type SearchResult, toKnownResult, toNotSeenResult } from './search-result.ts';

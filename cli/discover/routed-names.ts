@@ -11,7 +11,7 @@ import {
   listNamesLeadingTo,
   listRegionalNames,
 } from './chains.ts';
-import { type DnsTarget, type TrafficDraft, toTargetResult } from './front.ts';
+import { type DnsTarget, type TrafficDraft, toTargetResult } from './discovered-app.ts';
 import { findCounterpartGateway, findGateway } from './gateways.ts';
 import type { AliasRecord, Inventory } from './inventory.ts';
 import { type SearchResult, toKnownResult } from './search-result.ts';

@@ -8,7 +8,7 @@ import {
   sortTargetGroupsPublicFirst,
 } from './balancers.ts';
 import { findSingleRegionChainEnd } from './chains.ts';
-import { type DiscoveredApp, findAppsNamedIn } from './front.ts';
+import { type DiscoveredApp, findAppsNamedIn } from './discovered-app.ts';
 import type {
   EcsService,
   Inventory,

@@ -1,3 +1,4 @@
+import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
 import type { AliasRecord, ControlCluster, HealthCheck } from './inventory.ts';
 import { createLookup } from './lookup.ts';
 import { type Listing, type SearchResult, toKnownResult, toNotSeenResult } from './search-result.ts';
@@ -64,9 +65,6 @@ export function findControlEndpoints(
     ? toKnownResult(cluster.endpoints)
     : toNotSeenResult(items.flatMap(({ endpoints }) => endpoints));
 }
-
-/** `...:controlpanel/<panel>/routingcontrol/<control>` -> `...:controlpanel/<panel>` */
-export const getControlPanelArn = (control: string): string => control.replace(/\/routingcontrol\/.*$/, '');
 
 /** The checks that must all be healthy for a record set. Of a CALCULATED check, these are its children. */
 function listDecidingChecks(

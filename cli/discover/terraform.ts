@@ -1,3 +1,4 @@
+import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
 import { type RegionPair, UsageError } from '../usage.ts';
 import {
   asBlocks,
@@ -13,7 +14,6 @@ import { listTerraformCaches } from './caches.ts';
 import { type ControlCluster, type Inventory, normalizeRdsId, plainHost } from './inventory.ts';
 import { partialListing } from './search-result.ts';
 import { readTerraformStateFile, type TerraformResource, type TerraformState } from './state-file.ts';
-import { getControlPanelArn } from './strategy.ts';
 import { listTerraformEdges } from './terraform-edges.ts';
 import { indexResourcesByType, listUnmovedTerraformResources, toRegionInventory } from './terraform-region.ts';
 import { listTerraformStores } from './terraform-stores.ts';

@@ -8,8 +8,8 @@ import {
   suggestAllBalancers,
 } from './balancers.ts';
 import { findRecordSetsByExactName, findSingleRegionChainEnd, getGatewayRegion } from './chains.ts';
+import { type DiscoveredApp, type TrafficDraft, toTargetResult } from './discovered-app.ts';
 import { listEdgeNames } from './edges.ts';
-import { type DiscoveredApp, type TrafficDraft, toTargetResult } from './front.ts';
 import type { Inventory, LoadBalancer, Zone } from './inventory.ts';
 import { indexBy, memoize } from './lookup.ts';
 import { listWordRuns, toNameStem } from './names.ts';

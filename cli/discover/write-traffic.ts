@@ -3,7 +3,7 @@ import { parseFlagPath } from '../../core/aws/flag-path.ts';
 import { type ByKind, dispatchByKind } from '../../core/base/by-kind.ts';
 import type { RegionPair } from '../usage.ts';
 import { listRegionalNames } from './chains.ts';
-import type { TrafficDraft } from './front.ts';
+import type { TrafficDraft } from './discovered-app.ts';
 import type { Inventory } from './inventory.ts';
 import { memoize } from './lookup.ts';
 import { findControlEndpoints, type StrategyDraft } from './strategy.ts';

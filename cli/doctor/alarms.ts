@@ -1,9 +1,7 @@
 import { CloudWatchClient, DescribeAlarmsCommand } from '@aws-sdk/client-cloudwatch';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
-
-type PendingChecks = readonly Promise<readonly DoctorFinding[]>[];
+import { ok, type PendingChecks, runAwsCheck, warn } from './finding.ts';
 
 /** The alarms that a verification reads, in the application's account. */
 export const startVerificationAlarmChecks = (area: string, app: ApplicationConfig): PendingChecks =>

@@ -7,14 +7,14 @@ import type { TargetGroupOwners } from '../../core/aws/block-rules.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { planBlockRulesFromConfig } from '../../lambdas/compute/block-rule.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
+import { bad, type DoctorFinding, ok, type PendingChecks, runAwsCheck, warn } from './finding.ts';
 
 /** Whether home's listeners can turn the application's users away when home is left. */
 export function startFenceChecks(
   area: string,
   app: ApplicationConfig,
   otherGroupOwners: TargetGroupOwners,
-): readonly Promise<readonly DoctorFinding[]>[] {
+): PendingChecks {
   const { fence, home } = app;
   const elb = new ElasticLoadBalancingV2Client(createCliClientConfig(home));
   return (fence?.listeners ?? []).map((arn) =>

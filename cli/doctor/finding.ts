@@ -90,8 +90,9 @@ export async function runAwsCheck<T>({
   }
 }
 
-export async function collectFindings(
-  checks: readonly Promise<readonly DoctorFinding[]>[],
-): Promise<readonly DoctorFinding[]> {
+/** Checks that have started, and run at the same time. */
+export type PendingChecks = readonly Promise<readonly DoctorFinding[]>[];
+
+export async function collectFindings(checks: PendingChecks): Promise<readonly DoctorFinding[]> {
   return (await Promise.all(checks)).flat();
 }

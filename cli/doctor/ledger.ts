@@ -5,12 +5,12 @@ import { isKeyUsable } from '../../core/aws/key-state.ts';
 import { isTableServing } from '../../core/data/dynamodb-table/table.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { DEPLOY_COMMAND, type DeploymentTarget, getDeployedNames, NOT_DEPLOYED_ADVICE } from './deployment-target.ts';
-import { bad, type DoctorFinding, type DoctorProblem, ok, runAwsCheck, warn } from './finding.ts';
+import { bad, type DoctorFinding, type DoctorProblem, ok, type PendingChecks, runAwsCheck, warn } from './finding.ts';
 
 const AREA = 'deployment';
 
 /** The record of every operation: its table, what protects it, the key that signs it, and who is informed of it. */
-export const startLedgerChecks = (deployment: DeploymentTarget): readonly Promise<readonly DoctorFinding[]>[] => [
+export const startLedgerChecks = (deployment: DeploymentTarget): PendingChecks => [
   checkTable(deployment),
   checkBackups(deployment),
   checkMacKey(deployment),

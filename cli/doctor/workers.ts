@@ -6,9 +6,7 @@ import { GetTopicAttributesCommand, SNSClient } from '@aws-sdk/client-sns';
 import type { ApplicationConfig, Config, WorkerConfig } from '../../core/base/config/schema.ts';
 import { parseRoleName } from '../../lambdas/aws/workers.ts';
 import { createCliClientConfig } from '../aws-account.ts';
-import { bad, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
-
-type PendingChecks = readonly Promise<readonly DoctorFinding[]>[];
+import { bad, ok, type PendingChecks, runAwsCheck, warn } from './finding.ts';
 
 export function startWorkerChecks(area: string, app: ApplicationConfig): PendingChecks {
   return app.workers.flatMap((worker) =>

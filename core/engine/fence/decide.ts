@@ -18,16 +18,11 @@ import {
  * The parts of the fence, in the order in which Muster stops them. The part that ends writes at once comes first. None
  * waits for another, because a part that does not answer must not delay the others.
  */
-const FENCE_PARTS = [
-  { part: 'users', stops: 'a listener rule of first priority answers 503', isConfirmed: 'the rule is seen' },
-  { part: 'services', stops: 'scaling is suspended, the count is 0', isConfirmed: 'no task is seen to run' },
-  { part: 'workers', stops: 'rules, schedules, mappings are disabled', isConfirmed: 'each is seen disabled' },
-] as const;
-export type FencePart = (typeof FENCE_PARTS)[number]['part'];
+export const ALL_FENCE_PARTS = ['users', 'services', 'workers'] as const;
+export type FencePart = (typeof ALL_FENCE_PARTS)[number];
 
 /** The step leaves crons and consumers to `switch-workers`, which starts the others only after them. */
 export const FENCE_STEP_PARTS: readonly FencePart[] = ['users', 'services'];
-export const ALL_FENCE_PARTS: readonly FencePart[] = FENCE_PARTS.map(({ part }) => part);
 
 export type FenceAction =
   | { readonly part: 'users'; readonly listener: string }
@@ -66,7 +61,7 @@ export function decideFence(observation: FenceObservation, scope: FenceScope): F
     services: planServiceChanges(observation, scope),
     workers: planWorkerChanges(observation, scope.plan.from),
   };
-  const changes = FENCE_PARTS.flatMap(({ part }) => (scope.parts.includes(part) ? changesByPart[part] : []));
+  const changes = ALL_FENCE_PARTS.flatMap((part) => (scope.parts.includes(part) ? changesByPart[part] : []));
   const fence = evaluateFence(observation, scope, changes.length);
   return {
     changes,

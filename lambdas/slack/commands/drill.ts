@@ -1,8 +1,7 @@
 import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { refuse } from '../../../core/base/refusals.ts';
-import type { Operation } from '../../../core/engine/operation.ts';
+import { isSuccessfulMove } from '../../../core/engine/intent.ts';
 import { getRunModeRules } from '../../../core/plan/live-drill.ts';
-import { isMove } from '../../../core/plan/plan.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { CommandHandler } from './handler.ts';
 import { showRefusal } from './respond.ts';
@@ -23,5 +22,3 @@ export const handleDrill: CommandHandler<'drill'> = async (context, command, req
     ? showPlan(context, command, request, 'failback')
     : showRefusal(context, request, refuse('away-for-real', { application, region: lastMove.plan.to }));
 };
-
-const isSuccessfulMove = ({ plan, ended }: Operation): boolean => isMove(plan) && ended?.outcome === 'succeeded';

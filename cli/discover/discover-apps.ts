@@ -8,8 +8,8 @@ import {
   listPublicRecords,
   listRegionalNames,
 } from './chains.ts';
+import type { DiscoveredApp } from './discovered-app.ts';
 import { listCloudFrontSiteNames } from './edges.ts';
-import type { DiscoveredApp } from './front.ts';
 import { findCounterpartGateway, findGateway } from './gateways.ts';
 import type { Inventory, Zone } from './inventory.ts';
 import { createLookup } from './lookup.ts';
