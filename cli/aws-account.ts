@@ -1,5 +1,6 @@
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { isAccessDenied, toCallFailure } from '../lambdas/base/errors.ts';
+import { UsageError } from './usage.ts';
 
 /** A command must not hang; a throttled call is tried three times. */
 const TIMEOUT_MS = 10_000;
@@ -56,8 +57,19 @@ export async function readCallerIdentity(region: string): Promise<AwsIdentity> {
       dateHeader === undefined ? undefined : Math.round(Date.parse(dateHeader) + 500 - localMidpoint_ms);
     return { account: Account, arn: Arn, clockSkew_ms };
   } catch (error) {
-    throw toCredentialsError(error) ?? error;
+    throw toEndpointError(error) ?? toCredentialsError(error) ?? error;
   }
+}
+
+/** The SDK parses an endpoint of the environment or the profile at the first call. */
+function toEndpointError(error: unknown): UsageError | undefined {
+  const { code, input } = (error ?? {}) as { code?: string; input?: string };
+  return code === 'ERR_INVALID_URL'
+    ? new UsageError(
+        `the endpoint '${input}' is not a URL`,
+        'Correct AWS_ENDPOINT_URL, or endpoint_url in your profile.',
+      )
+    : undefined;
 }
 
 const EXPIRED_PATTERN = /^(ExpiredToken\w*|RequestExpired)$/;

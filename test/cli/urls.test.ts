@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { readCallerIdentity } from '../../cli/aws-account.ts';
 import { createSlackCaller } from '../../cli/doctor/slack-api.ts';
 import { remoteCommand } from '../../cli/remote.ts';
 import { UsageError } from '../../cli/usage.ts';
@@ -33,4 +34,14 @@ test('an empty SLACK_API_URL counts as not set', async () => {
   const fetched = vi.spyOn(globalThis, 'fetch').mockResolvedValue(Response.json({ ok: true }));
   await createSlackCaller('xoxb-test')('auth.test');
   expect(String(fetched.mock.calls[0]?.[0])).toBe('https://slack.com/api/auth.test');
+});
+
+test('an AWS_ENDPOINT_URL without a scheme is wrong usage', async () => {
+  vi.stubEnv('AWS_ACCESS_KEY_ID', 'AKIAEXAMPLE');
+  vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'made up');
+  vi.stubEnv('AWS_ENDPOINT_URL', '127.0.0.1:4566');
+  await expect(readCallerIdentity('us-west-2')).rejects.toMatchObject({
+    name: 'UsageError',
+    message: "the endpoint '127.0.0.1:4566' is not a URL",
+  });
 });
