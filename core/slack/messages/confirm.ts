@@ -18,7 +18,7 @@ import { CONFIRM_MODAL } from '../inbound.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
 import { formatDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { confirmationInput, reasonInput } from './inputs.ts';
-import { formatBullets, formatPlanQuestion } from './modals.ts';
+import { formatPlanQuestion, renderFactsAndFields } from './modals.ts';
 import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
 import { modalView } from './view.ts';
@@ -42,16 +42,16 @@ export function renderApprovalModal(
   const decisionLines = [...formatDecisionLines(pendingOperation, config), formatAbortLimit(plan)].filter(
     (line) => line !== undefined,
   );
+  const topLines = [
+    `*${formatPlanQuestion(plan)}*`,
+    isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(pendingOperation, config, now),
+  ];
   const blocks: readonly Block[] = [
-    section(
-      [
-        `*${formatPlanQuestion(plan)}*`,
-        isApprovingAlone ? APPROVE_ALONE_WARNING : formatQuorumNote(pendingOperation, config, now),
-      ].join('\n'),
-    ),
-    section(formatBullets(decisionLines)),
-    ...(confirmation === undefined ? [] : [confirmationInput(confirmation)]),
-    ...(isApprovingAlone || needsApproverReason(plan) ? [reasonInput()] : []),
+    section(topLines.join('\n')),
+    ...renderFactsAndFields(topLines, decisionLines, [
+      ...(confirmation === undefined ? [] : [confirmationInput(confirmation)]),
+      ...(isApprovingAlone || needsApproverReason(plan) ? [reasonInput()] : []),
+    ]),
     context(
       [
         `Requested by ${formatPersonName(config, operation.request.requester)}: ${quoteText(operation.request.reason, 200) || 'no reason given'}.`,

@@ -13,7 +13,6 @@ import {
   formatSlackTime,
   getHomeRegion,
   quoteFirstSentence,
-  replaceSlackDates,
 } from '../../engine/format/text.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -24,13 +23,14 @@ import { formatSourceDependencies, isMove, type Plan, type PlanFacts } from '../
 import { isSafeUnfence } from '../../plan/two-writers.ts';
 import { formatIsolationPlan } from '../../steps/isolate/definition.ts';
 import { getCurrentHomeVerdict } from './progress.ts';
+import { countRows } from './rows.ts';
 import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
 
 /**
  * Returns what a person must know to decide, with a line for each fact. It is above the buttons of a message and above
- * the field of a dialog. The thread has the rest of the plan (plan-lines.ts). The first of the `cuts` leaves out reasons,
- * and each further one a warning.
+ * the field of a dialog. The thread has the rest of the plan (plan-lines.ts). `shortenLevel` 1 leaves out reasons,
+ * and each further level a warning.
  */
 export function formatDecisionLines(operation: Operation, config: Config, shortenLevel = 0): readonly string[] {
   const warnings = formatDecisionWarnings(operation, config, shortenLevel);
@@ -46,19 +46,14 @@ export function formatDecisionLines(operation: Operation, config: Config, shorte
   ];
 }
 
-const PHONE_ROW_CHARACTERS = 48;
-
-export const countPhoneRows = (lines: readonly string[]): number =>
-  lines.reduce((sum, line) => sum + Math.ceil(replaceSlackDates(line).length / PHONE_ROW_CHARACTERS), 0);
-
 /** Returns the fullest lines that fit into so many rows of a phone. No one approves without the dialog, which has all. */
 export function fitDecisionLines(operation: Operation, config: Config, rows: number): readonly string[] {
   const { warnings = operation.facts.notices } = operation.facts;
-  const variants = Array.from({ length: warnings.length + 3 }, (_, shortenLevel) =>
+  const variants = Array.from({ length: warnings.length + 4 }, (_, shortenLevel) =>
     formatDecisionLines(operation, config, shortenLevel),
   );
-  const maxRows = Math.max(rows, Math.min(...variants.map(countPhoneRows)));
-  return variants.find((lines) => countPhoneRows(lines) <= maxRows) ?? [];
+  const maxRows = Math.max(rows, Math.min(...variants.map((lines) => countRows(lines, 'phone'))));
+  return variants.find((lines) => countRows(lines, 'phone') <= maxRows) ?? [];
 }
 
 /** Each request begins with this warning, in its own words. If home is the only writer, the rule asks for one person only. */
@@ -75,7 +70,8 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
   const warnings = isMove(plan) ? (facts.warnings ?? facts.notices) : [];
   const hiddenPlanWarningCount = Math.min(warnings.length, Math.max(0, shortenLevel - 1));
   const hidesDependencies = sourceDependencies !== undefined && shortenLevel > warnings.length + 1;
-  const hiddenCount = hiddenPlanWarningCount + (hidesDependencies ? 1 : 0);
+  const hidesReadiness = readinessFailures.length > 0 && shortenLevel > warnings.length + 2;
+  const hiddenCount = hiddenPlanWarningCount + (hidesDependencies ? 1 : 0) + (hidesReadiness ? 1 : 0);
   const notReadyDetail =
     shortenLevel > 0
       ? ''
@@ -87,7 +83,7 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
     ...(sourceDependencies === undefined || hidesDependencies
       ? []
       : [`The move needs ${plan.from}: ${quoteFirstSentence(sourceDependencies, 60)}.`]),
-    ...(readinessFailures.length === 0 ? [] : [`The standby is NOT ready${notReadyDetail}.`]),
+    ...(readinessFailures.length === 0 || hidesReadiness ? [] : [`The standby is NOT ready${notReadyDetail}.`]),
     ...(hiddenCount === 0 ? [] : [`Approve shows ${hiddenCount} more warning${hiddenCount === 1 ? '' : 's'}.`]),
   ];
   return [

@@ -35,6 +35,7 @@ import { formatDecisionLines, isSingleApproverRule } from './decision.ts';
 import { confirmationInput, reasonInput } from './inputs.ts';
 import { renderLockOverride } from './locks.ts';
 import { renderPlanSections } from './plan-lines.ts';
+import { countRows } from './rows.ts';
 import { modalView } from './view.ts';
 
 /**
@@ -59,10 +60,11 @@ export function renderPlanModal(
   const blocks: readonly Block[] = [
     section(topLines.join('\n')),
     ...renderLockOverride(config, locks),
-    section(formatBullets(formatDecisionLines(operation, config))),
-    ...renderMethodInput(operation),
-    ...(needsApproval ? [confirmationInput(targetRegionConfirmation(plan))] : []),
-    reasonInput(reason),
+    ...renderFactsAndFields(topLines, formatDecisionLines(operation, config), [
+      ...renderMethodInput(operation),
+      ...(needsApproval ? [confirmationInput(targetRegionConfirmation(plan))] : []),
+      reasonInput(reason),
+    ]),
     context(needsApproval ? formatApprovalNote(operation, config) : NO_APPROVAL_NOTE),
     divider,
     // The full plan is below the fields, because the requester may be one of the approvers.
@@ -77,7 +79,25 @@ export function renderPlanModal(
   return modalView(plan.kind, ids, prefixIfDrill(plan, dialogTitle), blocks, needsApproval ? 'Ask' : 'Start');
 }
 
-export const formatBullets = (lines: readonly string[]): string => lines.map((line) => `• ${line}`).join('\n');
+const MAX_ROWS_ABOVE_FIELD = 10;
+
+/** Returns a dialog's facts with its fields. Facts that would push the first field out of sight come after the fields. */
+export function renderFactsAndFields(
+  topLines: readonly string[],
+  facts: readonly string[],
+  fields: readonly Block[],
+): readonly Block[] {
+  const bullets = facts.map((fact) => `• ${fact}`);
+  const isAbove = (index: number): boolean =>
+    fields.length === 0 || countRows([...topLines, ...bullets.slice(0, index + 1)], 'desktop') <= MAX_ROWS_ABOVE_FIELD;
+  const render = (lines: readonly string[]): readonly Block[] =>
+    lines.length === 0 ? [] : [section(lines.join('\n'))];
+  return [
+    ...render(bullets.filter((_, index) => isAbove(index))),
+    ...fields,
+    ...render(bullets.filter((_, index) => !isAbove(index))),
+  ];
+}
 
 /** Returns the question of a dialog: `Move shop from us-east-1 to us-west-2? This is a REAL promote.` */
 export function formatPlanQuestion(plan: Plan): string {

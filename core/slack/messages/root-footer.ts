@@ -18,21 +18,24 @@ export function formatFooter(
   now: string,
   isShort: boolean,
 ): string {
-  const { id, ended, planHash, rounds } = operation;
+  const { ended, rounds } = operation;
   const openApproval = findOpenApproval(phase);
   const participantSentences =
     openApproval === undefined || isShort
       ? []
       : [...formatParticipants(operation, config, phase), ...formatSoloOption(operation, openApproval.round)];
-  const roundText = rounds.length > 1 ? `, round ${rounds.length}` : '';
   const timeText = ended === undefined ? `updated ${formatSlackTime(now)}` : `ended ${formatSlackTime(ended.at)}`;
-  const identifiers = `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${roundText} · ${timeText}`;
+  const identifiers = `${formatPlanIds(operation)} · ${timeText}`;
   if (participantSentences.length === 0) return `${identifiers} · details in the thread`;
   // When people are asked again, the last line is the longest anyway, and each line above it counts.
   return rounds.length > 1
     ? `${participantSentences.join(' ')}\n${identifiers} · details in the thread`
     : `${participantSentences.join(' ')} ${DETAILS_HINT}\n${identifiers}`;
 }
+
+/** Returns the shortest foot. */
+export const formatPlanIds = ({ id, planHash, rounds }: Operation): string =>
+  `\`${id}\` · plan \`${planHash.slice(0, 12)}\`${rounds.length > 1 ? `, round ${rounds.length}` : ''}`;
 
 /** A foot up to the end of the plan's hash and round. */
 const FOOTER_START_PATTERN = /^[\s\S]* · plan `\w+`(?:, round \d+)?/;

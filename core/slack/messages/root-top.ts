@@ -11,9 +11,10 @@ import { getStepRules } from '../../engine/steps.ts';
 import { isMove } from '../../plan/plan.ts';
 import { formatArmedMoveAnnouncement } from './armed.ts';
 import { CONFIRM_EFFECT_TEXT, formatRetryEffect, formatSkipEffect } from './choices.ts';
-import { countPhoneRows, fitDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
+import { fitDecisionLines, formatHomeOutage, isSingleApproverRule } from './decision.ts';
 import { formatProgressLines } from './progress.ts';
 import { formatEndedLines } from './root-ended.ts';
+import { countRows } from './rows.ts';
 import { type findOpenApproval, formatPersonName, formatPersonNames, type Phase } from './state.ts';
 import { describeUsers } from './users.ts';
 
@@ -69,14 +70,14 @@ function formatApprovalLines(
   if (announcement !== undefined) {
     const lines = [
       ...whyLines,
-      ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - 1 - countPhoneRows(whyLines)),
+      ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - 1 - countRows(whyLines, 'phone')),
     ];
     return [`*${announcement}. Press Decline to prevent it.*`, ...lines];
   }
   return [
     `${isSingleApproverRule(operation) ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.` : `${missingApprovalsText} needed by ${deadlineText}.`}${forceNote}`,
     ...whyLines,
-    ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - countPhoneRows(whyLines)),
+    ...fitDecisionLines(operation, config, PHONE_DECISION_ROWS - countRows(whyLines, 'phone')),
   ];
 }
 

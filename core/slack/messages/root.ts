@@ -26,9 +26,10 @@ import {
 } from './root-buttons.ts';
 import { getRootMessageClaims } from './root-claims.ts';
 import { TO_DO_HEADING } from './root-ended.ts';
-import { formatFooter, formatRequestSummary } from './root-footer.ts';
+import { formatFooter, formatPlanIds, formatRequestSummary } from './root-footer.ts';
 import { formatHeadline, formatShortTitle } from './root-headline.ts';
 import { formatTopLines } from './root-top.ts';
+import { countRows } from './rows.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
@@ -48,24 +49,17 @@ export function renderRootMessage(storedOperation: Operation, config: Config, no
   const mentions = formatMentions(operation, config, phase);
   const title = `${formatHeadline(operation, phase)} · ${formatShortTitle(operation.plan, phase.phase === 'ended')}`;
   const topLines = prependMentions(mentions, formatTopLines(operation, config, phase));
-  const nextDecisionLines = formatNextDecisions(operation, phase);
+  const buttons = [...renderPauseButtons(operation, phase), ...renderDecisionButtons(operation, phase)];
+  const spareRows = MAX_ROWS - countRows([title, ...topLines], 'desktop') - buttons.length;
+  const { nextDecisionLines, footer } = fitBelowButtons(operation, config, phase, now, spareRows);
   const blocks: readonly Block[] = [
     { ...header(title), block_id: encodeMessageState(operation, phase, now) },
     withClaims(section(topLines.join('\n')), getRootMessageClaims(operation, phase)),
-    ...renderPauseButtons(operation, phase),
-    ...renderDecisionButtons(operation, phase),
+    ...buttons,
     ...nextDecisionLines.map((line) => context(line)),
     ...(phase.phase === 'ended' ? renderMoveBackButton(operation, now) : []),
     ...renderStepStrip(operation, phase),
-    context(
-      formatFooter(
-        operation,
-        config,
-        phase,
-        now,
-        countDesktopRows([...topLines, ...nextDecisionLines]) > MAX_ROWS_WITH_FULL_FOOTER,
-      ),
-    ),
+    context(footer),
   ];
   return {
     text: truncateMrkdwn(formatNotificationText(operation, config, phase, mentions), SLACK_LIMITS.text),
@@ -80,12 +74,26 @@ function formatMentions(operation: Operation, config: Config, phase: Phase): str
   return `${isUrgent ? formatOnCallMention(config) : ''}${formatMentionPrefix(listPeopleToNotify(operation, config, phase), 8)}`;
 }
 
-/** The characters of a line that Slack's desktop client shows at its usual width. */
-const DESKTOP_ROW_CHARACTERS = 80;
-/** So many rows leave room for the title, the buttons and the whole foot within twelve lines. */
-const MAX_ROWS_WITH_FULL_FOOTER = 7;
-const countDesktopRows = (lines: readonly string[]): number =>
-  lines.reduce((sum, line) => sum + Math.ceil(line.length / DESKTOP_ROW_CHARACTERS), 0);
+const MAX_ROWS = 12;
+
+/** Returns the fullest text that a request for a decision has rows for. Other messages have no limit. */
+function fitBelowButtons(
+  operation: Operation,
+  config: Config,
+  phase: Phase,
+  now: string,
+  rows: number,
+): { readonly nextDecisionLines: readonly string[]; readonly footer: string } {
+  const nextDecisionLines = formatNextDecisions(operation, phase);
+  const isDecision = phase.phase === 'asking' || phase.phase === 'paused';
+  const footers = [false, true].map((isShort) => formatFooter(operation, config, phase, now, isShort));
+  const footer = [...footers, formatPlanIds(operation)].find(
+    (text) => !isDecision || countRows([...nextDecisionLines, text], 'desktop') <= rows,
+  );
+  return footer === undefined
+    ? { nextDecisionLines: [], footer: formatPlanIds(operation) }
+    : { nextDecisionLines, footer };
+}
 
 /** People are named in the first line, before what they are asked. */
 const prependMentions = (mentions: string, [first = '', ...rest]: readonly string[]): readonly string[] => [
