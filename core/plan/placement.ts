@@ -38,6 +38,8 @@ export interface WriterPlacement {
   readonly oldRegion?: string;
   /** A switchover is under way, and AWS still names the old writer. `isPending`: it has not begun. */
   readonly switchover?: { readonly from: string; readonly isPending: boolean };
+  /** A detach is under way, which does not stop the old writer. `isReachedByBoth`: the global endpoint leads to it. */
+  readonly detach?: { readonly from: string; readonly isReachedByBoth: boolean };
   /** The writer was detached, and its tasks may still use the global endpoint, which does not lead to it any more. */
   readonly isEndpointUnverified?: true;
 }
@@ -157,8 +159,20 @@ export function withEndpointVerified(placement: Placement, isVerified: boolean):
   return { ...placement, writer: { ...writer, value } };
 }
 
+/** Returns whether the region's tasks may still write to the writer that a detach is leaving behind. */
+function mayWriteDuringDetach(placement: Placement, region: string): boolean {
+  const { writer } = placement;
+  const detach = writer?.known === true ? writer.value.detach : undefined;
+  if (writer?.known !== true || detach === undefined) return false;
+  if (!(detach.from in placement.regions) || isRegionLost(placement, detach.from)) return false;
+  const value = { region: detach.from, takesRemoteWrites: detach.isReachedByBoth };
+  const writeAccess = canWriteIfRoutedTo({ ...placement, writer: { ...writer, value } }, region);
+  return writeAccess.known && writeAccess.value;
+}
+
 /** Returns whether the users who are in a region write there. */
 function canUsersWrite(placement: Placement, region: string): Observed<boolean> {
+  if (mayWriteDuringDetach(placement, region)) return unknown('the old writer may take writes during a detach');
   const { writer } = placement;
   const writeAccess = canWriteIfRoutedTo(withOldWriterAsWriter(placement, region), region);
   const isWriterEndpointUnverified =

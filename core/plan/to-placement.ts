@@ -1,7 +1,13 @@
 import { type DatabaseObserved, findWriter, type ServiceObserved, type TrafficObserved } from '../aws/topology.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { known, type Observed, unknown } from '../base/observed.ts';
-import { findWriterRegion, getWriterMovement, isStandalone, isUnpromotable } from '../data/database-state.ts';
+import {
+  findWriterRegion,
+  getWriterMovement,
+  isDatabaseIdle,
+  isStandalone,
+  isUnpromotable,
+} from '../data/database-state.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import type { HomeObservation, Probe } from './home.ts';
 import {
@@ -57,6 +63,7 @@ export function toWriterPlacement(
     isForwarding ?? (standbyCluster.known && standbyCluster.value.writeForwarding === 'enabled');
   const hasGlobalEndpoint = getDatabaseRules(app).hasGlobalEndpoint;
   const switchoverFrom = region === null && status === 'switching-over' ? findWriter(observed)?.region : undefined;
+  const detachFrom = region === null && isDatabaseIdle(observed) ? findWriter(observed)?.region : undefined;
   const oldRegion =
     region === null ? undefined : members.find((member) => member.isWriter && member.region !== region)?.region;
   return {
@@ -64,6 +71,7 @@ export function toWriterPlacement(
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
     ...(oldRegion && { oldRegion }),
     ...(switchoverFrom && { switchover: { from: switchoverFrom, isPending: failover?.status === 'pending' } }),
+    ...(detachFrom && { detach: { from: detachFrom, isReachedByBoth: hasGlobalEndpoint } }),
     ...(hasGlobalEndpoint && isStandalone(observed) && { isEndpointUnverified: true }),
   };
 }
