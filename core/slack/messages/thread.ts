@@ -78,13 +78,16 @@ export function buildThreadUpdate(
   if (KIND_TRAITS[operation.plan.kind].isInternal) return { lines: [], notification: undefined, cursor: nextCursor };
   const shouldNotify = ({ at }: LedgerEvent): boolean =>
     rootMessageState !== undefined && Date.parse(at) > rootMessageState.posted_ms;
+  // A member of a group may get its own message long after its end, which the group's thread has told.
+  const isUntoldEnd = (event: LedgerEvent): boolean =>
+    event.type === 'operation-ended' && (operation.request.group === undefined || event === history.events.at(-1));
   const pauseShownSeq = rootMessageState?.phase.phase === 'paused' ? findPauseShownSeq(history) : undefined;
   const notifyingEvent =
     rootMessageState &&
     events.findLast(
       (event) =>
         (event.seq === pauseShownSeq || needsAttention(event, rootMessageState.phase)) &&
-        (shouldNotify(event) || event.type === 'operation-ended'),
+        (shouldNotify(event) || isUntoldEnd(event)),
     );
   return {
     lines,
