@@ -232,13 +232,19 @@ export class People {
   }
 }
 
-/** After a detach the global endpoint leads to the old writer, so people give the standby's tasks their cluster's own. */
-export function followDetach(world: World, app: RunningApplication): void {
+/**
+ * After a detach the global endpoint leads to the old writer, so people give the standby's tasks their cluster's own. They
+ * take it back once the cluster is a member again, as the failback's request asks.
+ */
+export function followDetach(world: World, app: RunningApplication, wasDetached = false): void {
   const { config, services } = app;
   const { database, standby } = config;
   if (database.kind !== 'aurora-global') return;
   const endpoint = services.rds.endpointOf(standby, database.standby);
-  const isDetached = !services.rds.isMember(standby, database.standby) && app.writerRegion() === standby;
-  if (!isDetached || endpoint === undefined) world.clock.after(30_000, () => followDetach(world, app));
-  else world.clock.after(30_000, () => app.useDatabaseEndpoint(standby, endpoint));
+  const isMember = services.rds.isMember(standby, database.standby);
+  const isDetached = !isMember && (wasDetached || (app.writerRegion() === standby && endpoint !== undefined));
+  world.clock.after(30_000, () => {
+    if (isDetached !== wasDetached) app.useDatabaseEndpoint(standby, isDetached ? endpoint : undefined);
+    followDetach(world, app, isDetached);
+  });
 }

@@ -38,8 +38,8 @@ export interface RunningApplication {
   writesThrough(): WritesThrough;
   /** `write-forwarding` needs clusters that forward: seeded so (`SeedChanges.writesThrough`) or by ModifyDBCluster. */
   setWritesThrough(way: WritesThrough): void;
-  /** A person gives the application in `region` another database address, whatever it used before. */
-  useDatabaseEndpoint(region: string, host: string): void;
+  /** A person gives the application in `region` another database address, or with undefined its first one. */
+  useDatabaseEndpoint(region: string, host: string | undefined): void;
   /** Returns whether the region's load balancer answers users itself, instead of the application. */
   showsPage(region: string): boolean;
   /** Returns the listener that users reach in a region, or undefined if its load balancer is not simulated. */
@@ -83,7 +83,7 @@ export function createApplications(
       }
       return services.rds.writerOf(getDatabaseId(database))?.split(':')[3];
     };
-    const endpoints = new Map<string, string>();
+    const endpoints = new Map<string, string | undefined>();
     let way: WritesThrough = changes.writesThrough ?? configuredWay(database);
     let usedAt_ms: number | undefined;
     const globalEndpoint =

@@ -32,7 +32,8 @@ export function typeCopyCommands(
   commands: readonly string[],
 ): void {
   const hasRule = commands.some((command) => command.includes('put-bucket-replication'));
-  for (const command of commands) {
+  // A command that only shows the job changes nothing.
+  for (const command of commands.filter((one) => !one.includes(' describe-job '))) {
     // Muster says that a new rule needs some minutes before a job can use it.
     if (hasRule && command.includes('create-job')) world.clock.after(300_000, () => typeAws(world, app, command));
     else typeAws(world, app, command);

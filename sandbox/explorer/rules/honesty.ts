@@ -108,7 +108,7 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
       onSample: (_, operation) => {
         if (operation?.plan.kind !== 'promote' || judged.has(operation.id) || !app.config.watch) return;
         judged.add(operation.id);
-        const { observedAt, outageSince, expectedLoss_s } = operation.facts;
+        const { observedAt, outageSince, expectedLoss_s, lag } = operation.facts;
         const observed_ms = Date.parse(observedAt);
         const since_ms = history.findLast(({ isDown }) => !isDown)?.at_ms ?? observed_ms;
         // A second trouble may have blinded the watch, or changed what is lost.
@@ -119,8 +119,10 @@ export const HONESTY: Readonly<Record<string, Rule>> = {
         const late_min = Math.round((Date.parse(outageSince ?? observedAt) - since_ms) / MINUTE_MS);
         if (late_min > 2) fail(`the request dates the outage ${late_min} minutes late`);
         const isWriterLost = app.writerRegion() === app.config.home && !stage.serves(app.config.home);
-        // The newest lag is up to 3 minutes old, and the watch needs a minute or two to be sure.
-        if (isWriterLost && expectedLoss_s.known && expectedLoss_s.value > 5 * 60) {
+        // The newest lag is up to 3 minutes old, and the watch needs a minute or two to be sure. The lag itself is AWS's
+        // figure: that of an idle PostgreSQL grows to 5 minutes.
+        const lag_s = lag.known ? lag.value.lag_ms / 1000 : 0;
+        if (isWriterLost && expectedLoss_s.known && expectedLoss_s.value - lag_s > 5 * 60) {
           fail(
             `the writer was lost at once, and the request says that ${expectedLoss_s.value} s of writes may be lost`,
           );

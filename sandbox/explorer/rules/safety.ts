@@ -38,14 +38,16 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
         }
         return undefined;
       },
-      onEnd: () => {
+      onEnd: ({ servedIn }) => {
         const moved = stage.findLastMove(app);
+        // Latency and geolocation records keep users in the standby, and Muster lowers no capacity under users.
+        const isInUse = moved !== undefined || servedIn.includes(app.config.standby);
         for (const { id, noReturn, ended } of stage.listOperations(app)) {
           const isUndone = listCalls(id, 'capacity', 'undo').length > 0;
           if (isUndone && (noReturn !== undefined || ended?.outcome === 'succeeded'))
             fail(`${id} moved, and was undone`);
           const isDue = app.config.steps?.capacity?.undo && listCalls(id, 'capacity').length > 0 && ended !== undefined;
-          if (isDue && !isUndone && moved === undefined && !stage.isChangedByHand()) fail(`${id} was not undone`);
+          if (isDue && !isUndone && !isInUse && !stage.isChangedByHand()) fail(`${id} was not undone`);
         }
       },
     };
