@@ -37,7 +37,10 @@ async function replaceAtomically(file: string, text: string | Uint8Array, mode: 
   }
 }
 
-/** Before anything is read, not after: throws Wrong where `writeWholeFile` would fail. `flag`: the option that names the file. */
+/**
+ * Before anything is read, not after: throws UsageError where `writeWholeFile` would fail. `flag`: the option that
+ * names the file.
+ */
 export async function requireWritableOutput(flag: string, file: string, canOverwrite: boolean): Promise<void> {
   await requireWritable(flag, file);
   if (!canOverwrite && (await exists(file))) {

@@ -9,7 +9,7 @@ export class PromptCancelled extends Error {
 /** As a shell counts a process that Ctrl-C ended: 128 and the signal's number. */
 export const CANCELLED_EXIT_STATUS = 130;
 
-/** Returns the person's answer to a question. Throws Left. */
+/** Returns the person's answer to a question. Throws PromptCancelled. */
 export type Prompt = (question: string, options?: { readonly isHidden: boolean }) => Promise<string>;
 
 /** Holds the terminal only while it asks, so that Ctrl-C and child processes work between the questions. */
@@ -25,7 +25,7 @@ export const promptAtTerminal: Prompt = async (question, { isHidden } = { isHidd
   }
 };
 
-/** Asks until `accept` throws no Wrong, and returns its result. */
+/** Asks until `accept` throws no UsageError, and returns its result. */
 export async function promptUntilValid<T>(
   ask: () => Promise<string>,
   accept: (text: string) => T | Promise<T>,
@@ -42,7 +42,7 @@ export async function promptUntilValid<T>(
 
 export const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer);
 
-/** One line; throws Left when there will be none. */
+/** One line; throws PromptCancelled when there will be none. */
 export async function readLine(terminal: Interface, question: string): Promise<string> {
   const cancellation = new AbortController();
   const cancel = (): void => cancellation.abort();

@@ -27,7 +27,7 @@ function listBlockTexts(block: Block): readonly string[] {
 }
 
 /**
- * Asks a person for the fields of a dialog, as Slack does. Fields that are `known`, or that the dialog has filled in,
+ * Asks a person for the fields of a dialog, as Slack does. Fields in `knownValues`, or that the dialog has filled in,
  * are not asked again. If the person has typed no text, they still have to confirm. Returns undefined if the person
  * leaves without an answer.
  */

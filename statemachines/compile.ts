@@ -91,8 +91,8 @@ function compilePart(part: FlowNode, exits: NextStates): States {
 }
 
 /**
- * `again` waits as long as the step asked for and calls it once more, unless `sleeper` does the waiting and comes before it.
- * Where it crashed, `crashed` says how long to wait, and a sleeper that wakes at once does not count.
+ * `again` waits as long as the step asked for and calls it once more, unless `waitingState` does the waiting and comes
+ * before it. Where it crashed, `crashed` says how long to wait, and a sleeper that wakes at once does not count.
  */
 function compileStep({ id, comment }: StepDefinition, exits: NextStates, waitingState?: string): States {
   const waitStateName = `${id}-wait`;

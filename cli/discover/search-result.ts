@@ -22,7 +22,7 @@ export const toNotSeenResult = (candidates: readonly string[] = []): SearchResul
 export const completeListing = <T>(items: readonly T[]): Listing<T> => ({ items, isComplete: true });
 export const partialListing = <T>(items: readonly T[]): Listing<T> => ({ items, isComplete: false });
 
-/** `value` if there is one; else whether it can be absent: `among` is whole, and nothing in it could be it. */
+/** `value` if there is one; else whether it can be absent: `listing` is whole, and nothing in it could be it. */
 export function toSearchResult<T>(
   value: T | undefined,
   listing: { readonly isComplete: boolean },

@@ -34,7 +34,7 @@ export const listTerraformEdges = (byType: ResourcesByType): readonly EdgeServic
 
 /**
  * Returns the regional custom domains of REST and HTTP APIs. Mappings and integrations have no ARN and may have no
- * region, so `anywhere` reads them in all regions.
+ * region, so they come from `allByType`, which has all regions.
  */
 export function listTerraformGateways(
   region: string,

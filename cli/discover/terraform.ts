@@ -21,7 +21,7 @@ import { listTerraformStores } from './terraform-stores.ts';
 /**
  * Reads several Terraform state files as one, because a resource in one may refer to another file. No list is complete:
  * resources of other states, and those created by hand, are missing. Attributes that AWS computes are as old as the last
- * refresh. Throws one Wrong that names every unreadable file.
+ * refresh. Throws one UsageError that names every unreadable file.
  */
 export async function readTerraform(files: readonly string[], { home, standby }: RegionPair): Promise<Inventory> {
   const states = await readStates(files);

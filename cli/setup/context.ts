@@ -30,7 +30,7 @@ export class SetupError extends Error {
 
 export const RUN_AGAIN_HINT = 'then run npx muster setup again';
 
-/** Throws UsageError without a terminal. `instead` says how to give the answer in advance. */
+/** Throws UsageError without a terminal. `alternative` says how to give the answer in advance. */
 export function requirePrompt({ prompt }: SetupDependencies, alternative: string): Prompt {
   if (prompt === undefined) throw new UsageError(`there is no terminal to ask at: ${alternative}`);
   return prompt;

@@ -82,7 +82,7 @@ async function obtainSecret(context: SetupContext, secret: SlackSecret, envValue
   return promptUntilValid(promptForSecret, (text) => requireSecretFormat(secret, text, 'this'));
 }
 
-/** Returns the text, or throws Wrong. `source` says where it came from. */
+/** Returns the text, or throws UsageError. `source` says where it came from. */
 function requireSecretFormat(secret: SlackSecret, text: string, source: string): string {
   const matchingSecret = SLACK_SECRETS.find((slackSecret) => findSecretProblem(slackSecret, text, '') === undefined);
   if (matchingSecret === secret) return text;

@@ -6,7 +6,7 @@ export interface ServerlessLimits {
 
 /**
  * Returns what a serverless standby lacks to carry home's load, or undefined if it lacks nothing. A lower minimum alone
- * is no fault, because it saves money and Aurora scales up from it. `fixedSize` describes home's instance if that is
+ * is no fault, because it saves money and Aurora scales up from it. `homeSizeText` describes home's instance if that is
  * not serverless.
  */
 export function findServerlessProblem(

@@ -41,10 +41,10 @@ export const MATCH_ALL_CONDITIONS: readonly object[] = [
 const MAX_PRIORITY = 50_000;
 
 /**
- * Returns the rules that turn away the users of one application, and no others. `own` are its target groups. A listener
- * without other applications gets one rule for all paths. Otherwise each rule that sends users to the application gets
- * one with the same conditions right before it. So no request for a neighbour matches it. `neighbours` are the owners
- * of the other target groups, as far as muster.yaml names them. Pure.
+ * Returns the rules that turn away the users of one application, and no others. A listener without other
+ * applications gets one rule for all paths. Otherwise each rule that sends users to the application gets one with the
+ * same conditions right before it. So no request for a neighbour matches it. `neighbours` are the owners of the other
+ * target groups, as far as muster.yaml names them. Pure.
  */
 export function planBlockRules(
   listener: string,

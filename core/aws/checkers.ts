@@ -41,7 +41,7 @@ export function extendStreak(
 
 /**
  * Returns whether the health check's status follows from these reports. A checker changes its verdict only after
- * `FailureThreshold` equal results, which take `settles_ms`. Until then a new check counts as healthy, and a new
+ * `FailureThreshold` equal results, which take `settleTime_ms`. Until then a new check counts as healthy, and a new
  * inverted check as unhealthy. No API shows that status, so the checkers' own times tell.
  */
 export const isStreakSettled = (

@@ -101,9 +101,9 @@ export interface RecordRestorePlan {
 }
 
 /**
- * Returns the record sets to write so that users are led as before the move. `kept` is what the ledger has of it, and
- * `traffic` faces the way home: its `home` is the region that is left. Muster writes only over what it has written
- * itself. Pure.
+ * Returns the record sets to write so that users are led as before the move. `ledgerMoves` is what the ledger has of
+ * it, and `traffic` faces the way home: its `home` is the region that is left. Muster writes only over what it has
+ * written itself. Pure.
  */
 export function planRecordRestore(
   sets: readonly RecordSet[],

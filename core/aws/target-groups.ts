@@ -25,8 +25,8 @@ export function listServiceTargetGroups({ loadBalancers = [], taskSets = [] }: E
 }
 
 /**
- * Returns the target groups between which deployments move the tasks that muster.yaml expects in `configured`. The groups of
- * other load balancers are left out, because they hold the same tasks again.
+ * Returns the target groups between which deployments move the tasks that muster.yaml expects in `configuredGroup`. The
+ * groups of other load balancers are left out, because they hold the same tasks again.
  */
 export function listBlueGreenGroups(service: EcsLoadBalancing, configuredGroup: string): readonly string[] {
   const allGroups = listServiceTargetGroups(service);

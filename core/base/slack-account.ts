@@ -13,7 +13,7 @@ export interface SlackAccount {
 type JsonObject = Readonly<Record<string, unknown>>;
 
 /**
- * Reads the answer of users.info (https://docs.slack.dev/reference/objects/user-object). `asked` is the id in the
+ * Reads the answer of users.info (https://docs.slack.dev/reference/objects/user-object). `requestedId` is the id in the
  * request. `organisation` is that of the app's own workspace, if it has one. Slack leaves out fields that are false.
  */
 export function parseSlackAccount(requestedId: string, user: JsonObject, organisation?: string): SlackAccount {

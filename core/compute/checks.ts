@@ -100,7 +100,7 @@ export async function readQuota(read: ReadAws, region: string, { ServiceCode, Qu
   return appliedQuota ?? readValue('servicequotas:GetAWSDefaultServiceQuota');
 }
 
-/** `needs` has the vCPUs of each service at its desired count and at its maximum. */
+/** `vcpuNeeds` has the vCPUs of each service at its desired count and at its maximum. */
 export async function checkVcpuQuota(
   { app, read }: CheckContext,
   { title, findingIdSuffix = '', ...input }: Quota,

@@ -59,8 +59,8 @@ const ABANDONED_AFTER_S = 30;
 const CANCELLED_AFTER_S = 5;
 
 /**
- * Returns whether no move was seen for long enough. `lastObservation` is the last observation in the ledger, and its `before` the
- * movement until then.
+ * Returns whether no move was seen for long enough. `lastObservation` is the last observation in the ledger, and its
+ * `previousMovement` the movement until then.
  */
 export function isMoveAbandoned(
   lastObservation:

@@ -17,7 +17,7 @@ import {
   unmeasuredLoss,
 } from './store.ts';
 
-/** With `isComplete`, the region that follows must have everything, not only keep up. */
+/** With `mustBeComplete`, the region that follows must have everything, not only keep up. */
 export function evaluateStoreReplication(
   store: StoreObserved,
   direction: ReplicationDirection,
@@ -34,7 +34,7 @@ export function evaluateStoreReplication(
 }
 
 /**
- * Returns what a move loses of each store. A store that Muster could not read was not measured. `earlier` counts
+ * Returns what a move loses of each store. A store that Muster could not read was not measured. `earlierFaults` count
  * where a region no longer answers.
  */
 export const estimateStoreLosses = (

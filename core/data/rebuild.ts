@@ -45,7 +45,7 @@ export const findDatabaseToDelete = (plan: PlanWithRebuild): string | undefined 
 export const parseClusterName = (arn: string): string => arn.split(':')[6] ?? '';
 
 /**
- * Returns the ARN that a cluster has or will have. Its account is that of `other`, and RDS converts names to lower
+ * Returns the ARN that a cluster has or will have. Its account is that of `siblingArn`, and RDS converts names to lower
  * case.
  */
 export function toClusterArn(siblingArn: string, region: string, name: string): string {

@@ -96,7 +96,7 @@ export interface StepDefinition<Id extends string = string, Data = unknown> exte
    * much.
    */
   readonly typicalDuration_s: ((plan: Plan) => readonly [number, number]) | undefined;
-  /** The schema of the `dataSchema` that the step records at its end. Undefined if it records none. */
+  /** The schema of the `data` that the step records at its end. Undefined if it records none. */
   readonly dataSchema: GenericSchema<unknown, Data> | undefined;
   /**
    * Parts of AWS that it changes and another application may use, with the effect on that application. Left out if

@@ -6,12 +6,13 @@ import type { HomeVerdict } from './home.ts';
  * How much data a forced move may lose: the writes that home confirmed and the new writer does not have. The bound that
  * people approve, the one that is checked after the approval, and the one in the report all use the same formula:
  *
- *     bound = wroteUntil - copiedUntil
+ *     bound = wroteUntil - replicatedUntil
  *
- * `getReplicatedUntil`: the standby certainly has everything that home had written until then. AuroraGlobalDBReplicationLag is a
- * maximum over the minute that begins at its timestamp. So a data point at t with the value L proves everything until
- * t - L. If it is `age` old when it is read at T, that is T - age - L, and the bound until T is age + L. Copied data
- * stays copied. So the latest `getReplicatedUntil` of several checks counts, and a check without a data point changes nothing.
+ * `replicatedUntil`: the standby certainly has everything that home had written until then.
+ * AuroraGlobalDBReplicationLag is a maximum over the minute that begins at its timestamp. So a data point at t with the
+ * value L proves everything until t - L. If it is `age` old when it is read at T, that is T - age - L, and the bound
+ * until T is age + L. Copied data stays copied. So the latest `replicatedUntil` of several checks counts, and a check
+ * without a data point changes nothing.
  *
  * `wroteUntil`: the latest time at which home can have written.
  * - If home answers, it may write until the move is called. While data points come, a new one replaces the old one each

@@ -117,8 +117,8 @@ export const leavesHome = (plan: Plan): boolean => isMove(plan) && KIND_TRAITS[p
 export const hashPlan = (plan: Plan, digest: Digest): string => digest(toCanonicalJson(plan));
 
 /**
- * Plans a promote from (configuration, topology, choice), or returns why none is possible. `terms` is the hash that the
- * plan carries. Pure.
+ * Plans a promote from (configuration, topology, choice), or returns why none is possible. `termsHash` is the hash that
+ * the plan carries. Pure.
  */
 export function planPromote(
   name: string,
@@ -212,8 +212,8 @@ export function planPromote(
 }
 
 /**
- * Returns why the application cannot move, whatever its database could do. `without` are the services that AWS does not
- * have in the standby.
+ * Returns why the application cannot move, whatever its database could do. `missingServices` are the services that AWS
+ * does not have in the standby.
  */
 function findPromoteRefusal(
   application: string,

@@ -112,7 +112,7 @@ const formatMoveCommand = (region: string, name: string, { home }: ApplicationCo
 
 /**
  * Returns the message about a move outside Muster, or undefined if there is none. Its command makes users follow the
- * writer. `stopped` are the workers that Muster has just stopped. Pure.
+ * writer. `stoppedWorkers` are the workers that Muster has just stopped. Pure.
  */
 export function describeExternalMove(
   name: string,

@@ -17,7 +17,7 @@ export function findMissingRecordProblem(
   return `${missingNames.join(', ')}: no such record in the hosted zone ${traffic.hostedZoneId}`;
 }
 
-/** Returns what stops a move. `listFaults` gets the sets of each name and type of address. */
+/** Returns what stops a move. `listProblems` gets the sets of each name and type of address. */
 export function findRecordSetBlocker<Traffic extends TrafficConfig>(
   traffic: Traffic,
   sets: readonly RecordSetSummary[],

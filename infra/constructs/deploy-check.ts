@@ -11,7 +11,7 @@ const DEPLOY_CHECK_TIMEOUT_S = 120;
  * A deployment is refused while an operation runs. The check is a resource that everything else depends on, named by the
  * rest of the template: a template that differs makes a new one, before it changes anything, and `guard` says whether it may.
  * A roll-back takes the new one away again without asking people (docs/architecture.md, "Steps and state machines").
- * `before`: what the guard itself needs, and so cannot wait for it.
+ * `guardDependencies`: what the guard itself needs, and so cannot wait for it.
  */
 export function addDeployCheck(
   stack: Stack,

@@ -7,7 +7,6 @@ import { type Grant, grantIfAnyResource, unique } from './grant.ts';
 
 type Apps = readonly AuroraApp[];
 
-/** Returns what `find` finds on these sides of all applications. */
 const mapClusters = (apps: Apps, sides: readonly Side[], toValue: (region: string, cluster: string) => string) =>
   apps.flatMap((app) => sides.map((side) => toValue(app[side], app.database[side])));
 /** Global clusters belong to no region. */

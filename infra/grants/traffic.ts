@@ -15,7 +15,7 @@ type TrafficGrantBuilder<Config> = ((configs: readonly Config[]) => readonly Gra
 
 /** The statements of one strategy, each for all applications that have it. Null if it makes no such call. */
 export interface TrafficGrants<Config> {
-  /** `readBack`, `reversal` and `isHeld` of its client and reader. */
+  /** `readBack`, `reversal` and `areUsersHeldInStandby` of its client and reader. */
   readonly readSwitch: TrafficGrantBuilder<Config>;
   readonly readPin: TrafficGrantBuilder<Config>;
   /** What only `/dr status` shows. */

@@ -87,7 +87,8 @@ function toForwardObservation(action: Action): ListenerObserved {
 /**
  * Replaces the last action, which alone says where users go. The earlier ones (`authenticate-*`, `jwt-validation`)
  * decide who gets in, and stay (ELB, "Listener rules for your Application Load Balancer"). AWS never returns the OIDC
- * secret, so the call keeps it. `others` get the weight 0, because ECS's next blue/green deployment needs them there.
+ * secret, so the call keeps it. `idleGroupArns` get the weight 0, because ECS's next blue/green deployment needs them
+ * there.
  */
 export function withForwardAction(
   defaultActions: readonly Action[],

@@ -1,7 +1,7 @@
 /**
  * Combines questions that are asked at the same moment into one call, because AWS limits an account's call rate and
- * accepts many names in one call. `ask` gets each question once, at most `most` at a time, and answers in their order.
- * An `Error` is the answer to a single question.
+ * accepts many names in one call. `callBatch` gets each question once, at most `maxBatchSize` at a time, and answers in
+ * their order. An `Error` is the answer to a single question.
  */
 export function batchCalls<Input, Output>(
   maxBatchSize: number,

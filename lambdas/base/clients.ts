@@ -38,7 +38,7 @@ export const withShortTimeout = (clientOptions: ClientOptions): ClientOptions =>
         throttledAttempts: 5,
       };
 
-/** Patience, and the account to call. Every call about an application names its account. */
+/** The retry policy, and the account to call. Every call about an application names its account. */
 export interface ClientOptions extends RetryPolicy {
   /** Undefined for Muster's own account, with the function's own role. */
   readonly account: AssumedAccount | undefined;

@@ -1,7 +1,7 @@
 /**
  * Counts in CloudWatch's namespace `Muster` by a log line, which needs no right to CloudWatch
  * (https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/CloudWatch_Embedded_Metric_Format_Specification.html).
- * `said` stands in the line beside it and is not counted.
+ * `properties` stand in the line beside it and are not counted.
  */
 export function emitMetric(prefix: string, metric: string, value: number, properties: object): void {
   const metrics = {

@@ -10,9 +10,9 @@ import { getComputeClient } from './kinds.ts';
 export interface CapacityClient {
   observe(service: ServiceConfig): Promise<ServiceObserved>;
   /**
-   * Observes a service in the region that users are moved to. ECS or EC2 must answer; `untold` names what scaling and the load
-   * balancer did not tell. `last` is an observation from a moment ago. It saves reading the bounds of scaling again, which only
-   * Muster or a person changes.
+   * Observes a service in the region that users are moved to. ECS or EC2 must answer; `unreadParts` names what scaling
+   * and the load balancer did not tell. `previous` is an observation from a moment ago. It saves reading the bounds of
+   * scaling again, which only Muster or a person changes.
    */
   observeCount(service: ServiceConfig, previous?: ServiceObserved): Promise<ServiceObserved>;
   /**

@@ -23,7 +23,7 @@ interface StreamPosition {
 export interface LedgerTable {
   /** Returns all records of a stream from this place on, in order. */
   readFrom(position: StreamPosition): Promise<readonly LedgerRecord[]>;
-  /** Returns the newest records of a stream, at most `count`, oldest first. With `before`, only those ahead of it. */
+  /** Returns a stream's newest records, at most `count`, oldest first. With `beforeSeq`, only those ahead of it. */
   readNewest(stream: Stream, count: number, beforeSeq?: number): Promise<readonly LedgerRecord[]>;
   /** Returns the items at these places, in no order, and the streams of which DynamoDB did not read all places. */
   readAt(

@@ -58,7 +58,7 @@ const MAX_APPEND_ATTEMPTS = 120;
 const getKmsClient = cachePerRegion((region, retryPolicy) => new KMSClient(createClientConfig(region, retryPolicy)));
 
 /**
- * `known` holds the streams that the caller's execution environment keeps between invocations. By default there are
+ * `cache` holds the streams that the caller's execution environment keeps between invocations. By default there are
  * none.
  */
 export function createLedger(environment: Environment, cache: StreamCache = new Map()): Ledger {

@@ -38,8 +38,8 @@ export interface DuePage {
 
 /**
  * Returns the page that is due for the open round, or undefined if none is. A round that follows an unanswered one
- * pages at once. So does a round that the channel does not show, for the reason `unseen`. Missed stages are skipped.
- * Pure.
+ * pages at once. So does a round that the channel does not show, for the reason `postingProblem`. Missed stages are
+ * skipped. Pure.
  */
 export function findDuePage(
   operation: Operation,

@@ -41,8 +41,8 @@ interface LockEntry {
 }
 
 /**
- * Returns the newest operations that took the lock, newest first. With `before`, only those ahead of that place in the
- * stream.
+ * Returns the newest operations that took the lock, newest first. With `beforeSeq`, only those ahead of that place in
+ * the stream.
  */
 async function readLockEntries(
   ledger: Ledger,

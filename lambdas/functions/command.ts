@@ -107,7 +107,7 @@ async function handleCommand(context: RequestContext, payload: CommandPayload, i
 
 /**
  * Returns the person who typed a command, if they have its role. Undefined if the command does not need one. This is
- * the only place that checks a command's role. `approve` checks the role of a vote by the same rule (`judgeVote`),
+ * the only place that checks a command's role. `approve` checks the role of a vote by the same rule (`evaluateVote`),
  * because it records refused votes.
  */
 async function authorizeCommand(

@@ -23,7 +23,7 @@ import { readPlanningHistory } from './history.ts';
 import { ensureHolderExecution, findLockHolder, refuseAlreadyRunning, shouldYieldLock } from './operation-lock.ts';
 
 export interface PlanInput {
-  /** The id of the new operation (`operationId`). */
+  /** The id of the new operation (`createOperationId`). */
   readonly id: string;
   readonly kind: OperationKind;
   readonly application: string;

@@ -56,7 +56,7 @@ export async function reconcileLock(history: RecentOperations, deps: ReconcilerD
   }
 }
 
-/** Pure. `seen` is undefined if the operation was never requested, because then Muster looks for no execution. */
+/** Pure. `execution` is undefined if the operation was never requested, because then Muster looks for no execution. */
 export function decideLockAction(
   holder: Operation,
   execution: ExecutionObservation | undefined,

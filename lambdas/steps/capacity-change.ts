@@ -27,7 +27,7 @@ export interface CapacityGap {
 }
 
 /**
- * Returns what a service needs to have at least `wanted`. The reconciler sets missing bounds later
+ * Returns what a service needs to have at least `required`. The reconciler sets missing bounds later
  * (lambdas/reconciler/raise-bounds.ts).
  */
 export function findCapacityGap(

@@ -22,7 +22,7 @@ export interface Guard {
   check(change: GuardedChange): Promise<GuardRefusal | undefined>;
 }
 
-/** `self` is the operation that asks, if it rolls back its own changes. */
+/** `ownOperationId` is the operation that asks, if it rolls back its own changes. */
 export function createGuard(
   { ledger, observer = AWS_OBSERVER }: Dependencies,
   { name, app, recent }: Omit<ApplicationHistory, 'lockedAt'>,

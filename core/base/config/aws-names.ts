@@ -128,7 +128,7 @@ const NAMING_RULES = {
 
 export type AwsNameKind = keyof typeof NAMING_RULES;
 
-/** `part` turns the parts of the ARN into groups: region, account, parent, and name. */
+/** `wrapPart` turns the parts of the ARN into groups: region, account, parent, and name. */
 const buildArnPattern = (
   { name, arn: [service, resourcePrefix], parentKey }: NamingRule,
   wrapPart: (pattern: string) => string = (pattern) => pattern,

@@ -5,7 +5,7 @@ import type { AppRegions } from '../database-rules.ts';
 export type ReplicaConfig = Extract<DatabaseConfig, { kind: 'rds-replica' }>;
 export type ReplicaApp = AppRegions & { readonly database: ReplicaConfig };
 
-/** This kind's functions read the instance on `app`'s standby side. This gives them the other one. */
+/** This kind's functions read the instance on an application's standby side. This gives them the other one. */
 export const reverseReplicaApp = ({ database, home, standby }: ReplicaApp): ReplicaApp => ({
   database: swapSides(database),
   home: standby,

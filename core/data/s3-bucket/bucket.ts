@@ -42,8 +42,8 @@ const hasUnmeasuredRule = (bucket: BucketObserved): boolean =>
   bucket.rules.known && !listDecidingRules(bucket.rules.value, bucket).every(hasReplicationMetrics);
 
 /**
- * Returns whether the destination keeps up with the source. With `isComplete`, it must have everything: no object waits
- * in two data points in a row, because one of them may be older than the newest object.
+ * Returns whether the destination keeps up with the source. With `mustBeComplete`, it must have everything: no object
+ * waits in two data points in a row, because one of them may be older than the newest object.
  */
 export function evaluateBucketReplication(
   bucket: BucketObserved,
@@ -104,7 +104,7 @@ export function evaluateBucketLag(
     : { follows: 'no', says, fix, behind_s: worst.value + worst.age_s };
 }
 
-/** Returns what a move loses. `earlier` is what was known of the bucket before. */
+/** Returns what a move loses. `earlierFaults` is what was known of the bucket before. */
 export function estimateBucketLoss(
   bucket: BucketObserved,
   move: StoreMove,

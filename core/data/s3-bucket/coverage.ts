@@ -92,8 +92,8 @@ export const FIX_BY_COPY_FAULT: Readonly<Record<CopyFault['kind'], string>> = {
 export const formatObjectCount = (count: number): string => formatCount(count, 'object');
 
 /**
- * Returns all faults of a bucket's copy. Those of `earlier` stay unless the source shows that they are gone. Failed
- * copies are gone only with a job, because CloudWatch forgets them.
+ * Returns all faults of a bucket's copy. Those of `earlierFaults` stay unless the source shows that they are gone.
+ * Failed copies are gone only with a job, because CloudWatch forgets them.
  */
 export function listCopyFaults(
   bucket: SourceBucketObserved,

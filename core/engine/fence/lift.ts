@@ -12,7 +12,7 @@ export interface FenceLift {
 
 /**
  * Returns why the fence of an application with a database ends, or undefined if it stands. `writerRegion` is the standby's
- * answer, and `own` that of the region which it names: one answer alone may be stale. Pure.
+ * answer, and `writerRegionView` that of the region which it names: one answer alone may be stale. Pure.
  */
 export function findFenceLiftByWriter(
   { from, to }: Operation['plan'],

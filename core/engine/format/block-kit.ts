@@ -145,7 +145,7 @@ export const unescapeMrkdwn = (text: string): string =>
 
 /**
  * Returns text of others as it was typed, at most `limit` characters. It is cut first, so that no escape is counted or
- * cut. For code that people copy, use `escaped`.
+ * cut. For code that people copy, use `escapeEntities`.
  */
 export const quoteText = (text: string, limit = 300): string =>
   escapeMarkup(formatTimestamps(escapeEntities(shorten(text.replace(/\s+/g, ' ').trim(), limit))));
@@ -168,8 +168,8 @@ export const actions = (elements: readonly Button[]): readonly Block[] =>
   elements.length === 0 ? [] : [{ type: 'actions', elements: elements.slice(0, 25) }];
 
 /**
- * Returns lines in as few sections as possible, at most `most`. It counts the lines that do not fit, and never drops
- * them silently. `heading` stays at the top of the first section.
+ * Returns lines in as few sections as possible, at most `maxSections`. It counts the lines that do not fit, and never
+ * drops them silently. `heading` stays at the top of the first section.
  */
 export function packSections(heading: string, lines: readonly string[], maxSections: number): readonly Block[] {
   const texts = packLines(

@@ -7,7 +7,7 @@ import { formatLateDelivery, formatStoreLosses } from './stores.ts';
 import { formatDuration, formatSlackDateTime } from './text.ts';
 
 /**
- * Returns what may be lost, in words. An unknown loss is never shown as zero. `planned` is when the facts were
+ * Returns what may be lost, in words. An unknown loss is never shown as zero. `plannedAt` is when the facts were
  * observed. `isRounded` rounds up, as messages do. Stored reports keep their exact words, because their hash covers
  * them.
  */

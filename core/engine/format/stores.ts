@@ -19,7 +19,7 @@ export const formatStoreLoss = ({ loss, rpo_s }: StoreLoss): string =>
 
 /**
  * Returns the stores that may lack writes after the move: `bucket shop-use1: at most 1 min 30 s`. Empty if none does.
- * `isLong` adds how Muster knows that.
+ * `withEvidence` adds how Muster knows that.
  */
 export function formatStoreLosses(stores: readonly StoreLoss[] = [], withEvidence = false): string {
   const lossyStores = stores.filter(({ loss }) => loss !== 'none');

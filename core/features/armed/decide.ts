@@ -54,7 +54,7 @@ export interface ArmedFacts {
   readonly readinessCheckedAt: string | undefined;
 }
 
-/** Decides whether Muster moves an application without people. A fact that is unknown means `createArmedHold`. Pure. */
+/** Decides whether Muster moves an application without people. A fact that is unknown means `hold`. Pure. */
 export const decideArmedPromote = (facts: ArmedFacts, planned: Pick<Operation, 'plan' | 'facts'>): ArmedDecision =>
   findHoldBeforePlan(facts) ?? findPlanHold(facts.app, planned) ?? { does: 'move' };
 

@@ -19,7 +19,6 @@ export interface DeployBlocker {
   readonly why: string;
 }
 
-/** `who`: the name of a person. */
 export function listDeployBlockers(
   { application, newestOperation, fenceHolder, locks }: DeployState,
   getName: (id: string) => string,

@@ -8,8 +8,8 @@ import { modalView } from '../../slack/messages/view.ts';
 const MAX_OPTIONS = 100;
 
 /**
- * Returns the dialog that asks for the application of a command. Groups and `down` come first. None is preselected, so that no
- * one moves the wrong one in a hurry. `typed` is the text after the slash command.
+ * Returns the dialog that asks for the application of a command. Groups and `downApplications` come first. None is
+ * preselected, so that no one moves the wrong one in a hurry. `commandText` is the text after the slash command.
  */
 export function renderPickerModal(
   kind: OperationKind,

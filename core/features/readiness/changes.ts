@@ -21,7 +21,7 @@ export const isFindingFlapping = (key: string, states: readonly ReadinessSnapsho
 /**
  * Returns what to tell people of `state`. It contains only changes since the last message. Flapping findings are muted
  * until they have been stable for `STABLE_AFTER_H` hours. An unknown result is reported only after two failed checks in a row.
- * `earlier` holds the states before, oldest first. Pure.
+ * `earlierSnapshots` holds the states before, oldest first. Pure.
  */
 export function findReadinessChanges(
   state: Readiness,

@@ -31,8 +31,8 @@ export interface ReminderContent extends AssignedReminder {
 export const MAX_REMINDERS_PER_MESSAGE = 20;
 
 /**
- * Returns one message for all present reminders. `left` is the number of further due ones, which come with the next
- * message.
+ * Returns one message for all present reminders. `remainingCount` is the number of further due ones, which come with
+ * the next message.
  */
 export function renderReminderMessage(
   config: Config,

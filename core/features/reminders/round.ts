@@ -74,11 +74,11 @@ export const listTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueRemin
   ...openIssues.map(({ id }) => id),
 ];
 
-/** Returns the `most` most urgent entries. The others stay due, and come with the next run. */
+/** The others stay due, and come with the next run. */
 export const takeMostUrgentReminders = (entries: readonly DueReminder[], max: number): readonly DueReminder[] =>
   entries.toSorted((a, b) => compareStrings(a.rehearsal.due, b.rehearsal.due)).slice(0, max);
 
-/** Assigns each entry to a person, in their order. `all` are all applications, for a fair share. */
+/** Assigns each entry to a person, in their order. `allApplications` serves for a fair share. */
 export function assignReminders(
   entries: readonly DueReminder[],
   allApplications: readonly ApplicationReminders[],

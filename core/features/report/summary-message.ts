@@ -13,8 +13,8 @@ import { getAwsWait_s } from '../../steps/report/aws-share.ts';
 import type { OperationReport } from './report.ts';
 
 /**
- * Returns the answer to `/dr report`, in at most twelve lines. `thread` is the address of the thread that has the full
- * report as files, or undefined if there is none.
+ * Returns the answer to `/dr report`, in at most twelve lines. `threadUrl` is the address of the thread that has the
+ * full report as files, or undefined if there is none.
  */
 export function formatReportSummary(
   report: OperationReport,

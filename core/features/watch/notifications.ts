@@ -73,7 +73,7 @@ export function isNewAlert(sentAt: string, history: readonly LedgerEvent[]): boo
 /**
  * Returns where people hear of a change. A state worse than all others in this outage is a new message in the channel,
  * and a page if users are not served. Every other change redraws that message and adds a line to its thread. So a home
- * that flaps causes two messages at most, however long it does. `before` are the events before the change. Pure.
+ * that flaps causes two messages at most, however long it does. Pure.
  */
 export function chooseAlertDestination(
   update: AvailabilityChange | ReceivedAlert,

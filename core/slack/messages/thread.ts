@@ -54,9 +54,9 @@ export interface ThreadUpdate {
 }
 
 /**
- * Returns what is new since `cursor`, oldest first. `above` is the message above the thread as people see it now, and when
- * it was posted (Unix milliseconds). That post notified people of everything before it. If `above` is left out, people
- * are not notified.
+ * Returns what is new since `cursor`, oldest first. `rootMessageState` is the message above the thread as people see it
+ * now, and when it was posted (Unix milliseconds). That post notified people of everything before it. If
+ * `rootMessageState` is left out, people are not notified.
  */
 export function buildThreadUpdate(
   operation: Operation,

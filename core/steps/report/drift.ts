@@ -17,8 +17,8 @@ export function mergeChanges(changes: readonly Change[]): readonly Change[] {
 }
 
 /**
- * Returns what differs from the infrastructure code now, and not what was attempted. `read` has the values at the end,
- * by `getResourceKey`. If a value is missing there, the one of the last change is used. Pure.
+ * Returns what differs from the infrastructure code now, and not what was attempted. `currentValues` has the values at
+ * the end, by `getResourceKey`. If a value is missing there, the one of the last change is used. Pure.
  */
 export function computeDrift(changes: readonly Change[], currentValues: ReadonlyMap<string, unknown>): Report['drift'] {
   return mergeChanges(changes).map((change) => {

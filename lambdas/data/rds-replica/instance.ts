@@ -3,7 +3,6 @@ import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import { getRdsClient } from '../../aws/rds.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 
-/** Returns the instance on `app`'s standby side. */
 export async function describeStandbyInstance(
   { database, standby }: ReplicaApp,
   options: ClientOptions,

@@ -38,7 +38,10 @@ interface SourceContext {
 
 const sum = (series: Series = []): number => series.flat().reduce((total, { value }) => total + value, 0);
 
-/** Returns the failed copies that no job has copied since. `found` is the answer to `wanted`, a `createFailedCopiesSelector`. */
+/**
+ * Returns the failed copies that no job has copied since. `failures` is the answer to `selector`, a
+ * `createFailedCopiesSelector`.
+ */
 export async function countFailedCopies(
   source: string,
   selector: SeriesSelector,

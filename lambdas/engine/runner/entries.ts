@@ -89,8 +89,8 @@ export async function pauseStep(
 }
 
 /**
- * Records a note once. With `refused`, it always does: the ledger must know that the first try of this act was refused,
- * or the act would seem accepted.
+ * Records a note once. With `refusedAct`, it always does: the ledger must know that the first try of this act was
+ * refused, or the act would seem accepted.
  */
 export async function recordStepNote(
   deps: StepDependencies,

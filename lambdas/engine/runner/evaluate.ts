@@ -142,7 +142,7 @@ const isPastStepOrOutageLimit = <Observation, Action, Data>(
   isPastStepLimit(attempt, context) ||
   (attempt.step.delaysUsers === true && isOutageLimitExceeded(context.operation, context.state, context.now_ms));
 
-/** Returns why the step no longer waits, or undefined if it does. `late` says it after the time limit. */
+/** Returns why the step no longer waits, or undefined if it does. `describeTimeout` says it after the time limit. */
 function findReasonToGiveUp<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
   context: StepContext,

@@ -14,7 +14,7 @@ export interface StepEvaluation<Observation, Action, Data> {
 
 /**
  * Observes and decides. News is in the ledger before the step acts on it, and has its place before or after an abort.
- * `begun` settles when the start of the step is in the ledger.
+ * `startRecorded` settles when the start of the step is in the ledger.
  */
 export async function observeAndDecide<Observation, Action, Data>(
   { step, deps, operation, previousObservation }: Attempt<Observation, Action, Data>,

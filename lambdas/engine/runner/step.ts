@@ -153,8 +153,8 @@ export interface Step<Observation, Action, Data = unknown> {
    */
   needsDecisionAtLimit?(operation: Operation): boolean;
   /**
-   * `last` is what an earlier check of this call saw, and when. It serves for parts that cannot end the wait and need
-   * not be read each time.
+   * `previous` is what an earlier check of this call saw, and when. It serves for parts that cannot end the wait and
+   * need not be read each time.
    */
   observe(context: StepContext, previous?: PreviousObservation<Observation>): Promise<Observation>;
   /** Waits for the earlier waves of a group before the step begins. Returns undefined only to leave a pause as it is. */

@@ -33,7 +33,7 @@ import { observeTableLags } from './table-lags.ts';
 const TIME_LIMIT_MS = 12 * 60_000;
 
 /**
- * Checks how ready each standby is, records changes, and reports them once. `known` is what the ledger keeps of its
+ * Checks how ready each standby is, records changes, and reports them once. `cache` is what the ledger keeps of its
  * streams. These grow for years, so only their newest events are read.
  */
 export async function checkFleet(deps: Dependencies, cache: StreamCache): Promise<void> {

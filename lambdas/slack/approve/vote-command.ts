@@ -74,7 +74,7 @@ const toIncomingVote = (
 });
 
 /**
- * Returns the named step, or else the only paused one. Returns undefined if no step is paused, which `judgeVote`
+ * Returns the named step, or else the only paused one. Returns undefined if no step is paused, which `evaluateVote`
  * reports.
  */
 function findPausedStep({ steps }: Operation, text: string): Result<StepId | undefined, Refusal> {

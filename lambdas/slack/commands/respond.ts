@@ -10,7 +10,7 @@ export async function respondPrivately(context: RequestContext, request: Command
   await context.slack.respond(request.payload.responseUrl, text);
 }
 
-/** Answers like `answer`. The command line also gets the data, for `--json`. */
+/** Answers like `respondPrivately`. The command line also gets the data, for `--json`. */
 export async function respondWithData(
   context: RequestContext,
   request: CommandRequest,

@@ -13,7 +13,7 @@ export interface ReceiverRequest {
   readonly timeBudget: TimeBudget;
 }
 
-/** To the function `to`, asynchronously. `viewId` names the loading view that waits to be filled. */
+/** Calls the function asynchronously. `viewId` names the loading view that waits to be filled. */
 export async function forwardRequest(
   env: ReceiverEnvironment,
   functionName: 'command' | 'approve',
@@ -30,7 +30,7 @@ export async function forwardRequest(
   }
 }
 
-/** Calls the function `to` synchronously, because the answer must contain a dialog's errors. */
+/** Calls the function synchronously, because the answer must contain a dialog's errors. */
 export async function forwardSubmission(
   env: ReceiverEnvironment,
   functionName: 'command' | 'approve',

@@ -20,8 +20,8 @@ type Context = Pick<StepContext, 'configuredApp' | 'environment' | 'operation' |
 export type CopyJobLookup = (source: string) => Observed<CopyJob | undefined>;
 
 /**
- * Asks S3 once for the jobs of all buckets. `earlier` are operations since users left home: a failback that was aborted
- * leaves its job, and nothing is left for another one to copy.
+ * Asks S3 once for the jobs of all buckets. `earlierOperations` are operations since users left home: a failback that
+ * was aborted leaves its job, and nothing is left for another one to copy.
  */
 export async function observeCopyJobs(
   context: Context,

@@ -13,8 +13,8 @@ import { createGuard } from '../guard.ts';
 
 /**
  * Ends every rehearsal: after its last check, after an abort, and after another request has ended it. If a resource
- * cannot be removed now, the reconciler removes it later. The thread and `/dr status` report it until then. `endOf`
- * returns the result of its checks.
+ * cannot be removed now, the reconciler removes it later. The thread and `/dr status` report it until then.
+ * `getOutcome` returns the result of its checks.
  */
 export async function cleanUp(
   input: StepInput,

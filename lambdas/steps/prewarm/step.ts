@@ -114,7 +114,7 @@ export async function setStandbyCapacity(action: CapacityAction, context: StepCo
   try {
     await client.set(service, action.capacity);
   } catch (error) {
-    // The next check shows which bounds are missing (`missing` in lambdas/steps/capacity-change.ts).
+    // The next check shows which bounds are missing (`boundsProblem` in lambdas/steps/capacity-change.ts).
     if (!hasOnlyBoundsFailed(error)) throw error;
   }
 }

@@ -62,7 +62,7 @@ export const bucketsCheck: ReadinessCheck = {
     ]),
 };
 
-/** Checks one direction. `missing` makes the finding if objects are not copied. */
+/** Checks one direction. `reportMissing` makes the finding if objects are not copied. */
 async function checkReplication(
   copy: BucketReplicationPair,
   region: string,
