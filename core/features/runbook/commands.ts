@@ -6,7 +6,7 @@ import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRules, getDatabaseRunbook } from '../../data/kinds.ts';
 import { listOneRegionTables } from '../../data/stores.ts';
 import type { StepId } from '../../engine/steps.ts';
-import { listServicesToFence } from '../../plan/capacity-calls.ts';
+import { isWorkerService, listServicesToFence } from '../../plan/capacity-calls.ts';
 import { hasStoppableWriters } from '../../plan/one-region.ts';
 import { listListenersToClose } from '../../steps/fence/definition.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
@@ -35,11 +35,9 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       ]),
       ...listServicesToFence({ forced: mode === 'forced' }, app).flatMap((service) => listStopCommands(service, app)),
       ...(mode === 'planned' && getDatabaseRules(app).plannedFence === 'everything'
-        ? [
-            ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
-            '# Go on only when no task runs any more.',
-          ]
+        ? app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false))
         : []),
+      ...(mode === 'planned' ? ['# Go on only when no task of these runs any more.'] : []),
     ],
     expectedResult: 'a desired count of 0.',
     troubleshooting:
@@ -48,12 +46,12 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
         : 'stop here: two regions would do the same work.',
   }),
   'promote-database': (app, mode) => ({ plannedOrder: 3, ...getDatabaseRunbook(app).listCommands(mode === 'forced') }),
-  'scale-out': (app) => ({
+  'scale-out': (app, mode) => ({
     plannedOrder: 1,
-    lines: app.services.flatMap((service) =>
-      getComputeRules(service).listScaleCommands('standby', app.standby, service.active),
-    ),
-    expectedResult: `running: ${app.services.map((service) => `${service.name} ${getMinimumHealthy(service.active.desired, app.enough_percent)} or more`).join(', ')}.`,
+    lines: listStartCommands('scale-out', app, mode),
+    expectedResult: `running: ${listServicesToStart('scale-out', app, mode)
+      .map((service) => `${service.name} ${getMinimumHealthy(service.active.desired, app.enough_percent)} or more`)
+      .join(', ')}.`,
     troubleshooting:
       'the events of the service in the console say why its tasks do not start. A service without scaling needs no `register-scalable-target`.',
   }),
@@ -73,11 +71,12 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       : 'no writes there. Then wait 5 minutes, until DynamoDB has copied the last ones.',
     troubleshooting: 'stop here: two regions would write to the same items.',
   }),
-  'switch-workers': (app) => ({
+  'switch-workers': (app, mode) => ({
     plannedOrder: 5,
     lines: [
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'standby', app.standby, true)),
+      ...listStartCommands('switch-workers', app, mode),
     ],
     expectedResult: 'no message, or the new state.',
     troubleshooting: 'go on, and switch it in the console once users are back.',
@@ -124,6 +123,17 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
 
 export const getManualStep = (id: StepId, app: ApplicationConfig, mode: MoveMode): ManualStep | undefined =>
   MANUAL_STEPS[id]?.(app, mode);
+
+/** A planned move by hand scales out before its fence, so its workers start later. A forced one fences first. */
+export const listServicesToStart = (id: StepId, app: ApplicationConfig, mode: MoveMode): readonly ServiceConfig[] =>
+  app.services.filter(
+    (service) => id === (mode === 'planned' && isWorkerService(service) ? 'switch-workers' : 'scale-out'),
+  );
+
+const listStartCommands = (id: StepId, app: ApplicationConfig, mode: MoveMode): readonly string[] =>
+  listServicesToStart(id, app, mode).flatMap((service) =>
+    getComputeRules(service).listScaleCommands('standby', app.standby, service.active),
+  );
 
 const listStopCommands = (service: ServiceConfig, { home }: ApplicationConfig): readonly string[] =>
   getComputeRules(service).listScaleCommands('home', home, { min: 0, desired: 0, max: service.active.max });

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
+import { renderRunbookPage } from '../../../core/features/runbook/page.ts';
+import { shop } from '../fixture.ts';
+
+function withWorkers(names: readonly string[]): ApplicationConfig {
+  const app = shop();
+  return { ...app, services: app.services.map((service) => ({ ...service, worker: names.includes(service.name) })) };
+}
+
+/** Returns the changes of counts in a section of the page, in their order, such as `stop web`. */
+function listCountChanges(app: ApplicationConfig, mode: string): readonly string[] {
+  const sections = renderRunbookPage('shop', app).split(/^## /m);
+  const section = sections.find((text) => text.startsWith(`By hand, ${mode}`)) ?? '';
+  return [...section.matchAll(/update-service .*--service \S*?(web|orders)\S* --desired-count (\d+)/g)].map(
+    ([, name, count]) => `${count === '0' ? 'stop' : 'start'} ${name}`,
+  );
+}
+
+test.each([
+  ['planned', ['orders'], ['start web', 'stop orders', 'start orders']],
+  ['planned', ['web', 'orders'], ['stop web', 'stop orders', 'start web', 'start orders']],
+  ['forced', ['orders'], ['stop web', 'stop orders', 'start web', 'start orders']],
+])('by hand, %s: the workers %j start only after home’s have stopped', (mode, workers, changes) => {
+  expect(listCountChanges(withWorkers(workers), mode)).toEqual(changes);
+});
+
+test('a planned move of workers alone has no empty scale-out', () => {
+  const page = renderRunbookPage('shop', withWorkers(['web', 'orders']));
+  expect(page.slice(page.indexOf('## By hand, planned'))).not.toContain('Scale out');
+});
