@@ -82,6 +82,11 @@ are_user_services_up() {
   PROGRESS=''
   each_to_service is_up_unless_worker
 }
+is_up_if_worker() { [ "$WORKER" = no ] || is_service_up; }
+are_workers_up() {
+  PROGRESS=''
+  each_to_service is_up_if_worker
+}
 
 # The capacity for users, in the region that takes over.
 start_user_services() {

@@ -22,18 +22,19 @@ print_heading 'Move the writer'
 start_database_move switchover
 await_database_move
 stop_writes
-each_to_service scale_out_if_worker || true
+start_worker_services
 
 print_heading 'Workers'
-each_from_worker switch_worker off || true
-each_to_worker switch_worker on || true
+each_from_worker switch_worker off || WORKERS_STOPPED=no
+switch_workers_on
 run_own_ready
 finish_move
 print_heading "Lead users to $TO"
 route_home
 verify_traffic
 run_own_served
-print_heading 'DONE'
+print_outcome
 log "$APP runs in $TO, and $FROM stands by. When all is well, give $FROM its idle capacity: bash $SCRIPT idle"
 log "Does your infrastructure code say where $APP is active? Plan it before anybody applies it."
+require_workers_moved
 `;

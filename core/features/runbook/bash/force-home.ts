@@ -17,19 +17,7 @@ $override"
 $override"
 }
 
-# Users wait for no worker, so a failure is told at the end.
-start_workers() {
-  each_to_service scale_out_if_worker || WORKERS_STARTED=no
-  each_to_worker switch_worker on || WORKERS_STARTED=no
-}
-finish_force_home() {
-  run_own_served
-  clear_denial
-  [ "$WORKERS_STARTED" = yes ] || die "Users are in $TO, but a worker that is named above did not start there."
-  print_heading 'DONE'
-}
-
-METHOD=failover ALREADY_MOVED=no WORKERS_STARTED=yes WARNING=''
+METHOD=failover ALREADY_MOVED=no WARNING=''
 check_caller
 if [ "$ACTION" = fence ]; then
   has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
@@ -42,8 +30,10 @@ print_heading 'Check'
 prepare_move
 check_traffic
 if is_routed_home && [ "$ALREADY_MOVED" = yes ] && are_services_up && is_served; then
-  each_to_worker switch_worker on || WORKERS_STARTED=no
-  finish_force_home
+  switch_workers_on
+  run_own_served
+  print_outcome
+  require_workers_moved
   log "Nothing to do: the writer is in $TO already, and so are capacity and users."
   exit
 fi
@@ -60,15 +50,18 @@ run_own_capacity
 await_database_move
 print_heading "Lift the fence of $TO, and start its workers"
 each_home_listener open_listener
-start_workers
+start_worker_services
+switch_workers_on
 wait_for 900 "$TO" are_user_services_up || die "After 15 minutes too little runs: $PROGRESS. The events of the service in the console say why."
 run_own_ready
 finish_move
 print_heading "Lead users to $TO"
 force_route_home
 verify_traffic
-finish_force_home
+run_own_served
+print_outcome
 log "$APP runs in $TO, and there is NO STANDBY. Write down the time."
 log "When $FROM wakes up, Muster stops the workers there. Then type: /dr failback $APP. If Muster stays dead: bash failback.sh"
 log "If a promote was running, it pauses then: do not press Retry. If it still runs now, stop its execution in Step Functions."
+require_workers_moved
 `;

@@ -13,7 +13,7 @@ move_planned() {
   start_database_move switchover
   await_database_move
   stop_writes
-  each_to_service scale_out_if_worker || true
+  start_worker_services
 }
 
 move_forced() {
@@ -29,7 +29,8 @@ move_forced() {
   fi
   print_heading "Move the writer, and start the capacity in $TO meanwhile"
   start_database_move "$METHOD"
-  each_to_service scale_out_service || true
+  each_to_service scale_out_unless_worker || true
+  start_worker_services
   run_own_capacity
   await_database_move
 }
@@ -38,15 +39,16 @@ finish_promote() {
   print_heading "Capacity in $TO"
   wait_for 900 "$TO" are_services_up || die "After 15 minutes too little runs: $PROGRESS. Look at the events of the service in the console."
   print_heading 'Workers and listener'
-  each_from_worker try_switch_worker_off || true
-  each_to_worker switch_worker on || true
+  # After a forced move, the region that is left need not answer.
+  each_from_worker try_switch_worker_off || [ "$METHOD" != switchover ] || WORKERS_STOPPED=no
+  switch_workers_on
   run_own_ready
   finish_move
   print_heading "Lead users to $TO"
   route_to_standby
   verify_traffic
   run_own_served
-  print_heading 'DONE'
+  print_outcome
   log "$APP runs in $TO. Write down the time."
   if [ "$METHOD" != switchover ]; then
     log "There is NO STANDBY now. When $FROM wakes up it must stay quiet, so run this every few minutes: bash $SCRIPT fence"
@@ -54,6 +56,7 @@ finish_promote() {
     log "When all is well, give $FROM its idle capacity: bash $SCRIPT idle"
   fi
   log "The way home, once $FROM is well: $\{WAY_HOME:-bash failback.sh}"
+  require_workers_moved
 }
 
 check_caller

@@ -20,6 +20,21 @@ switch_worker() {
 }
 try_switch_worker_off() { with_short_timeout switch_worker off; }
 
+# Users wait for no cron or consumer, so a failure is told at the end.
+WORKERS_STARTED=yes WORKERS_STOPPED=yes
+start_worker_services() { each_to_service scale_out_if_worker || WORKERS_STARTED=no; }
+switch_workers_on() { each_to_worker switch_worker on || WORKERS_STARTED=no; }
+
+# The last heading. The advice after it holds in any case, because users have moved.
+print_outcome() {
+  [ "$WORKERS_STARTED" = no ] || wait_for 900 "workers in $TO" are_workers_up || WORKERS_STARTED=no
+  if [ "$WORKERS_STARTED $WORKERS_STOPPED" = 'yes yes' ]; then print_heading 'DONE'; else print_heading 'Users have moved, but not all workers'; fi
+}
+require_workers_moved() {
+  [ "$WORKERS_STOPPED" = yes ] || die "Users are in $TO, but a worker that is named above did not stop in $FROM: two regions may do the same work."
+  [ "$WORKERS_STARTED" = yes ] || die "Users are in $TO, but a worker that is named above did not start there."
+}
+
 # AWS sets to its default what it is not given again, so it is given everything that it answered.
 set_schedule_state() {
   local line found kept='"State": "'$1'"'

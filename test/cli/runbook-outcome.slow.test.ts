@@ -1,0 +1,79 @@
+import { describe, expect, test } from 'vitest';
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
+import { type Answers, HOME, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
+
+const place = { name: 'nightly', bus: 'default' };
+const withCron: ApplicationConfig = {
+  ...shop,
+  workers: [{ kind: 'eventbridge-rule', name: 'nightly', home: place, standby: place }],
+};
+const withWorkerService: ApplicationConfig = {
+  ...shop,
+  services: shop.services.map((service) => ({ ...service, worker: true })),
+};
+
+const formatGlobalCluster = (writer: string, target: string): string =>
+  `available\tNone\t${writer}\t${target}\tconnected`;
+
+function promote(answers: Answers, app: ApplicationConfig, method = 'switchover'): ReturnType<typeof play> {
+  const moving = {
+    [`${method}-global-cluster`]: 'moving',
+    [`${method}-global-cluster.changes`]: formatGlobalCluster(STANDBY, STANDBY),
+    curl: '200',
+  };
+  return play(
+    'promote-dr.sh',
+    [method],
+    method === 'switchover' ? 'shop' : 'us-west-2',
+    { ...moving, ...answers },
+    app,
+  );
+}
+
+function failBack(answers: Answers, app: ApplicationConfig): ReturnType<typeof play> {
+  const moving = {
+    'describe-db-clusters.us-east-1': `${HOME}\tavailable\tshop-use1.example`,
+    'describe-db-clusters.us-west-2': STANDBY,
+    'describe-global-clusters.us-west-2': STANDBY,
+    'describe-global-clusters': formatGlobalCluster(STANDBY, HOME),
+    'switchover-global-cluster': 'moving',
+    'switchover-global-cluster.changes': formatGlobalCluster(HOME, HOME),
+    'get-health-check': 'False\tTrue',
+    curl: '200',
+  };
+  return play('failback.sh', [], 'shop', { ...moving, ...answers }, app);
+}
+
+describe.each([
+  ['promote-dr.sh', promote],
+  ['failback.sh', failBack],
+])('%s', (_, move) => {
+  test('is done when its workers have moved', () => {
+    const { code, said } = move({}, withCron);
+    expect([code, said]).toEqual([0, expect.stringContaining('== DONE')]);
+  });
+
+  test.each([
+    ['enable-rule', 'did not start there'],
+    ['disable-rule', 'two regions may do the same work'],
+  ])('moves users and then fails if %s fails', (call, words) => {
+    const { code, said } = move({ [call]: SILENT }, withCron);
+    expect([code, said]).toEqual([1, expect.stringContaining(words)]);
+    expect(said).toContain('users are served');
+    expect(said).not.toContain('DONE');
+  });
+});
+
+test.each<[string, Answers]>([
+  ['is refused', { 'update-service.us-east-1': SILENT }],
+  ['gets no task', { 'describe-services.us-east-1': '6\t0\tACTIVE' }],
+])('failback.sh fails if a service marked as a worker %s', (_, answers) => {
+  const { code, said } = failBack({ 'describe-services.us-west-2': '0\t0\tACTIVE', ...answers }, withWorkerService);
+  expect([code, said]).toEqual([1, expect.stringContaining('did not start there')]);
+});
+
+test('a forced promote needs no answer from home’s workers, and advises the fence even if it fails', () => {
+  expect(promote({ 'disable-rule': SILENT }, withCron, 'failover').code).toBe(0);
+  const { code, said } = promote({ 'enable-rule': SILENT }, withCron, 'failover');
+  expect([code, said]).toEqual([1, expect.stringMatching(/NO STANDBY[\s\S]*did not start there/)]);
+});
