@@ -77,3 +77,11 @@ test('a forced promote needs no answer from home’s workers, and advises the fe
   const { code, said } = promote({ 'enable-rule': SILENT }, withCron, 'failover');
   expect([code, said]).toEqual([1, expect.stringMatching(/NO STANDBY[\s\S]*did not start there/)]);
 });
+
+test('a script claims a write only if it made one', () => {
+  const { writeUrl: _, ...verify } = shop.verify;
+  expect(promote({}, shop).said).toContain('a write was taken');
+  const { code, said } = promote({}, { ...shop, verify });
+  expect([code, said]).toEqual([0, expect.stringContaining('no write was tried')]);
+  expect(said).not.toContain('a write was taken');
+});

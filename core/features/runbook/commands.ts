@@ -116,7 +116,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
       `curl -sS -m 5 -o /dev/null -w '%{http_code}\\n' ${shellQuote(verify.healthUrl)}`,
       ...(verify.writeUrl === undefined ? [] : [`curl -sS -m 5 -X POST ${shellQuote(verify.writeUrl)}`]),
     ],
-    expectedResult: '200, and a write that is taken. Write down the time.',
+    expectedResult: `200${verify.writeUrl === undefined ? '' : ', and a write that is taken'}. Write down the time.`,
     troubleshooting: 'old connections to the database: restart the tasks.',
   }),
 };

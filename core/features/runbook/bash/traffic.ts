@@ -91,7 +91,8 @@ is_served() {
   local attempt
   is_dns_switched || return 1
   for ((attempt = 0; attempt < IN_A_ROW; attempt++)); do probe_url GET "$HEALTH_URL" || return 1; done
-  [ -z "$WRITE_URL" ] || probe_url POST "$WRITE_URL" || return 1
+  [ -n "$WRITE_URL" ] || { PROGRESS="users are served; no write was tried, because muster.yaml has no verify.writeUrl"; return 0; }
+  probe_url POST "$WRITE_URL" || return 1
   PROGRESS="users are served, and a write was taken"
 }
 
