@@ -10,7 +10,7 @@ import {
 } from '../../engine/readiness.ts';
 import { isFindingFlapping, type ReadinessChanges } from './changes.ts';
 import { getReadinessCheck } from './checks.ts';
-import { getFindingKey } from './ready.ts';
+import { compareWorstFirst, getFindingKey } from './ready.ts';
 
 /** The data for one application's answer. */
 export interface ApplicationReadiness {
@@ -130,7 +130,9 @@ function formatLastChecked(checkedAt: string | undefined, now: string): string {
 
 /** Returns one message for everything that has changed since the last one. */
 export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessChanges>): Message {
-  const addedFindings = [...changes].flatMap(([name, { added }]) => added.map((finding) => ({ name, ...finding })));
+  const addedFindings = [...changes]
+    .flatMap(([name, { added }]) => added.map((finding) => ({ name, ...finding })))
+    .toSorted(compareWorstFirst);
   const resolvedLines = [...changes].flatMap(([name, { resolved }]) =>
     resolved.map(({ what }) => `:white_check_mark: *${name}:* solved: ${quoteText(what, 300)}`),
   );

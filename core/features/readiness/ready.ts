@@ -19,6 +19,9 @@ export async function runReadinessChecks(context: CheckContext): Promise<CheckRu
 
 const VERDICT_ORDER: readonly ReadinessVerdict[] = ['fail', 'unknown', 'warn'];
 
+export const compareWorstFirst = (a: ReadinessFinding, b: ReadinessFinding): number =>
+  VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict);
+
 /** Returns the key by which the next run recognises the same finding. */
 export const getFindingKey = ({ verdict, id }: Pick<ReadinessFinding, 'verdict' | 'id'>): string => `${verdict} ${id}`;
 
@@ -55,7 +58,7 @@ export function applyCheckResults(
   const findings = [
     ...findingsByKey.values(),
     ...carriedOver.map((finding) => ({ seen: previousRunAt, ...finding })),
-  ].toSorted((a, b) => VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict));
+  ].toSorted(compareWorstFirst);
   return { passed, findings, told: previousState.told };
 }
 

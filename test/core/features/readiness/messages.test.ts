@@ -25,6 +25,15 @@ test('news about a whole fleet has five findings, the worst first, and counts th
   expect(words).toMatch(/\n4 more, and all details: `\/dr readiness`\./);
 });
 
+test('a later application’s failure is not hidden behind the warnings of an earlier one', () => {
+  const warnings = Array.from({ length: 5 }, (_, nth) => finding(`warning ${nth}`, 'warn'));
+  const changes = new Map([
+    ['blog', { added: warnings, resolved: [] }],
+    ['shop', { added: [finding('the key is off'), finding('no answer', 'unknown')], resolved: [] }],
+  ]);
+  expect(readable(renderReadinessChanges(changes))).toMatch(/^.*\n.*the key is off.*\n.*no answer.*\n.*warning 0/);
+});
+
 test('of one application the checks that passed are counted, and a finding names its check', async () => {
   const app = (await loadConfigOrExample()).applications['shop'];
   if (app === undefined) throw new Error('the example has no shop');
