@@ -47,14 +47,20 @@ function listEvidence(placement: Placement, app: ApplicationConfig, region: stri
     return reachesWriter.known && !reachesWriter.value && entry !== writer;
   });
   const detail = writer === null ? 'the database has no writer' : `the database’s writer is in ${writer}`;
+  const regions = [...new Set([region, ...routedTo])];
   return [
     ...regionsWithoutWriter.map(
       (entry): Probe => ({ part: 'database', what: `writes in ${entry}`, result: 'failing', detail }),
     ),
     toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users),
-    ...[...new Set([region, ...routedTo])].flatMap((entry) => listRegionProbes(placement, app, entry)),
+    ...regions.flatMap((entry) =>
+      listRegionProbes(placement, app, entry).map((probe) => (regions.length > 1 ? withRegion(probe, entry) : probe)),
+    ),
   ].filter(({ result }) => result !== 'untold');
 }
+
+const withRegion = (probe: Probe, region: string): Probe =>
+  probe.what.endsWith(` in ${region}`) ? probe : { ...probe, what: `${probe.what} in ${region}` };
 
 /**
  * Returns the state to tell people, or `again` if another check has to decide. A change for the worse needs 4 of 5

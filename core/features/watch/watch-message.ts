@@ -18,7 +18,7 @@ import {
 import { formatSlackTime, formatUtcTime } from '../../engine/format/text.ts';
 import { formatOnCallMention } from '../../slack/messages/state.ts';
 import { formatMention } from '../reminders/reminder-message.ts';
-import { AVAILABILITIES } from './availability.ts';
+import { AVAILABILITIES, type WatchEvidence } from './availability.ts';
 import { type AvailabilityChange, GROUP_PAGE_WINDOW_MS, isUrgentChange, type ReceivedAlert } from './notifications.ts';
 
 const listApproverMentions = (config: Config): readonly string[] =>
@@ -54,11 +54,16 @@ export function renderWatchMessage(
     isAvailabilityChange &&
     worstChange !== undefined &&
     AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worstChange.service);
+  const showsRegions = hasOtherRegion(event, app);
   const lines = [
     `${mentions}${headline}`,
-    ...(event.fails.length === 0 ? [] : [`*Failed:* ${formatFailuresByReason(event.fails)}`]),
-    ...(event.works.length === 0 ? [] : [`*Works:* ${formatList(event.works.map(formatProbeName), 8)}`]),
-    ...(isBetterThanWorst ? [formatEarlierOutage(name, worstChange)] : []),
+    ...(event.fails.length === 0
+      ? []
+      : [`*Failed:* ${formatProbes(event.fails, formatFailuresByReason, showsRegions)}`]),
+    ...(event.works.length === 0 ? [] : [`*Works:* ${formatProbes(event.works, formatProbeNames, showsRegions)}`]),
+    ...(isBetterThanWorst
+      ? [formatEarlierOutage(name, worstChange, showsRegions || hasOtherRegion(worstChange, app))]
+      : []),
     ...(isRecovered ? [] : [nextAction]),
     ...(armedLine === undefined ? [] : [armedLine]),
   ];
@@ -79,9 +84,32 @@ const formatWhoDecides = ({ armed }: Pick<ApplicationConfig, 'armed'>): string =
     ? 'Nothing moves before people approve it.'
     : 'It is armed: Muster checks every minute whether it may promote by itself.';
 
+/** Returns the region that the name of a check ends with. The users' own path has none. */
+const findProbeRegion = (description: string): string | undefined =>
+  / in (\S+)$/.exec(description.replace(/: .*$/s, ''))?.[1];
+
+/** Returns whether a check is of another region than the one where the application should run. */
+const hasOtherRegion = ({ fails, works, isAway }: WatchEvidence, { home, standby }: ApplicationConfig): boolean =>
+  [...fails, ...works].some((description) => findProbeRegion(description) === (isAway ? home : standby));
+
+/** Returns checks as one list, or as one for each region: `users; in us-east-1: application, RDS`. */
+function formatProbes(
+  descriptions: readonly string[],
+  format: (descriptions: readonly string[]) => string,
+  showsRegions: boolean,
+): string {
+  if (!showsRegions) return format(descriptions);
+  return [...groupBy(descriptions, (description) => findProbeRegion(description) ?? '')]
+    .toSorted(([a], [b]) => a.localeCompare(b))
+    .map(([region, members]) => `${region === '' ? '' : `in ${region}: `}${format(members)}`)
+    .join('; ');
+}
+
+const formatProbeNames = (descriptions: readonly string[]): string => formatList(descriptions.map(formatProbeName), 8);
+
 /** Returns the name of a check without its address and region. Its result follows the colon. */
 const formatProbeName = (description: string): string =>
-  quoteText(description.replace(/: .*$/s, '').replace(/ (at|in) \S+$/, ''), 100);
+  quoteText(description.replace(/: .*$/s, '').replace(/( (at|in) \S+)+$/, ''), 100);
 
 /**
  * Returns failed checks, with a shared result only once: `users at shop.example.com, RDS in us-east-1 (no answer in 3
@@ -96,8 +124,12 @@ function formatFailuresByReason(fails: readonly string[]): string {
   return formatList(reasonTexts, 5);
 }
 
-const formatEarlierOutage = (name: string, { service, since, fails }: AvailabilityChange): string =>
-  `*Before:* ${service === 'not-served' ? `${name} was down` : 'a part failed'} from ${formatSlackTime(since)}: ${formatFailuresByReason(fails)}.`;
+const formatEarlierOutage = (
+  name: string,
+  { service, since, fails }: AvailabilityChange,
+  showsRegions: boolean,
+): string =>
+  `*Before:* ${service === 'not-served' ? `${name} was down` : 'a part failed'} from ${formatSlackTime(since)}: ${formatProbes(fails, formatFailuresByReason, showsRegions)}.`;
 
 function formatHeadline(name: string, app: ApplicationConfig, change: AvailabilityChange): string {
   const { service, was, since, isPartial, movedTo, users, isAway } = change;

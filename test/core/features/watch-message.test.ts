@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { type Availability, collectWatchEvidence } from '../../../core/features/watch/availability.ts';
+import type { AvailabilityChange } from '../../../core/features/watch/notifications.ts';
+import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
+import { config, later, shop } from '../fixture.ts';
+import { readable } from '../messages-text.ts';
+import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
+
+const toChange = (service: Availability, scene: Scene): AvailabilityChange => ({
+  service,
+  was: service === 'served' ? 'not-served' : 'served',
+  since: later(0),
+  looked: '',
+  ...collectWatchEvidence(placementOf(scene), shop(), HOME),
+});
+
+const listEvidenceLines = (change: AvailabilityChange, worstChange?: AvailabilityChange): readonly string[] =>
+  readable(renderWatchMessage(config(), 'shop', shop(), change, worstChange))
+    .split('\n')
+    .filter((line) => /^\*(Failed|Works|Before):/.test(line));
+
+const BOTH = { dns: [HOME, STANDBY], writer: 'none' } as const;
+const partlyDown = toChange('not-served', { ...BOTH, home: 'lost', users: 'ok' });
+
+test('an alert about two regions says in which one each part is', () => {
+  expect(listEvidenceLines(partlyDown)).toMatchInlineSnapshot(`
+    [
+      "*Failed:* in us-east-1: application, ECS (web) (silent)",
+      "*Works:* users; in us-west-2: application, ECS (web)",
+    ]
+  `);
+});
+
+test('so does the message that both are healthy again', () => {
+  expect(listEvidenceLines(toChange('served', BOTH), partlyDown)).toMatchInlineSnapshot(`
+    [
+      "*Works:* users; in us-east-1: application, ECS (web); in us-west-2: application, ECS (web)",
+      "*Before:* shop was down from 23:14 UTC: in us-east-1: application, ECS (web) (silent).",
+    ]
+  `);
+});
+
+test('a message about one region names it only in its headline', () => {
+  expect(listEvidenceLines(toChange('served', {}), toChange('not-served', { home: 'lost' }))).toMatchInlineSnapshot(`
+    [
+      "*Works:* users, application, RDS, database shop-use1, ECS (web)",
+      "*Before:* shop was down from 23:14 UTC: users, application, RDS, ECS (web) (silent).",
+    ]
+  `);
+});
