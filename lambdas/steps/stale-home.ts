@@ -3,6 +3,7 @@ import { KIND_TRAITS } from '../../core/base/kinds.ts';
 import type { Observed } from '../../core/base/observed.ts';
 import { known, unknown } from '../../core/base/observed.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
+import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
 import { type StaleSnapshotData, snapshotStale } from '../../core/steps/snapshot-stale/definition.ts';
@@ -11,7 +12,7 @@ import { STANDARD_RETRY } from '../base/clients.ts';
 import type { ActiveDatabase, ClusterDetails, RebuildClient } from '../data/database-client.ts';
 import { getRebuildClient } from '../data/kinds.ts';
 import type { Ledger } from '../engine/ledger.ts';
-import { loadRecentOperations } from '../engine/recent-operations.ts';
+import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 import type { StepContext } from '../engine/runner/step.ts';
 import { observeAppDatabase } from '../plan/observe.ts';
 
@@ -44,7 +45,7 @@ export const findRebuildBlocker = (context: StepContext, home: ClusterDetails, e
 export interface StaleHomeHistory {
   /** Until when the writer has everything that home had. UTC, ISO 8601. */
   readonly copiedUntil: string | null;
-  /** The result of the newest failback that kept a snapshot. */
+  /** The result of the newest failback that kept a snapshot since the writer left home. */
   readonly keptSnapshot: StaleSnapshotData | undefined;
 }
 
@@ -52,19 +53,27 @@ export async function loadStaleHomeHistory(
   ledger: Ledger,
   { id, application }: StepContext['operation'],
 ): Promise<StaleHomeHistory> {
-  const { recent } = await loadRecentOperations(ledger, application);
-  const earlierOperations = recent.filter((operation) => operation.id !== id);
-  const lastMoveAway = earlierOperations.find(
-    ({ plan, ended }) => KIND_TRAITS[plan.kind].moves.to === 'standby' && ended !== undefined,
-  );
-  const keptSnapshot = earlierOperations
+  const isOldestNeeded = (operation: Operation): boolean =>
+    operation.id !== id && (hasMovedWriterAway(operation) || hasWriterAtHome(operation));
+  const { recent } = await loadOperationsBackTo(ledger, application, isOldestNeeded);
+  const oldest = recent.find(isOldestNeeded);
+  const keptSnapshot = recent
+    .slice(0, oldest && recent.indexOf(oldest))
+    .filter((operation) => operation.id !== id)
     .flatMap((operation) => getStepData(operation, snapshotStale) ?? [])
     .find(({ snapshot }) => snapshot !== null);
-  return {
-    copiedUntil: lastMoveAway === undefined ? null : (getStepData(lastMoveAway, promoteDatabase)?.copiedUntil ?? null),
-    keptSnapshot,
-  };
+  const moveAway =
+    oldest !== undefined && hasMovedWriterAway(oldest) ? getStepData(oldest, promoteDatabase) : undefined;
+  return { copiedUntil: moveAway?.copiedUntil ?? null, keptSnapshot };
 }
+
+/** A promote that was declined, or that found the writer moved, knows nothing of what was copied. */
+const hasMovedWriterAway = (operation: Operation): boolean =>
+  KIND_TRAITS[operation.plan.kind].moves.to === 'standby' && getStepData(operation, promoteDatabase)?.by != null;
+
+/** Older operations are about an earlier stay in the standby. */
+const hasWriterAtHome = (operation: Operation): boolean =>
+  KIND_TRAITS[operation.plan.kind].moves.to === 'home' && getStepData(operation, promoteDatabase) !== undefined;
 
 /** Returns the shape that the reconciler recorded while the cluster existed, or undefined if it recorded none. */
 export async function readRecordedShape({ ledger, operation }: StepContext): Promise<DatabaseShape | undefined> {

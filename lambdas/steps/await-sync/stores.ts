@@ -6,12 +6,11 @@ import { evaluateStoreReplication } from '../../../core/data/evaluate.ts';
 import { listStores, listStoresOfKind } from '../../../core/data/stores.ts';
 import { formatStoreName } from '../../../core/engine/format/stores.ts';
 import { type BackfillEvidence, findCopyGap } from '../../../core/steps/await-sync/copy-home.ts';
-import { listOperationsSinceMove } from '../../../core/steps/report/failback-summary.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getAccountId } from '../../data/s3-bucket/jobs.ts';
 import { observeStores } from '../../data/stores.ts';
-import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { Decision, StepContext } from '../../engine/runner/step.ts';
+import { loadOperationsSinceMove } from '../since-move.ts';
 import { type CopyJobLookup, observeBackfillEvidence, observeCopyJobs } from './older-objects.ts';
 
 export interface StoresObservation {
@@ -32,12 +31,7 @@ export async function observeStoreReplicationToHome(context: StepContext): Promi
   const { configuredApp, operation, ledger, now_ms } = context;
   const stores = listStores(configuredApp);
   if (stores.length === 0) return { stores: [], backfillEvidence: [], writesSince: undefined };
-  const { recent } = await loadOperationsBackTo(
-    ledger,
-    operation.application,
-    (candidate) => listOperationsSinceMove([operation, candidate], operation).length > 0,
-  );
-  const operationsSinceMove = listOperationsSinceMove(recent, operation);
+  const operationsSinceMove = await loadOperationsSinceMove(ledger, operation);
   const usersLeftAt = operationsSinceMove[0]?.request.draftedAt;
   const usersLeftAt_ms = usersLeftAt === undefined ? undefined : Date.parse(usersLeftAt);
   const bucketCount = listStoresOfKind(configuredApp, 's3-bucket').length;

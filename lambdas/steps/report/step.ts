@@ -5,6 +5,7 @@ import type { StoreLoss } from '../../../core/data/store.ts';
 import { formatAct } from '../../../core/engine/format/acts.ts';
 import { formatNote } from '../../../core/engine/format/notes.ts';
 import { formatLateDelivery, formatStoreLosses } from '../../../core/engine/format/stores.ts';
+import { isSuccessfulMove } from '../../../core/engine/intent.ts';
 import { type OperationOutcome, toEvents } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
@@ -18,7 +19,7 @@ import { promoteDatabase } from '../../../core/steps/promote-database/definition
 import { recreateHome } from '../../../core/steps/recreate-home/definition.ts';
 import { findDetectedOutage, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { computeDrift } from '../../../core/steps/report/drift.ts';
-import { listOperationsSinceMove, summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
+import { summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
 import { getTotalOutage_s, measureOutage, type WatchRecords } from '../../../core/steps/report/outage.ts';
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
 import { findSpeedHint } from '../../../core/steps/report/speed-hint.ts';
@@ -28,12 +29,12 @@ import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts'
 import { verify } from '../../../core/steps/verify/definition.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
-import { loadRecentOperations } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { STOP } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import { sampleHome } from '../../plan/observe.ts';
+import { loadOperationsSinceMove } from '../since-move.ts';
 import { computeTotalDataLoss, findConfirmedHomeSilentSince, observeStoreLoss } from './loss.ts';
 import { listInstanceToDos, type OldSideState, observeOldSide, readCurrentValues } from './read-back.ts';
 
@@ -105,11 +106,13 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
   const home = recheckHome(operation, deps);
   if (app === undefined)
     return { home: await home, oldSide: undefined, operationsSinceMove: [], currentValues: new Map() };
-  const { plan, application } = operation;
-  const isReturningHome = plan.to === app.home;
-  const operationsSinceMove = isReturningHome
-    ? listOperationsSinceMove((await loadRecentOperations(deps.ledger, application, 10)).recent, operation)
-    : [];
+  const { plan } = operation;
+  const earlierOperations = plan.to === app.home ? await loadOperationsSinceMove(deps.ledger, operation) : [];
+  // If the application has come home since Muster's last move away, people made the move that this one reverses.
+  const hasReturnedBefore = earlierOperations.some(
+    (earlier) => isSuccessfulMove(earlier) && earlier.plan.to === plan.to,
+  );
+  const operationsSinceMove = hasReturnedBefore ? [] : earlierOperations;
   const [oldSideState, currentValues, watchRecords, storeLosses, instanceToDos] = await Promise.all([
     observeOldSide(plan, app),
     readCurrentValues(listRecordedChanges([...operationsSinceMove, operation]), app),
