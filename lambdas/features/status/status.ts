@@ -14,6 +14,7 @@ import { formatStatusList } from '../../../core/features/status/status-list-mess
 import { formatRecheckedDetails, formatStatusDetails } from '../../../core/features/status/status-message.ts';
 import { formatRecheckedStatus, formatShortStatus } from '../../../core/features/status/status-short-message.ts';
 import { listFollowUps } from '../../../core/operations/follow-ups.ts';
+import type { Topology } from '../../../core/plan/topology.ts';
 import { formatLockLines } from '../../../core/slack/messages/locks.ts';
 import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
@@ -123,6 +124,8 @@ export const STATUS_OPERATION_COUNT = 10;
 interface ObservedStatus {
   readonly app: ApplicationConfig;
   readonly observation: StatusInput;
+  /** The part of the topology that another check of home does not observe again. */
+  readonly addedFacts: Partial<Topology>;
   readonly status: ApplicationStatus;
 }
 
@@ -161,13 +164,13 @@ async function observeStatus(
   const [{ recent, url }, lockEvents] = ledgerResult.ok
     ? ledgerResult.value
     : ([{ recent: [], url: undefined }, []] as const);
+  const addedFacts: Partial<Topology> = {
+    flag,
+    since: outageStartResult?.ok === true ? outageStartResult.value : undefined,
+    knownFaults: faults.ok ? faults.value : undefined,
+  };
   const observation: StatusInput = {
-    topology: {
-      ...topology,
-      flag,
-      since: outageStartResult?.ok === true ? outageStartResult.value : undefined,
-      knownFaults: faults.ok ? faults.value : undefined,
-    },
+    topology: { ...topology, ...addedFacts },
     recentOperations: recent,
     messageUrl: url,
     locks: listActiveLocks(lockEvents),
@@ -177,7 +180,7 @@ async function observeStatus(
     details: detailedObservation,
     now: new Date().toISOString(),
   };
-  return { app, observation, status: buildApplicationStatus(app, config, observation) };
+  return { app, observation, addedFacts, status: buildApplicationStatus(app, config, observation) };
 }
 
 /** The newest operations, and where the message is of the one that is under way. */
@@ -196,14 +199,19 @@ async function loadStatusOperations(
 
 async function recheckStatus(
   { config }: QueryContext,
-  { app, observation }: ObservedStatus,
+  { app, observation, addedFacts }: ObservedStatus,
   limits: ObservationLimits,
 ): Promise<ObservedStatus> {
   const { topology } = observation;
   let recheckedTopology = topology;
   for await (const resampledTopology of resampleHome(topology.application, app, topology, observeTopology, limits))
     recheckedTopology = resampledTopology;
-  recheckedTopology = { ...recheckedTopology, flag: topology.flag, since: topology.since };
+  recheckedTopology = { ...recheckedTopology, ...addedFacts };
   const updatedObservation = { ...observation, topology: recheckedTopology, now: new Date().toISOString() };
-  return { app, observation: updatedObservation, status: buildApplicationStatus(app, config, updatedObservation) };
+  return {
+    app,
+    observation: updatedObservation,
+    addedFacts,
+    status: buildApplicationStatus(app, config, updatedObservation),
+  };
 }

@@ -1,0 +1,31 @@
+import { expect, test, vi } from 'vitest';
+import { getCopyFaultsStreamName } from '../../../core/engine/known-faults.ts';
+import { queryStatus } from '../../../lambdas/features/status/status.ts';
+import { config, later, shop, topology } from '../../core/fixture.ts';
+import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
+
+// From its third check on, `resampleHome` yields a new observation in place of the first.
+vi.mock('../../../lambdas/plan/observe.ts', () => ({
+  observeTopology: async () => topology('lost'),
+  resampleHome: async function* () {
+    yield topology('lost');
+  },
+}));
+vi.mock('../../../lambdas/plan/observe-flag.ts', () => ({ observeFlag: async () => undefined }));
+vi.mock('../../../lambdas/features/status/observe-details.ts', () => ({ observeStatusDetails: async () => undefined }));
+
+test('the status after another check of home still knows the copies that have failed', async () => {
+  const app = { ...shop(), data: [{ kind: 's3-bucket', home: 'files-a', standby: 'files-b' } as const] };
+  const ledger = memoryLedger({ now: () => later(0) });
+  const faults = [{ kind: 'failed', says: '7 copies have failed' }] as const;
+  ledger.put(ledger.watch(getCopyFaultsStreamName('shop')), {
+    type: 'copy-faults-observed',
+    by: 'muster:watch',
+    data: { stores: [{ kind: 's3-bucket', name: 'files-a', faults }] },
+  });
+  const context = { config: { ...config(), applications: { shop: app } }, environment: ENVIRONMENT, ledger };
+  const answers: string[] = [];
+  for await (const { data } of queryStatus(context, { name: 'status', application: 'shop' }))
+    answers.push(JSON.stringify(data));
+  expect(answers.map((answer) => answer.includes(faults[0].says))).toEqual([true, true]);
+});
