@@ -16,6 +16,7 @@ export interface Scene {
   readonly writer?: string | null | 'none' | 'unknown';
   readonly takesRemoteWrites?: boolean;
   readonly oldRegion?: string;
+  readonly detach?: { readonly from: string; readonly isReachedByBoth: boolean };
   readonly isEndpointUnverified?: true;
   readonly dns?: readonly string[] | 'unknown';
   /** Left out: as the first region of `dns` answers. */
@@ -54,6 +55,7 @@ export function placementOf(scene: Scene = {}): Placement {
           : timed({
               region: writer,
               takesRemoteWrites,
+              ...(scene.detach && { detach: scene.detach }),
               ...(scene.oldRegion && { oldRegion: scene.oldRegion }),
               ...(scene.isEndpointUnverified && { isEndpointUnverified: true as const }),
             }),

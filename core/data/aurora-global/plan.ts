@@ -87,7 +87,8 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
         ),
       );
     case 'standalone': {
-      const refusal = checkDetachedStandby(context);
+      // Without an instance it is no writer, and the standby's tasks would go on writing to home's.
+      const refusal = checkDetachedStandby(context) ?? checkHasInstance(context);
       if (refusal !== undefined) return err(refusal);
       const decision = adopt(
         true,
@@ -189,7 +190,7 @@ const refuseNonMember = ({ app, database, observed }: PlanningContext, why: stri
  * Refuses a state in which every method must fail, whatever people choose. AWS's own answer decides all other cases.
  */
 function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
-  const { app, database, observed, target } = context;
+  const { database, observed, target } = context;
   if (findMember(observed, target.arn) === undefined) {
     const why =
       target.memberOf !== undefined && target.memberOf !== database.globalCluster
@@ -201,8 +202,11 @@ function checkStandbyPromotable(context: PlanningContext): Refusal | undefined {
     const next = `Bring ${database.standby} back first: docs/steps.md, section "promote-database".`;
     return refuse('database-not-ready', { why: `the standby cluster is ${target.status}`, next });
   }
-  if (!isHeadless(target) || database.addInstance !== undefined) return undefined;
-  const { homeInstance } = context.topology;
+  return database.addInstance === undefined ? checkHasInstance(context) : undefined;
+}
+
+function checkHasInstance({ app, database, target, topology: { homeInstance } }: PlanningContext): Refusal | undefined {
+  if (!isHeadless(target)) return undefined;
   return refuse('no-standby-instance', {
     cluster: database.standby,
     command: formatFirstInstanceCommand(app.standby, database.standby, target.engine, homeInstance),

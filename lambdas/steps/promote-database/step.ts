@@ -5,6 +5,7 @@ import {
   findWriterRegion,
   getWriterKind,
   getWriterMovement,
+  isHeadless,
   isInstanceServing,
   mayBeStandalone,
 } from '../../../core/data/database-state.ts';
@@ -18,7 +19,6 @@ import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
 import { getLatestReplicatedUntil } from '../../../core/plan/loss.ts';
 import { formatRepeatCommand } from '../../../core/plan/requests.ts';
-import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
 import {
   promoteDatabase as definition,
   type PromoteDatabaseData,
@@ -28,9 +28,10 @@ import { bestEffortRetry, STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { type CreateInstanceAction, createInstance } from '../add-instance.ts';
-import { decideBlocked, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
+import type { MoveBlocker } from '../blockers.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { readRecordedShape } from '../stale-home.ts';
+import { decideLateBlocker, findLateBlocker, findPendingPrerequisite } from './before-call.ts';
 import { findMovingCall, findNewestCall, getCallMethod, hasCalledSwitchover, mayCallStillTakeEffect } from './calls.ts';
 import { decideIfCancelled, findOtherCancelledMove } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
@@ -112,7 +113,8 @@ export const promoteDatabase: Step<
     // Only the call waits for the fence or a blocker. A move that has finished meanwhile does not.
     if (promotionDecision.do !== 'change' || promotionDecision.changes.every(({ noReturn }) => noReturn !== true))
       return promotionDecision;
-    return priorDecision ?? (blocker === undefined ? promotionDecision : decideBlocked(blocker, context.elapsed_s));
+    if (priorDecision !== undefined || blocker === undefined) return priorDecision ?? promotionDecision;
+    return decideLateBlocker(blocker, context);
   },
   replan: renewPromotion,
   needsOldRegion: (operation) => findObservedNoReturn(operation) === undefined,
@@ -131,18 +133,6 @@ export const promoteDatabase: Step<
       : applyFallbackFence(action, context);
   },
 };
-
-/** What `preflight` found is good for so long. The fence and the scale-out may take minutes after it. */
-const PREFLIGHT_VALID_S = 20;
-
-function findLateBlocker(context: StepContext): Promise<MoveBlocker | undefined> | undefined {
-  const { plan, steps } = context.operation;
-  const isSwitchoverDue =
-    plan.database.method === 'switchover' && findPendingPrerequisite(context, plan.database) === undefined;
-  return isSwitchoverDue && secondsSince(steps.get('preflight')?.endedAt ?? '', context) > PREFLIGHT_VALID_S
-    ? findPlannedMoveBlocker(context)
-    : undefined;
-}
 
 async function observeWriter(context: StepContext): Promise<DatabaseObservation> {
   const { responseCache, app, now_ms } = context;
@@ -299,6 +289,11 @@ function decideIfPromoted(
   if (writerArrivedAt === undefined || secondsSince(writerArrivedAt, context) < getStuckAfter_s(app)) {
     return { do: 'wait', why: `the writer is in ${operation.plan.to} and settles: ${stateText}` };
   }
+  // A write of `verify` would prove nothing then: it may go to the old writer.
+  if (cluster.known && isHeadless(cluster.value)) {
+    const why = `The database in ${operation.plan.to} has no instance, so it takes no writes. Create one: Muster continues when it is available.`;
+    return { do: 'pause', why };
+  }
   const completed = completePromotion(writerKind, plan, observation, context);
   if (completed.do !== 'done') return completed;
   return { ...completed, outcome: 'unconfirmed', detail: `${completed.detail}. RDS still says: ${stateText}` };
@@ -326,25 +321,6 @@ function shouldOverrideStuckMove(
   // A failover that AWS accepted during the approval gets its own time first.
   const acceptedAt = findLateFailoverAcceptedAt(context);
   return acceptedAt === undefined || secondsSince(acceptedAt, context) >= getStuckAfter_s(context.app);
-}
-
-/**
- * Returns what the call has to wait for, or undefined if it can go out. Muster fences a home that answers first. It
- * does not wait for the fence of a lost home, because the move continues either way. A switchover also waits until the
- * standby can carry the load, because users are still served before it.
- */
-function findPendingPrerequisite(
-  { operation }: Pick<StepContext, 'operation'>,
-  plan: DatabasePlan,
-): string | undefined {
-  const { facts, steps } = operation;
-  const { answeredAt: homeAnsweredAt } = operation.home;
-  const isHomeSilent = facts.verdict === 'lost' && !(homeAnsweredAt !== undefined && homeAnsweredAt > facts.observedAt);
-  if (!isHomeSilent && steps.get('fence')?.status !== 'done') return `${operation.plan.from} is being fenced`;
-  if (plan.method !== 'switchover') return undefined;
-  return steps.get('scale-out')?.status === 'done'
-    ? findOwnCapacityBlocker(operation)
-    : 'the standby is still scaling out';
 }
 
 interface ReplicationBound {

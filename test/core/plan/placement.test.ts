@@ -13,6 +13,8 @@ import { HOME, placementOf, type Scene, STANDBY } from '../placements.ts';
 const MOVED = { dns: [STANDBY] };
 const DETACHED = { writer: STANDBY, oldRegion: HOME, isEndpointUnverified: true } as const;
 
+const DETACHING = { writer: null, detach: { from: HOME, isReachedByBoth: true } };
+
 describe('whether users can write', () => {
   test.each<[string, Scene, string, readonly string[]]>([
     ['all is well', {}, 'all', [HOME]],
@@ -34,6 +36,9 @@ describe('whether users can write', () => {
     ['those tasks fail', { ...DETACHED, ...MOVED, standby: 'failing' }, 'none', []],
     ['the old endpoint still serves them at home', DETACHED, 'all', [HOME]],
     ['the writer moves', { writer: null }, 'none', []],
+    ['a detach has not stopped the old writer', DETACHING, 'unknown', []],
+    ['nor the standby’s tasks that write to it', { ...DETACHING, ...MOVED }, 'unknown', []],
+    ['that writer is lost', { ...DETACHING, ...MOVED, home: 'lost' }, 'none', []],
     ['half of them have followed the writer', { dns: [HOME, STANDBY], writer: STANDBY }, 'some', [STANDBY]],
     ['a CDN reaches a home that Muster cannot', { home: 'silent', users: 'ok' }, 'all', [HOME]],
     ['no resolver answers', { dns: 'unknown' }, 'unknown', []],

@@ -147,6 +147,14 @@ describe('right before a switchover', () => {
     hasSets();
     expect((await promoteDatabase.observe(ready(checked_s))).blocker !== undefined).toBe(isBlocked);
   });
+  test('a passing blocker is waited out, however long the fence took', () => {
+    const seen = {
+      database: known(database()),
+      homeFence: undefined,
+      blocker: { why: 'x', isTransient: true as const },
+    };
+    expect(promoteDatabase.decide(seen, { ...ready(100), elapsed_s: 600 }).do).toBe('wait');
+  });
   test('a blocker keeps the call back', () => {
     const seen = { database: known(database()), homeFence: undefined };
     expect(promoteDatabase.decide(seen, ready(100)).do).toBe('change');

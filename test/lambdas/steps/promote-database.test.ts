@@ -83,6 +83,11 @@ describe('a failover', () => {
     expect(decidePromotion(seen, at(700, [...events, there])).do).toBe('wait');
     expect(decidePromotion(seen, at(760, [...events, there]))).toMatchObject({ do: 'done', outcome: 'unconfirmed' });
   });
+  test('whose target has no instance at all waits for people', () => {
+    const standbyCluster = known({ arn: STANDBY_CLUSTER, status: 'available', engineVersion: '16', instances: [] });
+    const seen = known(database({ members: members('standby'), standbyCluster }));
+    expect(decidePromotion(seen, at(760, [...events, observed(STANDBY, 'settled', 150)])).do).toBe('pause');
+  });
   test('is done when the target is the writer, and its loss is what was measured before the call', () => {
     expect(decidePromotion(moved, at(200, events))).toMatchObject({
       do: 'done',

@@ -1,0 +1,50 @@
+import type { DatabasePlan } from '../../../core/data/database-plan.ts';
+import { findOwnCapacityBlocker } from '../../../core/steps/own/progress.ts';
+import type { Decision, StepContext } from '../../engine/runner/step.ts';
+import { decideBlocked, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
+import { secondsSince } from './stuck.ts';
+
+/**
+ * Returns what the call has to wait for, or undefined if it can go out. Muster fences a home that answers first. It
+ * does not wait for the fence of a lost home, because the move continues either way. A switchover also waits until the
+ * standby can carry the load, because users are still served before it.
+ */
+export function findPendingPrerequisite(
+  { operation }: Pick<StepContext, 'operation'>,
+  plan: DatabasePlan,
+): string | undefined {
+  const { facts, steps } = operation;
+  const { answeredAt: homeAnsweredAt } = operation.home;
+  const isHomeSilent = facts.verdict === 'lost' && !(homeAnsweredAt !== undefined && homeAnsweredAt > facts.observedAt);
+  if (!isHomeSilent && steps.get('fence')?.status !== 'done') return `${operation.plan.from} is being fenced`;
+  if (plan.method !== 'switchover') return undefined;
+  return steps.get('scale-out')?.status === 'done'
+    ? findOwnCapacityBlocker(operation)
+    : 'the standby is still scaling out';
+}
+
+/** What `preflight` found is good for so long. The fence and the scale-out may take minutes after it. */
+const PREFLIGHT_VALID_S = 20;
+
+/** Returns for how long the call has waited for no other step. Only in that time were blockers searched. */
+const getSecondsSinceDue = (context: StepContext): number =>
+  Math.min(
+    context.elapsed_s,
+    ...(['fence', 'scale-out', 'own-capacity'] as const).flatMap((step) => {
+      const endedAt = context.operation.steps.get(step)?.endedAt;
+      return endedAt === undefined ? [] : [secondsSince(endedAt, context)];
+    }),
+  );
+
+/** Searches again right before a switchover's call. */
+export function findLateBlocker(context: StepContext): Promise<MoveBlocker | undefined> | undefined {
+  const { plan, steps } = context.operation;
+  const isSwitchoverDue =
+    plan.database.method === 'switchover' && findPendingPrerequisite(context, plan.database) === undefined;
+  return isSwitchoverDue && secondsSince(steps.get('preflight')?.endedAt ?? '', context) > PREFLIGHT_VALID_S
+    ? findPlannedMoveBlocker(context)
+    : undefined;
+}
+
+export const decideLateBlocker = (blocker: MoveBlocker, context: StepContext): Decision<never, never> =>
+  decideBlocked(blocker, getSecondsSinceDue(context));
