@@ -4,7 +4,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { type StoreLoss, unmeasuredLoss } from '../../../core/data/store.ts';
+import { type KnownFaults, type StoreLoss, unmeasuredLoss } from '../../../core/data/store.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../../../core/data/stores.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
@@ -86,9 +86,14 @@ function computeDatabaseLoss(
 
 /**
  * Returns the loss of each store. If home was lost and stayed silent, it wrote nothing after the first check, and that
- * bound holds. Otherwise Muster reads the stores again.
+ * bound holds. Otherwise Muster reads the stores again. Copies may have failed since the plan: `watchedFaults`.
  */
-export async function observeStoreLoss(operation: Operation, app: ApplicationConfig, now_ms: number) {
+export async function observeStoreLoss(
+  operation: Operation,
+  app: ApplicationConfig,
+  now_ms: number,
+  watchedFaults: readonly KnownFaults[] = [],
+) {
   const stores = findDeclaredStores(app);
   if (stores === undefined) return undefined;
   const { plan, facts, rounds } = operation;
@@ -103,7 +108,7 @@ export async function observeStoreLoss(operation: Operation, app: ApplicationCon
     observeStores(stores, app, plan, now_ms, limits),
     plan.forced || plan.from !== app.home || stores.length === 0 ? undefined : sampleHome(app, INTERACTIVE_LIMITS),
   ]);
-  return assessStoreLoss(operation, stores, observation, home?.verdict === 'lost');
+  return assessStoreLoss(operation, stores, observation, home?.verdict === 'lost', watchedFaults);
 }
 
 /** A planned move loses nothing only while the region that it left still delivers its copies. Pure. */
@@ -112,9 +117,10 @@ export function assessStoreLoss(
   stores: readonly StoreConfig[],
   observation: readonly Observed<StoreObserved>[],
   isSourceLost: boolean,
+  watchedFaults: readonly KnownFaults[] = [],
 ): readonly StoreLoss[] {
   const move = { from: plan.from, to: plan.to, isForced: plan.forced || isSourceLost };
-  const losses = estimateStoreLosses(stores, observation, move, facts.data);
+  const losses = estimateStoreLosses(stores, observation, move, [...watchedFaults, ...(facts.data ?? [])]);
   if (steps.get('await-sync')?.outcome !== 'skipped') return losses;
   // S3's metrics do not show the objects that no rule has copied.
   const skippedSyncLoss = unmeasuredLoss('people did not wait until its objects were copied');

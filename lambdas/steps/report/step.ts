@@ -1,4 +1,5 @@
 import type { Change } from '../../../core/aws/changes.ts';
+import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { compareByTime } from '../../../core/base/order.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
@@ -27,6 +28,7 @@ import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.t
 import { snapshotStale } from '../../../core/steps/snapshot-stale/definition.ts';
 import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
+import { readBucketCopyFaults } from '../../engine/known-faults.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import { readPlacements } from '../../engine/placement-history.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
@@ -117,7 +119,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
     observeOldSide(plan, app),
     readCurrentValues(listRecordedChanges([...operationsSinceMove, operation]), app),
     readWatchRecords(operation, deps),
-    observeStoreLoss(operation, app, deps.now_ms()),
+    observeLossOfStores(operation, app, deps),
     listInstanceToDos(operationsSinceMove, app),
   ]);
   return {
@@ -133,6 +135,12 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
 
 /** Up to two hours of an outage. Of a longer one, the oldest of these knows the start. */
 const MAX_PLACEMENTS = 120;
+
+async function observeLossOfStores(operation: Operation, app: ApplicationConfig, deps: StepDependencies) {
+  const leavesHome = operation.plan.from === app.home;
+  const watchedFaults = leavesHome ? await readBucketCopyFaults(deps.ledger, operation.application, app) : [];
+  return observeStoreLoss(operation, app, deps.now_ms(), watchedFaults);
+}
 
 async function readWatchRecords(
   { application, request }: Operation,
