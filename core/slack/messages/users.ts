@@ -1,4 +1,4 @@
-import { getMoveRules } from '../../data/kinds.ts';
+import { getMoveRules, needsWritesStopped } from '../../data/kinds.ts';
 import { type MessageClaims, toUserClaims } from '../../engine/claims.ts';
 import { formatSlackTime } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
@@ -62,6 +62,16 @@ function isObservationInconclusive(
   );
 }
 
+const SWITCHOVER_STATEMENT: UsersStatement = { sentence: 'The switchover interrupts users’ writes.', claims: {} };
+/** AWS shows a switchover before it stops the old writer. A guess. */
+const OLD_WRITER_STOPS_WITHIN_MS = 45_000;
+
+function isEarlyInSwitchover({ plan, steps, ended }: Operation, { at, canWrite, writer }: UsersObserved): boolean {
+  if (ended !== undefined || plan.database.method !== 'switchover' || needsWritesStopped(plan)) return false;
+  const calledAt = steps.get('promote-database')?.acts.findLast(({ act }) => act.kind === 'move-writer')?.at ?? '';
+  return canWrite === 'none' && writer === null && Date.parse(at) - Date.parse(calledAt) < OLD_WRITER_STOPS_WITHIN_MS;
+}
+
 const wasHomeLost = ({ facts, home }: Operation, at: string): boolean =>
   (home.states.findLast((state) => state.at <= at)?.state ?? facts.verdict) === 'lost';
 
@@ -95,6 +105,7 @@ export function describeUsers(operation: Operation): UsersStatement | undefined 
     return { sentence: `Users are sent to ${plan.to}. Muster checks whether they are served.`, claims: {} };
   }
   if (newestObservation === undefined) return undefined;
+  if (isEarlyInSwitchover(operation, newestObservation)) return SWITCHOVER_STATEMENT;
   if (isObservationInconclusive(operation, newestObservation)) return UNCERTAIN_STATEMENT;
   if (newestObservation.canWrite !== 'all' || getCurrentUsersObserved(operation) !== undefined)
     return toStatement(newestObservation);
