@@ -115,6 +115,8 @@ export interface MoveRules {
   readonly findCallObstacle:
     | ((observed: DatabaseObserved, fencedAt: string | undefined) => CallObstacle | undefined)
     | null;
+  /** Returns a call that a writer needs before it is adopted, or undefined. */
+  readonly findAdoptionAct?: (observed: DatabaseObserved) => Act | undefined;
   /** Returns until when a forced move fences `from`, why a planned one may stop nothing, and what it does stop. */
   describeFence(from: string): Readonly<Record<'until' | 'whyOpen' | 'planned', string>>;
   /** Returns all that AWS said, in one line. */

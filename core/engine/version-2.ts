@@ -115,7 +115,7 @@ const ACT_PATTERNS = {
   Record<
     Exclude<
       Act['kind'],
-      'unknown' | 'set-routing-controls' | 'call-function' | 'create-replica' | `${string}-experiment`
+      'unknown' | 'set-routing-controls' | 'call-function' | 'create-replica' | 'unmark-stale' | `${string}-experiment`
     >,
     RegExp
   >

@@ -3,7 +3,7 @@ import type { DatabaseObserved } from '../../aws/topology.ts';
 import type { DatabaseFallback, DatabasePlan } from '../database-plan.ts';
 import type { CallObstacle, MoveRules } from '../database-rules.ts';
 import { parseClusterName } from '../rebuild.ts';
-import { findSourceArn, getReplicationStatus } from './instance.ts';
+import { findSourceArn, getReplicationStatus, SUCCESSOR_TAG } from './instance.ts';
 
 /**
  * AWS needs "several minutes or longer" (RDS User Guide, "Promoting a read replica"). A planned move first waits until
@@ -33,6 +33,11 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   fallback: plan.fallback && describeFallback(plan),
   findCallObstacle: (observed, fencedAt) =>
     plan.method === 'switchover' ? findCopyObstacle(observed, fencedAt) : undefined,
+  // A failback tags the standby before it promotes home's replica. If home is lost meanwhile, the standby is still the writer.
+  findAdoptionAct: ({ replica }) =>
+    plan.method === 'adopt' && replica?.instance.TagList?.some(({ Key }) => Key === SUCCESSOR_TAG)
+      ? { kind: 'unmark-stale', instance: parseClusterName(replica.instance.DBInstanceArn ?? '') }
+      : undefined,
   describeFence: (from) => ({
     until: `${from} has a new replica`,
     whyOpen: 'muster.yaml names no service that Muster could stop',

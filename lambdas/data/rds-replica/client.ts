@@ -6,6 +6,8 @@ import { NO_GLOBAL_CLUSTER } from '../../../core/data/database-state.ts';
 import { type ReplicaApp, type ReplicaConfig, reverseReplicaApp } from '../../../core/data/rds-replica/config.ts';
 import {
   findSourceArn,
+  findSuccessorArn,
+  isStillFollowing,
   PROMOTION_STATUSES,
   toClusterObserved,
   toFollowerMember,
@@ -119,9 +121,15 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
       return membership;
     // Only a replica's own region says whether it replicates.
     const followerResult = await tryCall(describeStandbyInstance(reverseReplicaApp(orientedApp), options));
-    return followerResult.ok
-      ? { ...membership, members: [writer, toFollowerMember(followerResult.value)] }
-      : membership;
+    // The tag says that the follower's promotion was called. Only that region can show that it came to nothing.
+    const mayBeSucceeded =
+      instance !== undefined &&
+      findSuccessorArn(orientedApp, instance) !== undefined &&
+      !(followerResult.ok && isStillFollowing(followerResult.value));
+    return {
+      status: mayBeSucceeded ? 'modifying' : membership.status,
+      members: followerResult.ok ? [writer, toFollowerMember(followerResult.value)] : membership.members,
+    };
   };
   return {
     observe: (options, observeOptions) => observeReplica(app, options, observeOptions),

@@ -13,13 +13,14 @@ import { countAttempts, toCallFailure, tryCall } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import { describeStandbyInstance } from './instance.ts';
 
-/** Promotes the instance on `app`'s standby side. A planned move also tags the old writer as stale. */
+/** Promotes the instance on `app`'s standby side. A planned move also tags the old writer as stale. An adopted one loses that tag. */
 export async function promoteReplica(
   app: ReplicaApp,
   { method, targetArn, writerArn }: DatabasePlan,
   options: ClientOptions,
   readShape: (() => Promise<DatabaseShape | undefined>) | undefined,
 ): Promise<void> {
+  if (method === 'adopt') return removeStaleTag(app.standby, targetArn, options);
   const isPlanned = method === 'switchover' && writerArn !== null;
   const [replica, writer, shape] = await Promise.all([
     describeStandbyInstance(app, options),
@@ -68,7 +69,11 @@ async function untagIfRefused(
   const replica = await describeStandbyInstance(app, options);
   // RDS may still describe a replica as available when it has begun to promote it.
   if (!isStillFollowing(replica) || (isRetryableRefusal(failure) && replica.DBInstanceStatus === 'available')) return;
-  await getRdsClient(app.home, options).send(
+  await removeStaleTag(app.home, ResourceName, options);
+}
+
+async function removeStaleTag(region: string, ResourceName: string | undefined, options: ClientOptions): Promise<void> {
+  await getRdsClient(region, options).send(
     new RemoveTagsFromResourceCommand({ ResourceName, TagKeys: [SUCCESSOR_TAG] }),
   );
 }

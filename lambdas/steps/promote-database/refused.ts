@@ -28,6 +28,7 @@ export function handlePromotionRefusal(
   failure: AwsCallFailure,
   context: Context,
 ): RefusalHandling | undefined {
+  if (plan.method === 'adopt') return undefined;
   if (isAwaitingApproval(context))
     return {
       do: 'retry',

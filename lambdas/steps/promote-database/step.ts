@@ -281,6 +281,8 @@ function decideIfPromoted(
   const writerKind = getWriterKind(observation, plan.targetArn);
   if (writerKind === undefined) return undefined;
   const { operation, app } = context;
+  const act = getMoveRules(operation.plan).findAdoptionAct?.(observation);
+  if (act !== undefined) return { do: 'change', changes: [{ action: { plan }, act }] };
   const cluster = observation.standbyCluster;
   if (cluster.known && cluster.value.instances.some(isInstanceServing))
     return completePromotion(writerKind, plan, observation, context);

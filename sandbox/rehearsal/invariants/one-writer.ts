@@ -21,7 +21,7 @@ export const oneWriter: Rule = {
       }
       return [
         ...twoWriters(scene, last, told),
-        ...(happened.what === 'effect' ? writesBesideReplica(promoted) : []),
+        ...(happened.what === 'effect' ? writesBesideReplica(scene, promoted) : []),
         ...(happened.what === 'arrival' ? scaledUp(happened.at, scene) : []),
       ];
     };
@@ -51,14 +51,18 @@ function twoWriters({ world }: Scene, last: ReadonlyMap<string, FaultPoint>, tol
   });
 }
 
-/** A replica's source stays writable. So from a planned promotion's call until its end, no task may serve there. */
-function writesBesideReplica(promoted: Map<RunningApplication, FaultPoint>): readonly string[] {
+/** A replica's source stays writable. So from a planned promotion's call until its end, no task may serve there, unless people force it. */
+function writesBesideReplica({ world, book }: Scene, promoted: Map<RunningApplication, FaultPoint>): readonly string[] {
   return [...promoted].flatMap(([running, by]) => {
     const { home, standby } = running.config;
     const left = by.region === home ? standby : home;
     const isWriting = running.application.write(left).served;
     if (isWriting || !isPromotingReplica(running)) promoted.delete(running);
-    return isWriting ? [`${running.name}: ${left} takes writes after ${named(by)}, which was to lose nothing`] : [];
+    const holder = isWriting ? world.operation(book.holderOf(running.name) ?? '') : undefined;
+    const isForcedThere = holder?.plan.forced === true && holder.plan.to === left && holder.steps.has('preflight');
+    return isWriting && !isForcedThere
+      ? [`${running.name}: ${left} takes writes after ${named(by)}, which was to lose nothing`]
+      : [];
   });
 }
 

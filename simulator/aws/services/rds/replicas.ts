@@ -185,10 +185,14 @@ export function promoteReplica(state: RdsState, input: PromoteReadReplicaMessage
   const took_ms = state.duration('promote-replica', 90, 300);
   state.work.after([cluster.region], took_ms / 2, () => setStatus(state, cluster, 'rebooting'));
   state.work.after([cluster.region], took_ms, () => {
-    pair.members = [{ clusterArn: cluster.arn, isWriter: true, sync: 'connected', shownSync: undefined }];
-    source.globalClusterId = undefined;
+    // RDS knows no writer of two separate databases. It is the source, if its clients have come back meanwhile.
+    const isGivenUp = isComplete && source.connections.at(-1)?.count !== 0;
+    const [writer, other] = isGivenUp ? [source, cluster] : [cluster, source];
+    pair.members = [{ clusterArn: writer.arn, isWriter: true, sync: 'connected', shownSync: undefined }];
+    other.globalClusterId = undefined;
+    if (isGivenUp) cluster.takesWrites = true;
     setStatus(state, cluster, 'available');
-    changeWriter(state, pair, isComplete ? 'switchover' : 'detach', source, cluster);
+    if (!isGivenUp) changeWriter(state, pair, isComplete ? 'switchover' : 'detach', source, cluster);
   });
   return cluster;
 }
