@@ -64,8 +64,9 @@ export function toWriterPlacement(
   const hasGlobalEndpoint = getDatabaseRules(app).hasGlobalEndpoint;
   const switchoverFrom = region === null && status === 'switching-over' ? findWriter(observed)?.region : undefined;
   const detachFrom = region === null && isDatabaseIdle(observed) ? findWriter(observed)?.region : undefined;
-  const oldRegion =
-    region === null ? undefined : members.find((member) => member.isWriter && member.region !== region)?.region;
+  const otherWriter = members.find((member) => member.isWriter && member.region !== region)?.region;
+  // RDS does not name the former source of a promoted replica, which stays writable too.
+  const oldRegion = region === null ? undefined : (otherWriter ?? (isStandalone(observed) ? home : undefined));
   return {
     region,
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
