@@ -7,12 +7,11 @@ import { loadSandboxPage } from './built.ts';
 import { loadSimulatedConfig, parseSeed } from './simulated.ts';
 import { UsageError } from './usage.ts';
 
-/** Options of `muster sandbox` that only its ports have. */
-const PORT_MODE_OPTIONS = ['speed', 'port-base', 'talk', 'json'] as const;
+const NON_BROWSER_OPTIONS = ['speed', 'port-base', 'talk', 'json'] as const;
 
 /** `muster sandbox --browser`: the incident channel and both regions as a page, until a signal ends it. Throws UsageError. */
 export async function runBrowserSandbox(args: readonly string[]): Promise<number> {
-  const conflictingOption = PORT_MODE_OPTIONS.find((name) =>
+  const conflictingOption = NON_BROWSER_OPTIONS.find((name) =>
     args.some((arg) => arg === `--${name}` || arg.startsWith(`--${name}=`)),
   );
   if (conflictingOption !== undefined) throw new UsageError(`--${conflictingOption} does not go with --browser`);

@@ -11,10 +11,10 @@ import { remoteCommand } from './remote.ts';
 import { UsageError, withUsageErrors } from './usage.ts';
 
 /** `annualRevenue` -> `annual-revenue`. */
-const toFlagName = (name: CostFigureName): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+const toOptionName = (name: CostFigureName): string => name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
-const FLAG_USAGE_LINES = COST_FIGURE_NAMES.map(
-  (name) => `  --${toFlagName(name).padEnd(24)}${COST_FIGURES[name].description}`,
+const OPTION_USAGE_LINES = COST_FIGURE_NAMES.map(
+  (name) => `  --${toOptionName(name).padEnd(24)}${COST_FIGURES[name].description}`,
 );
 
 const USAGE = `usage: muster cost --annual-revenue N --incident-hours N [further figures] [--json]
@@ -23,7 +23,7 @@ const USAGE = `usage: muster cost --annual-revenue N --incident-hours N [further
   With them it calculates the cost of an outage and, with the last five figures, whether a standby region pays off.
   Money is in one currency of your choice; shares are from 0 to 1, so that 5 % is 0.05.
 
-${FLAG_USAGE_LINES.join('\n')}
+${OPTION_USAGE_LINES.join('\n')}
   --json                    print one JSON object and nothing else
 
 exit status: 0 printed, 2 wrong usage`;
@@ -37,7 +37,7 @@ export function costCommand(args: readonly string[]): Promise<number> {
   if (options.every((option) => REMOTE_OPTIONS.includes(option))) return remoteCommand('cost', args);
   return withUsageErrors('cost', USAGE, async () => {
     const options: ParseArgsOptionsConfig = {
-      ...Object.fromEntries(COST_FIGURE_NAMES.map((name) => [toFlagName(name), { type: 'string' }])),
+      ...Object.fromEntries(COST_FIGURE_NAMES.map((name) => [toOptionName(name), { type: 'string' }])),
       json: { type: 'boolean' },
       help: { type: 'boolean', short: 'h' },
     };
@@ -48,17 +48,18 @@ export function costCommand(args: readonly string[]): Promise<number> {
     }
     const figures: CostFigures = Object.fromEntries(
       COST_FIGURE_NAMES.flatMap((name) => {
-        const input = values[toFlagName(name)];
+        const input = values[toOptionName(name)];
         return typeof input === 'string' ? [[name, parseFigure(name, input)]] : [];
       }),
     );
     const [firstProblem] = findFigureProblems(figures);
-    if (firstProblem !== undefined) throw new UsageError(`--${toFlagName(firstProblem.name)} ${firstProblem.problem}`);
+    if (firstProblem !== undefined)
+      throw new UsageError(`--${toOptionName(firstProblem.name)} ${firstProblem.problem}`);
     const isJson = values['json'] === true;
     console.log(
       isJson
         ? JSON.stringify({ ...computeOutageCost(figures), ...computeStandbyCase(figures) })
-        : formatOutageCost(figures),
+        : formatCalculation(figures),
     );
     return 0;
   });
@@ -76,13 +77,13 @@ const joinNegativeValues = (args: readonly string[]): string[] =>
 function parseFigure(name: CostFigureName, input: string): number {
   if (/^-?\d+(\.\d+)?$/.test(input)) return Number(input);
   throw new UsageError(
-    `--${toFlagName(name)} '${input}' is no number: write digits and a point, such as '10000000' or '0.05'`,
+    `--${toOptionName(name)} '${input}' is no number: write digits and a point, such as '10000000' or '0.05'`,
   );
 }
 
 const formatMoney = (value: number): string => value.toLocaleString('en-US', { maximumFractionDigits: 0 });
 
-function formatOutageCost(figures: CostFigures): string {
+function formatCalculation(figures: CostFigures): string {
   const cost = computeOutageCost(figures);
   const costPerHour = computeCostPerHour(figures);
   const businessCase = computeStandbyCase(figures);

@@ -124,7 +124,7 @@ async function promptForAnswers(
   values: InitOptions,
   terminal: Interface | undefined,
 ): Promise<{ pair: RegionPair; answers: InitAnswers }> {
-  const prompt = createPrompt(terminal);
+  const prompt = createFlagOrPrompt(terminal);
   const allowsAnyRegion = values['any-region'];
   const email = values.email && createValidator('--email', Deployment.entries.alarmEmail.wrapped)(values.email);
   const home = await prompt('--home', values.home, 'Home region (serves in normal times)', (text) =>
@@ -138,11 +138,11 @@ async function promptForAnswers(
   );
   const pair = requireRegionPair(home, standby, allowsAnyRegion);
   let pastedChannelId: string | undefined;
-  const flagValueOrSkip = (flagValue: string | undefined, shouldPrompt = true) =>
+  const getPresetAnswer = (flagValue: string | undefined, shouldPrompt = true) =>
     flagValue ?? (terminal && shouldPrompt ? undefined : '');
   const slackTeamId = await prompt(
     '--team',
-    flagValueOrSkip(values.team),
+    getPresetAnswer(values.team),
     "Slack workspace id (T...) or the channel's address in a browser (empty: muster setup finds the ids)",
     (text) => {
       // https://app.slack.com/client/T.../C... names both.
@@ -153,7 +153,7 @@ async function promptForAnswers(
   const hasWorkspaceId = !isPlaceholder(slackTeamId);
   const channelId = await prompt(
     '--channel',
-    flagValueOrSkip(values.channel ?? pastedChannelId, hasWorkspaceId),
+    getPresetAnswer(values.channel ?? pastedChannelId, hasWorkspaceId),
     'Slack channel id (C...) or link (empty: later)',
     async (text) =>
       createValidator(
@@ -163,13 +163,13 @@ async function promptForAnswers(
   );
   const slackAppId = await prompt(
     '--app',
-    flagValueOrSkip(values.app, hasWorkspaceId),
+    getPresetAnswer(values.app, hasWorkspaceId),
     'Slack app id (A...; empty: it does not exist yet)',
     (text) => createValidator('--app', AppIdSchema)(parsePastedId('app', text) ?? (text || SLACK_ID_PLACEHOLDERS.app)),
   );
   const people = await promptForApprovers(values.approver, slackTeamId, terminal);
   const meQuestion = 'Which approver are you, to approve from this AWS sign-in while Slack is down (empty: none)';
-  const callerPersonId = await prompt('--me', flagValueOrSkip(values.me, values.offline !== true), meQuestion, (text) =>
+  const callerPersonId = await prompt('--me', getPresetAnswer(values.me, values.offline !== true), meQuestion, (text) =>
     requireApproverKey(text, people),
   );
   return {
@@ -225,7 +225,7 @@ type FlagOrPrompt = (
 ) => Promise<string>;
 
 /** Asks again until the answer is good; a flag that is wrong ends it. */
-function createPrompt(terminal: Interface | undefined): FlagOrPrompt {
+function createFlagOrPrompt(terminal: Interface | undefined): FlagOrPrompt {
   return async (flag, flagValue, question, accept) => {
     if (flagValue !== undefined) return accept(flagValue);
     if (terminal === undefined) throw new UsageError(`${flag} is missing, and there is no terminal to ask at`);
@@ -237,15 +237,15 @@ function createPrompt(terminal: Interface | undefined): FlagOrPrompt {
 const MIN_APPROVERS = 2;
 
 async function promptForApprovers(
-  flagValue: readonly string[] | undefined,
+  flagValues: readonly string[] | undefined,
   team: string,
   terminal: Interface | undefined,
 ): Promise<ApproverAnswer[]> {
   const claimedKeys = new Set<string>();
   const people: ApproverAnswer[] = [];
-  for (const text of flagValue ?? []) people.push(await resolveApprover(text, team, claimedKeys));
-  if (flagValue === undefined && terminal !== undefined) {
-    const prompt = createPrompt(terminal);
+  for (const text of flagValues ?? []) people.push(await resolveApprover(text, team, claimedKeys));
+  if (flagValues === undefined && terminal !== undefined) {
+    const prompt = createFlagOrPrompt(terminal);
     for (let isDone = false; !isDone; ) {
       const stopHint = people.length >= MIN_APPROVERS ? '; empty: no more' : '';
       const example = `the name in Slack, such as Ana Souza${stopHint}`;

@@ -7,7 +7,7 @@ import { ConfigSchema } from '../core/base/config/schema.ts';
 import { getValueAt } from '../core/base/config/values-at.ts';
 import { readYaml } from '../core/base/config/yaml-file.ts';
 import { FILE_LIMITS } from '../core/base/file-limits.ts';
-import { SLASH_COMMAND } from '../core/base/slash-command.ts';
+import { DEFAULT_SLASH_COMMAND } from '../core/base/slash-command.ts';
 import { readFileWithinLimit } from '../infra/read-limited.ts';
 import { exists } from './files.ts';
 import { UsageError, withUsageErrors } from './usage.ts';
@@ -16,7 +16,7 @@ const USAGE = `usage: muster manifest --url URL [--command /dr] [--name Muster] 
 
   Prints the Slack app's manifest: paste it at api.slack.com/apps, "Create New App", "From a manifest".
   --url URL       where Slack sends requests: the function URL that the deployment printed
-  --command /dr   the slash command (default: slack.command in muster.yaml, else ${SLASH_COMMAND})
+  --command /dr   the slash command (default: slack.command in muster.yaml, else ${DEFAULT_SLASH_COMMAND})
   --name Muster   the app's name, as people see it
   --config FILE   the configuration (default muster.yaml, if it is there)
   --json          as JSON instead of YAML
@@ -149,7 +149,7 @@ export function manifestCommand(args: readonly string[]): Promise<number> {
     }
     if (values.url === undefined)
       throw new UsageError('--url is missing: the function URL that the deployment printed');
-    const command = values.command ?? (await readConfiguredCommand(values.config)) ?? SLASH_COMMAND;
+    const command = values.command ?? (await readConfiguredCommand(values.config)) ?? DEFAULT_SLASH_COMMAND;
     const manifest = buildManifest({ url: values.url, command, name: values.name ?? 'Muster' });
     process.stdout.write(values.json === true ? `${JSON.stringify(manifest, undefined, 2)}\n` : stringify(manifest));
     return 0;

@@ -148,7 +148,7 @@ async function main(args: readonly string[]): Promise<number> {
 }
 
 /** The SDK reads it from the environment, where a profile goes before keys. */
-function applyProfileFlag(args: readonly string[]): readonly string[] {
+function consumeProfileFlag(args: readonly string[]): readonly string[] {
   const index = args.findIndex((arg) => /^--profile(=|$)/.test(arg));
   if (index < 0) return args;
   const [, inlineValue] = (args[index] ?? '').split('=');
@@ -165,7 +165,7 @@ const isUnsupportedNode20 = (version: string): boolean => /^v20\.(\d|1[0-7])\./.
 async function runCli(): Promise<number> {
   shortenSdkWarning();
   try {
-    return await main(applyProfileFlag(process.argv.slice(2)));
+    return await main(consumeProfileFlag(process.argv.slice(2)));
   } catch (error) {
     const { message, stack } = error instanceof Error ? error : new Error(String(error));
     console.error(`muster: ${message}`);

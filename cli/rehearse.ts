@@ -20,7 +20,7 @@ import { rehearseDetectCommand } from './rehearse-detect.ts';
 import { rehearseNeedsCommand } from './rehearse-needs.ts';
 import { rehearseRemindersCommand } from './rehearse-reminders.ts';
 import { formatRehearsalReport } from './report-text.ts';
-import { chooseApplication, chooseGroup, loadSimulatedConfig, parseSeed } from './simulated.ts';
+import { chooseApplication, loadSimulatedConfig, parseSeed, requireGroup } from './simulated.ts';
 import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster rehearse [promote | failback | drill] [--scenario NAME] [--config FILE] [--app NAME | --all | --group NAME] [--seed N] [--json]
@@ -86,7 +86,7 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
     const availableScenarios =
       group === undefined
         ? listScenarios(config, positionals, values.app)
-        : [createGroupScenario(config, chooseGroup(config, group))];
+        : [createGroupScenario(config, requireGroup(config, group))];
     if (values.list === true) {
       const width = Math.max(...availableScenarios.map((s) => s.name.length));
       console.log(availableScenarios.map((s) => `${s.name.padEnd(width)}  ${s.says}`).join('\n'));
@@ -107,9 +107,9 @@ export async function rehearseCommand(args: readonly string[]): Promise<number> 
         failedApplications.push(scenario.application);
     const playedApplications = scenarios.map(({ application }) => application);
     // A scenario of the example chooses its own application.
-    const isApplicationNamed =
+    const isApplicationChosen =
       (values.app ?? group) !== undefined || (!isAll && values.scenario !== undefined && isExample(config));
-    if (!json && !isApplicationNamed && Object.keys(config.applications).length > 1)
+    if (!json && !isApplicationChosen && Object.keys(config.applications).length > 1)
       console.log(`\n${formatPlayedApplications(config, playedApplications, isAll ? failedApplications : undefined)}`);
     return failedApplications.length === 0 ? 0 : 1;
   });
@@ -206,12 +206,12 @@ function listScenarios(config: Config, [kind, extra]: readonly string[], app: st
   const isolationScenarios = (kind ?? 'drill') === 'drill' ? listIsolationScenarios(application, config) : [];
   if (app !== undefined || !isExample(config)) return [...appScenarios, ...isolationScenarios];
   const kinds = kind === undefined ? Object.values(SCENARIOS_BY_KIND) : [SCENARIOS_BY_KIND[kind]];
-  const examples = kinds.flatMap(({ scenarios }) => scenarios);
+  const exampleScenarios = kinds.flatMap(({ scenarios }) => scenarios);
   // The example names no store, so a file that does is a team's own.
   const preferredScenarios = config.applications[application]?.data === undefined ? [] : appScenarios;
   return [
     ...preferredScenarios,
-    ...examples.filter(({ name }) => !preferredScenarios.some((scenario) => scenario.name === name)),
+    ...exampleScenarios.filter(({ name }) => !preferredScenarios.some((scenario) => scenario.name === name)),
     ...isolationScenarios,
   ];
 }

@@ -99,10 +99,10 @@ async function runAndWriteDocument(
   { force = false }: { readonly force?: boolean | undefined },
 ): Promise<number> {
   if (file === undefined) return runWith(terminal);
-  const printedTexts: string[] = [];
-  const status = await runWith({ ...terminal, print: (text) => void printedTexts.push(text) });
+  const capturedTexts: string[] = [];
+  const status = await runWith({ ...terminal, print: (text) => void capturedTexts.push(text) });
   if (status !== 0) return status;
-  await writeWholeFile(file, printedTexts.join('\n'), force);
+  await writeWholeFile(file, capturedTexts.join('\n'), force);
   terminal.show(`The report is in ${file}: open it in a browser.`);
   return status;
 }

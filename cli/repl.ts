@@ -67,7 +67,7 @@ async function runInput(
       ? await person.type(line)
       : await person.click(button.action, { in: isButtonMessage, timeout_s: 5 });
   if (response.kind === 'error') console.log(asSimulated(response.text));
-  if (response.kind === 'modal') await answerModal(person, await waitForFilledModal(person, response.view), terminal);
+  if (response.kind === 'modal') await answerModal(person, await waitForLoadedModal(person, response.view), terminal);
   if (response.kind !== 'nothing') return;
   // Muster checks a lost home for half a minute before it answers.
   console.log('...');
@@ -75,11 +75,11 @@ async function runInput(
     person.waitForModal('', { timeout_s: 60 }),
     person.waitForMessage(isUnprintedMessage, { timeout_s: 60 }).then(() => undefined),
   ]).catch(() => undefined);
-  if (delayedModal !== undefined) await answerModal(person, await waitForFilledModal(person, delayedModal), terminal);
+  if (delayedModal !== undefined) await answerModal(person, await waitForLoadedModal(person, delayedModal), terminal);
 }
 
 /** A dialog opens empty, and is filled within seconds; one that only tells has nothing to submit. */
-const waitForFilledModal = (person: Person, emptyModal: View): Promise<View> =>
+const waitForLoadedModal = (person: Person, emptyModal: View): Promise<View> =>
   person.waitForModal(/\] \[[^\]]+\]$/, { timeout_s: 20 }).catch(() => person.waitForModal().catch(() => emptyModal));
 
 async function answerModal(person: Person, view: View, terminal: Terminal): Promise<void> {

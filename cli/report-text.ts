@@ -19,7 +19,6 @@ export const formatRehearsalHeadline = (
   run: Pick<RehearsalResult, 'application' | 'scenario' | 'seed' | 'kind'>,
 ): string => `SIMULATED: ${run.kind} of ${run.application}, scenario ${run.scenario}, seed ${run.seed}`;
 
-/** Returns the report that a terminal shows after a rehearsal. */
 export function formatRehearsalReport(result: RehearsalResult, people: Config['people'] = {}): string {
   const { world } = result;
   const bestEffortCalls = result.calls.filter((call) => call.bestEffort);
@@ -45,7 +44,7 @@ export function formatRehearsalReport(result: RehearsalResult, people: Config['p
     ...(result.measured === null ? [] : [`  Muster     ${result.measured.says}`]),
     ...(result.kind === 'promote' ? formatPromoteFigures(result) : []),
     ...(result.data ?? []).map(formatStore),
-    ...formatFailbackFigures(result),
+    ...formatHomeFigures(result),
     ...(result.isolation
       ? [`  isolation  ${result.isolation.result}; users failed for ${formatDuration(result.isolation.failed_s)}`]
       : []),
@@ -96,7 +95,7 @@ const formatStore = (store: NonNullable<RehearsalResult['data']>[number]): strin
   `  ${formatStoreName(store)}: Muster says ${formatStoreLoss(store)} (${store.how}); missing in truth: ${formatCount(store.missing, 'write')}${formatIfMeasured(' of ', store.trueLoss_s)}`;
 
 /** The lines of a failback: the downtime for users, the duration, and the location of every row. */
-function formatFailbackFigures({ home, kind }: RehearsalResult): readonly string[] {
+function formatHomeFigures({ home, kind }: RehearsalResult): readonly string[] {
   if (home === undefined) return [];
   const { rows } = home;
   return [

@@ -25,7 +25,7 @@ export function chooseApplication(config: Config, input: string | undefined): st
 }
 
 /** Throws UsageError. */
-export function chooseGroup({ groups = {} }: Config, name: string): string {
+export function requireGroup({ groups = {} }: Config, name: string): string {
   const names = Object.keys(groups);
   if (names.includes(name)) return name;
   const hint =

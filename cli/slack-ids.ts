@@ -42,15 +42,12 @@ export async function resolveSlackId(
       `'${text}' is no id: paste ${linkDescription}. Names are looked up with SLACK_BOT_TOKEN set, or later by muster setup`,
     );
   }
-  const matches = findSlackEntriesByName(
-    await (kind === 'channel' ? listChannels : listWorkspaceMembers)(call, team),
-    text,
-  );
-  const [namedId, ...others] = matches;
-  if (namedId !== undefined && others.length === 0) return namedId.id;
-  if (namedId === undefined) throw new UsageError(`Slack shows Muster's token no ${kind} '${text}'`);
+  const matches = findSlackEntries(await (kind === 'channel' ? listChannels : listWorkspaceMembers)(call, team), text);
+  const [entry, ...others] = matches;
+  if (entry !== undefined && others.length === 0) return entry.id;
+  if (entry === undefined) throw new UsageError(`Slack shows Muster's token no ${kind} '${text}'`);
   throw new UsageError(
-    `'${text}' is the name of several: give one of the ids ${matches.map((namedId) => namedId.id).join(', ')}`,
+    `'${text}' is the name of several: give one of the ids ${matches.map((entry) => entry.id).join(', ')}`,
   );
 }
 
@@ -65,10 +62,7 @@ export interface SlackDirectoryEntry {
 type SlackObject = Readonly<Record<string, unknown>>;
 
 /** Returns those whom the text names: by a name in any case, by an id or link, or with '@' by the handle first. */
-export function findSlackEntriesByName(
-  list: readonly SlackDirectoryEntry[],
-  text: string,
-): readonly SlackDirectoryEntry[] {
+export function findSlackEntries(list: readonly SlackDirectoryEntry[], text: string): readonly SlackDirectoryEntry[] {
   const normalizeName = (name: unknown): string =>
     String(name ?? '')
       .normalize()
@@ -76,9 +70,7 @@ export function findSlackEntriesByName(
       .replace(/\s+/g, ' ')
       .trim();
   const id = parsePastedId('channel', text) ?? parsePastedId('person', text) ?? text;
-  const exactMatches = list.filter(
-    (namedId) => namedId.id === id || normalizeName(namedId.label) === normalizeName(text),
-  );
+  const exactMatches = list.filter((entry) => entry.id === id || normalizeName(entry.label) === normalizeName(text));
   const name = normalizeName(text.replace(/^[#@]/, ''));
   return exactMatches.length > 0 || name === ''
     ? exactMatches

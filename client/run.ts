@@ -25,7 +25,7 @@ export async function runRemoteCommand(
     );
     if (isWatchData(response.data)) return await followOperation(connection, terminal, options, response.data);
     const { view } = response;
-    if (view?.submit !== undefined) return await completeModal(connection, terminal, options, view);
+    if (view?.submit !== undefined) return await submitModalAndFollow(connection, terminal, options, view);
     printResponse(terminal, response, options);
     return isNegativeAnswer(response.data) ? ANSWER_IS_NO_EXIT_STATUS : 0;
   } catch (error) {
@@ -56,7 +56,7 @@ const NOT_CONFIRMED_MESSAGE =
   'not confirmed, so nothing was sent. Run it again and answer each question. Without a terminal, write one answer a line to the standard input';
 
 /** A dialog is read, filled in and sent, again where something in it was wrong, as often as the person likes. */
-async function completeModal(
+async function submitModalAndFollow(
   connection: MusterConnection,
   terminal: Terminal,
   options: RemoteCommandOptions,

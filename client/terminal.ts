@@ -1,6 +1,5 @@
 /** A person who reads and answers. */
 export interface Prompter {
-  /** Shows a text that the person reads before an answer. */
   show(text: string): void;
   /** Returns the typed line, or undefined after the end of the input. */
   prompt(question: string): Promise<string | undefined>;

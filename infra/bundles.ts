@@ -15,6 +15,6 @@ export function readBuiltBundle(bundleName: string): string {
  */
 export function embedConfigInBundle(bundleSource: string, config: Config): string {
   if (!bundleSource.includes('MUSTER_CONFIG')) return bundleSource;
-  const constant = `const MUSTER_CONFIG=${JSON.stringify(config)};`;
-  return bundleSource.replace(/^("use strict";)?/, (useStrictDirective) => useStrictDirective + constant);
+  const declaration = `const MUSTER_CONFIG=${JSON.stringify(config)};`;
+  return bundleSource.replace(/^("use strict";)?/, (useStrictDirective) => useStrictDirective + declaration);
 }

@@ -28,7 +28,7 @@ import {
   allowListExecutions,
   allowPagePeople,
   allowReadSecrets,
-  allowReadStream,
+  allowReadTableStream,
   allowRelayAuroraEvents,
   allowSendTaskSuccess,
   allowSendToDroppedQueue,
@@ -59,7 +59,7 @@ import {
   allowSwitchListeners,
 } from './grants/traffic.ts';
 import { allowTraffic } from './grants/traffic-kinds.ts';
-import { allowRestoreWorkers, allowStopWorkers } from './grants/workers.ts';
+import { allowEnableWorkerRules, allowStopWorkers } from './grants/workers.ts';
 
 /**
  * The rights of each function. Only this table grants rights. Synth refuses a function of core/operations/functions.ts
@@ -105,7 +105,7 @@ const createStepGrantBuilder = (id: StepId): GrantBuilder => {
 /** Workers and users, where an operation that came to nothing had moved them. */
 const allowRollback: ApplicationGrantBuilder = (deployment) => [
   ...allowStopWorkers(deployment, SIDES),
-  ...allowRestoreWorkers(deployment),
+  ...allowEnableWorkerRules(deployment),
   ...allowTraffic(['routeHome'])(deployment),
 ];
 
@@ -197,7 +197,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
     // A report compares with earlier runs, and has the findings; what a drill showed by itself is written down with it.
     ...allowLedger(deployment, ownArns, ['app', 'drill', ...OPERATION_STREAMS, 'view'], ['view', 'drill']),
     ...(hasArmedApplication(deployment.config) ? allowPagePeople(deployment) : []),
-    ...allowReadStream(ownArns),
+    ...allowReadTableStream(ownArns),
   ],
   reminders: (deployment, ownArns) => [
     ...allowReadSecrets(ownArns, 'botToken'),
@@ -235,7 +235,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
   // It compares the ends of all streams with what it kept of them.
   archive: (deployment, ownArns) => [
     ...allowLedger(deployment, ownArns, STREAM_KINDS, [], { canReadByKey: false }),
-    ...allowReadStream(ownArns),
+    ...allowReadTableStream(ownArns),
     ...allowWriteArchive(ownArns),
     ...allowExportRunbooks(deployment),
   ],
@@ -248,7 +248,7 @@ const FUNCTION_GRANTS: Readonly<Record<string, GrantBuilder>> = {
 };
 
 /** The stream's readers: what Lambda gives up of it, it keeps in a queue. */
-export const STREAM_READERS = ['notify', 'archive'] as const;
+export const TABLE_STREAM_READERS = ['notify', 'archive'] as const;
 
 /**
  * Events that Lambda gave up on go to a function that notifies people, or to a queue with an alarm. The function's own
@@ -261,7 +261,7 @@ function allowFailureDestination(
 ): readonly Grant[] {
   if (spec.onFailure !== undefined)
     return [{ ...requireSingleGrant(allowInvoke(deployment, spec.onFailure)), sid: 'GivenUp' }];
-  return isAsynchronous(spec) || STREAM_READERS.some((name) => name === spec.name)
+  return isAsynchronous(spec) || TABLE_STREAM_READERS.some((name) => name === spec.name)
     ? allowSendToDroppedQueue(ownArns)
     : [];
 }

@@ -66,7 +66,7 @@ function findExceededLimit(resources: Resources, template_bytes: number): string
  * Returns a template that is too long with `Fn::Sub` in place of CDK's `Fn::Join` for its ARNs. That means the same, and
  * saves a sixth. Others stay as they were deployed.
  */
-export function shortenTemplate(template: object): object {
+export function shortenTemplateIfTooLong(template: object): object {
   const text = JSON.stringify(template);
   if (Buffer.byteLength(text) <= MAX_TEMPLATE_BYTES) return template;
   return JSON.parse(text, (_, value) => {
@@ -82,10 +82,11 @@ function toSubstitution(part: string | { readonly Ref?: string }): string | unde
 }
 
 /** Counts the policies that a role names, and those that name the role. */
-function countManagedPolicies(resources: Resources, role: string): number {
-  if (resources[role]?.Type !== 'AWS::IAM::Role') return 0;
+function countManagedPolicies(resources: Resources, roleId: string): number {
+  if (resources[roleId]?.Type !== 'AWS::IAM::Role') return 0;
   const attachedPolicies = Object.values(resources).filter(
-    ({ Type, Properties }) => Type === 'AWS::IAM::ManagedPolicy' && Properties?.Roles?.some(({ Ref }) => Ref === role),
+    ({ Type, Properties }) =>
+      Type === 'AWS::IAM::ManagedPolicy' && Properties?.Roles?.some(({ Ref }) => Ref === roleId),
   );
-  return attachedPolicies.length + (resources[role].Properties?.ManagedPolicyArns?.length ?? 0);
+  return attachedPolicies.length + (resources[roleId].Properties?.ManagedPolicyArns?.length ?? 0);
 }

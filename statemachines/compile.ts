@@ -51,7 +51,6 @@ export function compileStateMachine({
   };
 }
 
-/** Returns whether a part asks people, alone or beside other work. */
 const hasApproval = (part: FlowNode): boolean =>
   part.kind === 'approval' || (part.kind === 'together' && part.branches.some((branch) => branch.some(hasApproval)));
 
@@ -91,12 +90,12 @@ function compilePart(part: FlowNode, exits: NextStates): States {
 }
 
 /**
- * `again` waits as long as the step asked for and calls it once more, unless `waitingState` does the waiting and comes
+ * `again` waits as long as the step asked for and calls it once more, unless `stateOnAgain` does the waiting and comes
  * before it. Where it crashed, `crashed` says how long to wait, and a sleeper that wakes at once does not count.
  */
-function compileStep({ id, comment }: StepDefinition, exits: NextStates, waitingState?: string): States {
+function compileStep({ id, comment }: StepDefinition, exits: NextStates, stateOnAgain?: string): States {
   const waitStateName = `${id}-wait`;
-  const againStateName = waitingState ?? waitStateName;
+  const againStateName = stateOnAgain ?? waitStateName;
   return {
     [id]: createInvokeTask({
       comment,

@@ -5,9 +5,9 @@ import { shellQuote } from '../../core/base/shell.ts';
 import {
   buildFailoverPairSets,
   diffRecordSets,
+  isHomeSet,
   listFailoverPairBlockers,
   type RecordChange,
-  routesHome,
   type StopTraffic,
 } from '../../core/traffic/stop/pair.ts';
 import { listRecordSetsByName } from '../../lambdas/aws/records.ts';
@@ -75,7 +75,7 @@ async function requireHealthyHomeChecks(
   pairSets: readonly RecordSet[],
 ): Promise<readonly string[]> {
   const exemptCheckIds = [traffic.healthCheckId, ...pairSets.map(({ HealthCheckId }) => HealthCheckId)];
-  const currentCheckIds = oldSets.filter((set) => routesHome(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
+  const currentCheckIds = oldSets.filter((set) => isHomeSet(set, traffic)).map(({ HealthCheckId }) => HealthCheckId);
   const unreadCheckIds: string[] = [];
   for (const id of new Set([traffic.homeCheckId, ...currentCheckIds])) {
     if (id !== undefined && !exemptCheckIds.includes(id) && !(await requireHealthyIfReadable(dependencies, id)))

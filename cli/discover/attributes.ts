@@ -17,7 +17,6 @@ export const distinctNonEmpty = (names: readonly string[]): readonly string[] =>
   ...new Set(names.filter((name) => name !== '')),
 ];
 
-/** Returns the resources of a type. */
 export type ResourcesByType = (type: string) => readonly TerraformAttributes[];
 
 /** `...:listener/app/shop/<balancer>/<listener>` -> `...:loadbalancer/app/shop/<balancer>` */

@@ -19,7 +19,6 @@ export const findBalancersByHost = ({ loadBalancers }: RegionInventory, host: st
 export const listTargetGroupArnsBehind = (balancerArn: string, { targetGroups }: RegionInventory): readonly string[] =>
   findGroupsByBalancer(targetGroups.items, balancerArn).map((group) => group.arn);
 
-/** Returns the load balancers that route to one of these target groups. */
 export function findBalancersForGroups(
   targetGroupArns: readonly string[],
   { targetGroups, loadBalancers }: RegionInventory,
@@ -46,7 +45,7 @@ export function sortTargetGroupsPublicFirst(
 }
 
 /** Returns the only load balancer that users can reach, or undefined if there are several. */
-export function findOnlyPublicBalancer(balancers: readonly LoadBalancer[]): LoadBalancer | undefined {
+export function findSoleFrontBalancer(balancers: readonly LoadBalancer[]): LoadBalancer | undefined {
   const publicBalancers = balancers.filter((balancer) => !balancer.isInternal);
   const [balancer, ...others] = publicBalancers.length > 0 ? publicBalancers : balancers;
   return others.length === 0 ? balancer : undefined;
@@ -59,16 +58,16 @@ export function findCounterpartBalancer(
   otherRegion: RegionInventory,
 ): SearchResult<LoadBalancer> {
   const regions = [sourceRegion.region, otherRegion.region];
-  const targetGroupsBehind = listTargetGroupArnsBehind(balancer.arn, sourceRegion);
+  const groupArns = listTargetGroupArnsBehind(balancer.arn, sourceRegion);
   const counterparts = [
-    ...findServicesBehind(sourceRegion.services.items, targetGroupsBehind).map((service) =>
+    ...findServicesBehind(sourceRegion.services.items, groupArns).map((service) =>
       findCounterpart(service, otherRegion.services.items, getQualifiedServiceName, regions),
     ),
-    ...findScalingGroupsBehind(sourceRegion.scalingGroups.items, targetGroupsBehind).map((group) =>
+    ...findScalingGroupsBehind(sourceRegion.scalingGroups.items, groupArns).map((group) =>
       findCounterpart(group, otherRegion.scalingGroups.items, getName, regions),
     ),
   ];
-  const counterpartBalancer = findOnlyPublicBalancer(
+  const counterpartBalancer = findSoleFrontBalancer(
     findBalancersForGroups(
       counterparts.flatMap((each) => each?.targetGroupArns ?? []),
       otherRegion,

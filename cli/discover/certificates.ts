@@ -1,7 +1,7 @@
 import { ACMClient, DescribeCertificateCommand } from '@aws-sdk/client-acm';
 import { createCliClientConfig } from '../aws-account.ts';
 import { findBalancersForGroups } from './balancers.ts';
-import type { AliasRecord, LoadBalancer, RegionInventory } from './inventory.ts';
+import type { AliasOrCname, LoadBalancer, RegionInventory } from './inventory.ts';
 import { readListeners } from './listeners.ts';
 import type { AccountReader } from './reader.ts';
 
@@ -11,7 +11,7 @@ import type { AccountReader } from './reader.ts';
  */
 export async function withCertificates(
   inventory: RegionInventory,
-  records: readonly AliasRecord[],
+  records: readonly AliasOrCname[],
   reader: AccountReader,
 ): Promise<RegionInventory> {
   const usedGroupArns = [...inventory.services.items, ...inventory.scalingGroups.items].flatMap(

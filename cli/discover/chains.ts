@@ -2,7 +2,7 @@ import { parseLoadBalancerRegion } from '../../core/base/config/regions.ts';
 import { hasRegionCode, removeLocationLabels } from '../../core/base/host-names.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { findBalancersByHost } from './balancers.ts';
-import type { AliasRecord, Inventory } from './inventory.ts';
+import type { AliasOrCname, Inventory } from './inventory.ts';
 import { createLookup, indexBy, memoize } from './lookup.ts';
 
 /** Where a chain of names ends in one of the two regions: at a load balancer, or at a domain of API Gateway. */
@@ -12,19 +12,19 @@ export interface DnsChainEnd {
 }
 
 /** Users outside resolve no name of a private zone. */
-export const listPublicRecords = memoize(({ records, zones }: Inventory): readonly AliasRecord[] => {
+export const listPublicRecords = memoize(({ records, zones }: Inventory): readonly AliasOrCname[] => {
   const privateZoneIds = new Set(zones.items.filter((item) => item.isPrivate).map((item) => item.id));
   return records.items.filter((item) => !privateZoneIds.has(item.zoneId));
 });
 
-const findByName = createLookup<AliasRecord>((record) => record.name);
-const findByTarget = createLookup<AliasRecord>((record) => record.target);
+const findByName = createLookup<AliasOrCname>((record) => record.name);
+const findByTarget = createLookup<AliasOrCname>((record) => record.target);
 
-export const findRecordSetsByExactName = (inventory: Inventory, name: string): readonly AliasRecord[] =>
+export const findRecordSetsByExactName = (inventory: Inventory, name: string): readonly AliasOrCname[] =>
   findByName(listPublicRecords(inventory), name);
 
 /** Returns the record sets that answer for a host: its own, or those of the nearest wildcard. */
-export function findAnsweringRecordSets(inventory: Inventory, host: string): readonly AliasRecord[] {
+export function findAnsweringRecordSets(inventory: Inventory, host: string): readonly AliasOrCname[] {
   const labels = host.split('.');
   const names = [host, ...labels.slice(1).map((_, index) => ['*', ...labels.slice(index + 1)].join('.'))];
   return names.map((name) => findRecordSetsByExactName(inventory, name)).find((sets) => sets.length > 0) ?? [];
@@ -108,7 +108,7 @@ export const listRegionalNames = memoize((inventory: Inventory): ReadonlySet<str
 });
 
 /** Returns where a record set leads, if a move must change the set itself and no name behind it. */
-export function findChainEndDecidedBySet(inventory: Inventory, { target }: AliasRecord): DnsChainEnd | undefined {
+export function findChainEndDecidedBySet(inventory: Inventory, { target }: AliasOrCname): DnsChainEnd | undefined {
   const isRegionalTarget = findSide(inventory, target) !== undefined || listRegionalNames(inventory).has(target);
   return isRegionalTarget ? findSingleRegionChainEnd(inventory, target) : undefined;
 }

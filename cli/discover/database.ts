@@ -89,8 +89,8 @@ const listUsableGlobalClusters = memoize((inventory: Inventory): readonly Databa
   listGlobalClusters(inventory)
     .items.filter(isAurora)
     .flatMap((cluster) => {
-      const home = findMember(cluster, inventory.home, inventory);
-      const standby = findMember(cluster, inventory.standby, inventory);
+      const home = findMemberId(cluster, inventory.home, inventory);
+      const standby = findMemberId(cluster, inventory.standby, inventory);
       return home.kind === 'absent' || standby.kind === 'absent' ? [] : [{ globalCluster: cluster.id, home, standby }];
     }),
 );
@@ -145,7 +145,7 @@ const listGlobalClusters = memoize(({ globalClusters, home, standby }: Inventory
 /** DocumentDB and Neptune have global clusters too, which RDS lists with its own (API reference, DescribeGlobalClusters). */
 const isAurora = ({ engine }: GlobalCluster): boolean => engine === '' || engine.startsWith('aurora');
 
-function findMember(
+function findMemberId(
   cluster: GlobalCluster,
   regionInventory: RegionInventory,
   inventory: Inventory,
@@ -173,9 +173,9 @@ const getArnResourceId = (arn: string): string => (arn.split(':')[6] ?? '').toLo
 export function listDatabaseNotes(database: SearchResult<DatabaseDraft>, inventory: Inventory): readonly string[] {
   const { home, globalClusters } = inventory;
   if (database.kind !== 'known' || database.value.isReplica) return [];
-  const writer = findGlobalClustersById(globalClusters.items, database.value.globalCluster)[0]?.writerArn;
+  const writerArn = findGlobalClustersById(globalClusters.items, database.value.globalCluster)[0]?.writerArn;
   return [
-    ...(writer === undefined || getArnRegion(writer) === home.region
+    ...(writerArn === undefined || getArnRegion(writerArn) === home.region
       ? []
       : [`the writer of ${database.value.globalCluster} is NOT in ${home.region} now: is that really home?`]),
     ...listVersionNotes(database.value, inventory),

@@ -16,7 +16,7 @@ import { createLookup } from './lookup.ts';
 import { findRoutedName, type RoutedName } from './routed-names.ts';
 import { toKnownResult, toNotSeenResult } from './search-result.ts';
 import { type DnsNameGroup, splitByApplication } from './shared-balancer.ts';
-import { attachWorkloads, findAppsWithoutRecord } from './unrecorded.ts';
+import { attachGatewayWorkloads, findAppsWithoutRecord } from './unrecorded.ts';
 
 /**
  * Finds applications by the records that decide between the regions, and those without a record by the services that run
@@ -28,14 +28,14 @@ export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
     [...recordsByName.values()].flatMap((records) => findRoutedName(records, inventory) ?? []),
     (name) => name.homeHost,
   );
-  const appsWithRecord = [...namesByHomeHost].flatMap(([host, hostNames]) => {
+  const appsWithRecord = [...namesByHomeHost].flatMap(([host, routedNames]) => {
     // Beside a name that leads to home, a simple one that leads to the standby is the standby's own.
     const isStandbyOnlyName = (name: RoutedName): boolean =>
       name.servingSide === 'standby' &&
       !name.hasSeveralSets &&
-      hostNames.some((other) => other.servingSide === 'home' || other.hasSeveralSets);
-    const names = hostNames.filter((name) => !isStandbyOnlyName(name));
-    const notes = hostNames
+      routedNames.some((other) => other.servingSide === 'home' || other.hasSeveralSets);
+    const names = routedNames.filter((name) => !isStandbyOnlyName(name));
+    const notes = routedNames
       .filter(isStandbyOnlyName)
       .map(
         ({ record }) =>
@@ -51,8 +51,8 @@ export function discoverApps(inventory: Inventory): readonly DiscoveredApp[] {
     const targetGroupArns = arns.flatMap((arn) => listTargetGroupArnsBehind(arn, inventory.home));
     return [createAppFromNames({ names, targetGroupArns }, arns[0], notes, inventory)];
   });
-  const apps = attachWorkloads(
-    [...appsWithRecord, ...listGatewaysWithoutRecord(inventory, new Set(namesByHomeHost.keys()))],
+  const apps = attachGatewayWorkloads(
+    [...appsWithRecord, ...listGatewayAppsWithoutRecord(inventory, new Set(namesByHomeHost.keys()))],
     inventory,
   );
   return [...apps, ...findAppsWithoutRecord(inventory, apps)];
@@ -81,19 +81,21 @@ function createAppFromNames(
   );
   const unmovedNames = others.filter((name) => !movedNames.includes(name) && !sameNameInOtherZones.includes(name));
   // A name that only follows the record is what users type, unless it is a longer form of it, such as `www`.
-  const aliasNames = listNamesLeadingTo(inventory, record).filter((name) => !listRegionalNames(inventory).has(name));
-  const [userFacingName = record] = aliasNames
+  const dependentNames = listNamesLeadingTo(inventory, record).filter(
+    (name) => !listRegionalNames(inventory).has(name),
+  );
+  const [userFacingName = record] = dependentNames
     .filter((name) => !name.endsWith(`.${record}`) && !isWildcard(name))
     .toSorted(compareShortFirstWildcardLast);
   const host =
-    aliasNames.length > 0 && (userFacingName.length <= record.length || aliasNames.length === 1)
+    dependentNames.length > 0 && (userFacingName.length <= record.length || dependentNames.length === 1)
       ? userFacingName
       : record;
   const [site = host] = [mainName, ...movedNames]
     .flatMap((name) => listCloudFrontSiteNames(inventory, name.record))
     .toSorted(compareShortFirstWildcardLast);
-  const zone = findZones(inventory.zones.items, mainName.zoneId)[0]?.name;
-  const title = (site === `www.${zone}` ? site.slice(4) : site).replace(/^\*\./, '');
+  const zoneName = findZones(inventory.zones.items, mainName.zoneId)[0]?.name;
+  const title = (site === `www.${zoneName}` ? site.slice(4) : site).replace(/^\*\./, '');
   return {
     title: title.split('.')[0] ?? title,
     loadBalancerArn: balancerArn,
@@ -104,7 +106,7 @@ function createAppFromNames(
       record: toKnownResult(record),
       isRecordFromCertificate: false,
       names: movedNames.map((name) => name.record),
-      dependentNames: aliasNames,
+      dependentNames,
       healthHost: isWildcard(record) ? findHostUnderWildcard(record, inventory) : host,
       zoneId:
         sameNameInOtherZones.length === 0
@@ -135,7 +137,7 @@ const findHostUnderWildcard = (wildcard: string, inventory: Inventory): string |
     .find((host) => findRecordSetsByExactName(inventory, host).length === 0);
 
 /** Custom domains of API Gateway in both regions whose records were not seen. */
-function listGatewaysWithoutRecord(
+function listGatewayAppsWithoutRecord(
   inventory: Inventory,
   hostsWithRecord: ReadonlySet<string>,
 ): readonly DiscoveredApp[] {

@@ -61,12 +61,12 @@ async function discover(args: readonly string[]): Promise<number> {
 
 /** A shell that expands `--tfstate *.tfstate` puts all files but the first behind the flag. Throws UsageError. */
 export function listStateFiles(
-  flagFiles: readonly string[] = [],
+  optionFiles: readonly string[] = [],
   extraFiles: readonly string[] = [],
 ): readonly string[] {
-  if (flagFiles.length === 0 && extraFiles[0] !== undefined)
+  if (optionFiles.length === 0 && extraFiles[0] !== undefined)
     throw new UsageError(`Unexpected argument '${extraFiles[0]}'`);
-  return [...flagFiles, ...extraFiles];
+  return [...optionFiles, ...extraFiles];
 }
 
 export interface DiscoveryScope {

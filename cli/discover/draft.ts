@@ -11,7 +11,7 @@ import { indexBy } from './lookup.ts';
 import { claimUniqueName, listPrefixes, toConfigKey, toNameStem } from './names.ts';
 import { type Listing, type SearchResult, toSearchResult } from './search-result.ts';
 import { claimServices, draftServices, type ServiceDraft } from './services.ts';
-import { formatWorker, pairWorkers, type WorkerPair } from './workers.ts';
+import { classifyWorkers, formatWorker, type WorkerPair } from './workers.ts';
 
 /** One application as far as the sources show it: what they do not show is `not seen`, never left out. */
 export interface ApplicationDraft {
@@ -57,7 +57,7 @@ export function draftApplications(inventory: Inventory): readonly ApplicationDra
     regions,
     storesByApp: groupBy(inventory.stores.items, (each) => findOwner(getStoreName(each))),
     cachesByApp: groupBy(inventory.caches.items, (each) => findOwner(each.globalDatastore)),
-    findWorkers: indexBy(pairWorkers(inventory).pairs, ({ home }) => listPrefixes(toNameStem(home.name, regions))),
+    findWorkers: indexBy(classifyWorkers(inventory).pairs, ({ home }) => listPrefixes(toNameStem(home.name, regions))),
     takenApplicationNames: new Set(),
     claimedResources: new Set(),
     apps,
@@ -105,7 +105,7 @@ function draftWorkers(
 ): readonly WorkerDraft[] {
   const takenWorkerNames = new Set<string>();
   const keyOf = ({ home }: WorkerPair): string => `${home.kind} ${formatWorker(home)}`;
-  return (context.isOnlyApplication ? pairWorkers(inventory).pairs : context.findWorkers(nameStems))
+  return (context.isOnlyApplication ? classifyWorkers(inventory).pairs : context.findWorkers(nameStems))
     .filter((pair) => !context.claimedResources.has(keyOf(pair)))
     .map((pair) => {
       context.claimedResources.add(keyOf(pair));

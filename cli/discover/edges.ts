@@ -20,27 +20,26 @@ const listEdges = memoize((inventory: Inventory): readonly EdgeService[] => {
   return [...listedEdges, ...inferredEdges];
 });
 
-const listNames = (inventory: Inventory, { host, aliases }: EdgeService): readonly string[] =>
+const listNamesOfEdge = (inventory: Inventory, { host, aliases }: EdgeService): readonly string[] =>
   distinctNonEmpty([...listNamesLeadingTo(inventory, host), ...aliases]);
 
 /** The names that lead to CloudFront or Global Accelerator. A move of one would take it away from there. */
 export const listEdgeNames = memoize(
   (inventory: Inventory): ReadonlySet<string> =>
-    new Set(listEdges(inventory).flatMap((edge) => listNames(inventory, edge))),
+    new Set(listEdges(inventory).flatMap((edge) => listNamesOfEdge(inventory, edge))),
 );
 
 const findByOrigin = createLookup<EdgeService>((edge) => edge.origins);
 
-/** Returns the names of the sites that CloudFront serves from a record. */
 export const listCloudFrontSiteNames = (inventory: Inventory, record: string): readonly string[] =>
   findByOrigin(listEdges(inventory), [record, ...listNamesLeadingTo(inventory, record)]).flatMap((edge) =>
-    listNames(inventory, edge),
+    listNamesOfEdge(inventory, edge),
   );
 
 /** Returns a note for each distribution and accelerator. `movedNames` has the drafted names and those that follow them. */
 export function listEdgeNotes(inventory: Inventory, movedNames: ReadonlySet<string>): readonly string[] {
   return listEdges(inventory).map((edge) => {
-    const names = listNames(inventory, edge);
+    const names = listNamesOfEdge(inventory, edge);
     const service = edge.kind === 'accelerator' ? 'Global Accelerator' : 'CloudFront';
     const subject =
       names.length === 0

@@ -13,7 +13,7 @@ export interface Inventory {
   readonly standby: RegionInventory;
   readonly globalClusters: Listing<GlobalCluster>;
   readonly zones: Listing<Zone>;
-  readonly records: Listing<AliasRecord>;
+  readonly records: Listing<AliasOrCname>;
   readonly healthChecks: Listing<HealthCheck>;
   readonly controlClusters: Listing<ControlCluster>;
   readonly buckets: Listing<Bucket>;
@@ -173,7 +173,7 @@ export interface Zone {
 export const TEST_RECORD_PREFIX = 'muster-test.';
 
 /** An alias for A, or a CNAME; names without the last dot, in lower case. */
-export interface AliasRecord {
+export interface AliasOrCname {
   readonly zoneId: string;
   readonly name: string;
   readonly target: string;
@@ -249,7 +249,7 @@ export const createEmptyInventory = ({ home, standby }: RegionPair): Inventory =
   notes: [],
 });
 
-export { normalizeHostName as plainHost } from '../../core/aws/alias.ts';
+export { normalizeHostName } from '../../core/aws/alias.ts';
 
 /** RDS stores identifiers in lower case, whatever was written (API reference, CreateDBCluster: DBClusterIdentifier). */
 export const normalizeRdsId = (text: string | undefined): string => (text ?? '').toLowerCase();

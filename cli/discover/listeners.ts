@@ -7,7 +7,7 @@ import {
 } from '@aws-sdk/client-elastic-load-balancing-v2';
 import { createCliClientConfig } from '../aws-account.ts';
 import { findBalancersForGroups } from './balancers.ts';
-import type { AliasRecord, RegionInventory } from './inventory.ts';
+import type { AliasOrCname, RegionInventory } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 import { type AccountReader, readAllPages, withMarker } from './reader.ts';
 
@@ -33,7 +33,7 @@ export async function readListeners(
  */
 export async function withListenerHostsAndPorts(
   inventory: RegionInventory,
-  records: readonly AliasRecord[],
+  records: readonly AliasOrCname[],
   reader: AccountReader,
 ): Promise<RegionInventory> {
   const findRecords = indexBy(records, (record) => record.target);

@@ -85,7 +85,6 @@ const indexNames = memoize(
 
 const MAX_RANKED_CANDIDATES = 50;
 
-/** Groups `all` by their counterparts among `others`. */
 const groupByCounterpart = memoize(
   (all: readonly unknown[], _others: readonly unknown[], find: (each: unknown) => unknown) => groupBy(all, find),
   (others) => others,

@@ -15,13 +15,13 @@ import type { RegionPair } from '../usage.ts';
 import { readCaches } from './caches.ts';
 import { withCertificates } from './certificates.ts';
 import {
-  type AliasRecord,
+  type AliasOrCname,
   type Bucket,
   type GlobalCluster,
   type HealthCheck,
   type Inventory,
+  normalizeHostName,
   normalizeRdsId,
-  plainHost,
   TEST_RECORD_PREFIX,
   type Zone,
 } from './inventory.ts';
@@ -55,7 +55,7 @@ export async function readAccount(
   ]);
   const [homeWithRoles, standbyWithRoles] = await withPairedScheduleRoles(homeInventory, standbyInventory, reader);
   const stores = await readStores({ home: homeInventory, standby: standbyInventory, buckets }, reader);
-  const records: AliasRecord[] = [];
+  const records: AliasOrCname[] = [];
   const testNamesByZoneId = new Map<string, Pick<Zone, 'testRecordNames'>>();
   let areRecordsComplete = zones.isComplete;
   // One zone after the other: Route 53 takes five requests a second from an account (Developer Guide, "Quotas").
@@ -63,9 +63,9 @@ export async function readAccount(
     const recordSets = await reader.list('global', 'route53:ListResourceRecordSets', () =>
       listRecordSets(route53, zone),
     );
-    records.push(...toAliasRecords(recordSets.items, zone));
+    records.push(...toAliasesAndCnames(recordSets.items, zone));
     const names = recordSets.items
-      .map(({ Name = '' }) => plainHost(Name))
+      .map(({ Name = '' }) => normalizeHostName(Name))
       .filter((name) => name.startsWith(TEST_RECORD_PREFIX));
     if (recordSets.isComplete) testNamesByZoneId.set(zone.id, { testRecordNames: names });
     areRecordsComplete &&= recordSets.isComplete;
@@ -113,7 +113,7 @@ async function readHostedZones(route53: Route53Client): Promise<readonly Zone[]>
   });
   return zones.map((zone) => ({
     id: (zone.Id ?? '').replace('/hostedzone/', ''),
-    name: plainHost(zone.Name ?? ''),
+    name: normalizeHostName(zone.Name ?? ''),
     isPrivate: zone.Config?.PrivateZone ?? false,
   }));
 }
@@ -139,14 +139,14 @@ async function listRecordSets(route53: Route53Client, zone: Zone): Promise<reado
   return recordSets;
 }
 
-function toAliasRecords(recordSets: readonly ResourceRecordSet[], zone: Zone): readonly AliasRecord[] {
+function toAliasesAndCnames(recordSets: readonly ResourceRecordSet[], zone: Zone): readonly AliasOrCname[] {
   const namesWithIpv6 = new Set(recordSets.filter((set) => set.Type === 'AAAA').map((set) => set.Name));
   return recordSets
     .filter((set) => set.Type === 'CNAME' || (set.Type === 'A' && set.AliasTarget?.DNSName !== undefined))
     .map((set) => ({
       zoneId: zone.id,
-      name: plainHost(set.Name ?? ''),
-      target: plainHost(set.AliasTarget?.DNSName ?? set.ResourceRecords?.[0]?.Value ?? ''),
+      name: normalizeHostName(set.Name ?? ''),
+      target: normalizeHostName(set.AliasTarget?.DNSName ?? set.ResourceRecords?.[0]?.Value ?? ''),
       targetZoneId: set.AliasTarget?.HostedZoneId ?? '',
       ttl_s: set.TTL,
       ipv6: namesWithIpv6.has(set.Name),

@@ -30,8 +30,8 @@ import {
   type DatabaseCluster,
   type EcsService,
   type LoadBalancer,
+  normalizeHostName,
   normalizeRdsId,
-  plainHost,
   type RegionInventory,
   type ScalingGroup,
   type ScalingTarget,
@@ -268,7 +268,7 @@ async function listLoadBalancers(elb: ElasticLoadBalancingV2Client): Promise<rea
   return balancers.map((balancer) => ({
     arn: balancer.LoadBalancerArn ?? '',
     name: balancer.LoadBalancerName ?? '',
-    host: plainHost(balancer.DNSName ?? ''),
+    host: normalizeHostName(balancer.DNSName ?? ''),
     zoneId: balancer.CanonicalHostedZoneId ?? '',
     isInternal: balancer.Scheme === 'internal',
     certificates: undefined,

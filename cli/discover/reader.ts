@@ -1,7 +1,6 @@
 import { describeAwsError } from '../aws-account.ts';
 import { completeListing, type Listing, partialListing } from './search-result.ts';
 
-/** A read that failed. */
 export interface FailedRead {
   /** `elasticloadbalancing:DescribeTargetGroups`, as IAM writes it. */
   readonly action: string;

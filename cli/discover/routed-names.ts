@@ -13,7 +13,7 @@ import {
 } from './chains.ts';
 import { type DnsTarget, type TrafficDraft, toTargetResult } from './discovered-app.ts';
 import { findCounterpartGateway, findGateway } from './gateways.ts';
-import type { AliasRecord, Inventory } from './inventory.ts';
+import type { AliasOrCname, Inventory } from './inventory.ts';
 import { type SearchResult, toKnownResult } from './search-result.ts';
 import { detectStrategy, findUnreadHealthCheckId, type StrategyDraft } from './strategy.ts';
 
@@ -35,7 +35,7 @@ const STRATEGY_DETAILS: ByKind<
   StrategyDraft,
   'strategy',
   { key: string; notes: readonly string[] },
-  [AliasRecord, Inventory]
+  [AliasOrCname, Inventory]
 > = {
   record: (_, set, inventory) => ({ key: 'record', notes: listSetNotes(set, inventory) }),
   stop: ({ check }) => ({ key: `stop ${check.id}`, notes: [] }),
@@ -43,9 +43,9 @@ const STRATEGY_DETAILS: ByKind<
 };
 
 /** `records` are the sets of one name in one zone. */
-export function findRoutedName(records: readonly AliasRecord[], inventory: Inventory): RoutedName | undefined {
-  const rank = ({ failover, weight = 0 }: AliasRecord): number => (failover === 'SECONDARY' ? -1 : weight);
-  const listSets = (side: Side): readonly AliasRecord[] =>
+export function findRoutedName(records: readonly AliasOrCname[], inventory: Inventory): RoutedName | undefined {
+  const rank = ({ failover, weight = 0 }: AliasOrCname): number => (failover === 'SECONDARY' ? -1 : weight);
+  const listSets = (side: Side): readonly AliasOrCname[] =>
     records
       .filter((record) => findChainEndDecidedBySet(inventory, record)?.side === side)
       .toSorted((a, b) => rank(b) - rank(a));
@@ -109,20 +109,20 @@ export function findRoutedName(records: readonly AliasRecord[], inventory: Inven
 }
 
 /** What the strategy `record` means for one of several record sets. */
-function listSetNotes(primary: AliasRecord, { healthChecks, home }: Inventory): readonly string[] {
-  const unreadCheckId = findUnreadHealthCheckId(primary, healthChecks);
+function listSetNotes(mainSet: AliasOrCname, { healthChecks, home }: Inventory): readonly string[] {
+  const unreadCheckId = findUnreadHealthCheckId(mainSet, healthChecks);
   if (unreadCheckId !== undefined) {
     return [
-      `the health check ${unreadCheckId} of ${primary.name} was not read: if it watches a flag or a routing control, the strategy is \`stop\` or \`arc\``,
+      `the health check ${unreadCheckId} of ${mainSet.name} was not read: if it watches a flag or a routing control, the strategy is \`stop\` or \`arc\``,
     ];
   }
-  return primary.setIdentifier === undefined
+  return mainSet.setIdentifier === undefined
     ? []
-    : [`${primary.name} has several record sets: a promote changes those that lead to ${home.region}`];
+    : [`${mainSet.name} has several record sets: a promote changes those that lead to ${home.region}`];
 }
 
 /** A CNAME does not tell the zone of its target. */
-function getTarget({ target, targetZoneId, zoneId }: AliasRecord, inventory: Inventory): DnsTarget {
+function getTarget({ target, targetZoneId, zoneId }: AliasOrCname, inventory: Inventory): DnsTarget {
   const regionInventory = inventory[findSingleRegionChainEnd(inventory, target)?.side ?? 'home'];
   const [targetResource] = [
     ...findBalancersByHost(regionInventory, target),
@@ -136,7 +136,7 @@ function getTarget({ target, targetZoneId, zoneId }: AliasRecord, inventory: Inv
 }
 
 /** Returns the counterpart of a set's target. That of a region's own name is the other region's, if it has one. */
-function findCounterpartTarget(set: AliasRecord, side: Side, inventory: Inventory): SearchResult<DnsTarget> {
+function findCounterpartTarget(set: AliasOrCname, side: Side, inventory: Inventory): SearchResult<DnsTarget> {
   const [sourceRegion, otherRegion] =
     side === 'home' ? [inventory.standby, inventory.home] : [inventory.home, inventory.standby];
   const host = findSingleRegionChainEnd(inventory, set.target)?.host ?? set.target;

@@ -40,7 +40,6 @@ function pairSchedules(home: RegionInventory, standby: RegionInventory): readonl
 
 export const getQualifiedScheduleName = ({ group, name }: Schedule): string => `${group}/${name}`;
 
-/** Both regions, with the roles of the schedules that make a pair. */
 export async function withPairedScheduleRoles(
   home: RegionInventory,
   standby: RegionInventory,

@@ -60,7 +60,7 @@ export function draftServices(
   const regions = [home.region, standby.region];
   const takenServiceNames = new Set<string>();
   const notes = ownServices.filter((service) => service.isDaemon).map(formatDaemonNote);
-  const checkMovedAndNote = (resourceName: string, counterpart: SearchResult<unknown>): boolean => {
+  const keepOrNoteHomeOnly = (resourceName: string, counterpart: SearchResult<unknown>): boolean => {
     if (counterpart.kind === 'absent') notes.push(`${resourceName} is in home only: it is not moved`);
     return counterpart.kind !== 'absent';
   };
@@ -85,7 +85,7 @@ export function draftServices(
       getName: nameOf,
       regions,
     });
-    if (!checkMovedAndNote(nameOf(service), counterpart)) return [];
+    if (!keepOrNoteHomeOnly(nameOf(service), counterpart)) return [];
     notes.push(...listScalingNotes(nameOf(service), home));
     if (counterpart.kind === 'known') notes.push(...listScalingNotes(nameOf(counterpart.value), standby));
     return [
@@ -101,9 +101,9 @@ export function draftServices(
   });
   const groups = listScalingGroups(app, home).flatMap((group): ServiceDraft[] => {
     const counterpart = searchCounterpart(group, home.scalingGroups.items, standby.scalingGroups, { getName, regions });
-    if (!checkMovedAndNote(`the Auto Scaling group ${group.name}`, counterpart)) return [];
-    notes.push(...listGroupNotes(group, home));
-    if (counterpart.kind === 'known') notes.push(...listGroupNotes(counterpart.value, standby));
+    if (!keepOrNoteHomeOnly(`the Auto Scaling group ${group.name}`, counterpart)) return [];
+    notes.push(...listScalingGroupNotes(group, home));
+    if (counterpart.kind === 'known') notes.push(...listScalingGroupNotes(counterpart.value, standby));
     return [
       {
         kind: 'ec2',
@@ -165,7 +165,7 @@ function listScalingNotes(
     ...listScheduledNotes(serviceName, region, scheduledActions),
   ];
 }
-const listGroupNotes = (
+const listScalingGroupNotes = (
   { name, suspendedProcesses }: ScalingGroup,
   { region, scheduledActions }: RegionInventory,
 ): readonly string[] => [
@@ -248,11 +248,11 @@ export function claimServices(
     ...balancedServices,
     ...findServicesWithoutBalancer(homeServices, clusters),
   ]);
-  const unclaimedServices = [...ownServices].filter(
+  const servicesToClaim = [...ownServices].filter(
     (service) => !claimedResources.has(nameOf(service)) && !belongsToOtherApplication(service),
   );
-  for (const service of unclaimedServices) claimedResources.add(nameOf(service));
-  return unclaimedServices.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
+  for (const service of servicesToClaim) claimedResources.add(nameOf(service));
+  return servicesToClaim.toSorted((a, b) => b.targetGroupArns.length - a.targetGroupArns.length);
 }
 
 const isRunningInCluster = (cluster: string, app: DiscoveredApp, { services }: RegionInventory): boolean =>

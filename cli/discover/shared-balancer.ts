@@ -28,7 +28,7 @@ export function splitByApplication<T extends { readonly record: string }>(
   }, []);
   // Those with a database come first, so that the others can join them.
   const partsDatabaseFirst = parts.toSorted(
-    (group, other) => Number(hasDatabase(other, inventory)) - Number(hasDatabase(group, inventory)),
+    (group, other) => Number(hasNamedDatabase(other, inventory)) - Number(hasNamedDatabase(group, inventory)),
   );
   const separateGroups: DnsNameGroup<T>[] = [];
   for (const part of partsDatabaseFirst) {
@@ -64,7 +64,7 @@ function areSeparateApplications<T extends { readonly record: string }>(
   return clusters.length > 0 && otherClusters.length > 0 && !hasOverlap(clusters, otherClusters);
 }
 
-const hasDatabase = (part: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
+const hasNamedDatabase = (part: DnsNameGroup<{ readonly record: string }>, inventory: Inventory): boolean =>
   findNamedDatabase(part, inventory) !== undefined;
 
 /** Returns the only global cluster that has the name of these host names. */

@@ -1,5 +1,5 @@
 import { getControlPanelArn } from '../../core/traffic/arc/safety-rules.ts';
-import type { AliasRecord, ControlCluster, HealthCheck } from './inventory.ts';
+import type { AliasOrCname, ControlCluster, HealthCheck } from './inventory.ts';
 import { createLookup } from './lookup.ts';
 import { type Listing, type SearchResult, toKnownResult, toNotSeenResult } from './search-result.ts';
 
@@ -22,8 +22,8 @@ export type StrategyDraft =
 
 /** `primary` leads to home, and `secondary` to the standby. */
 export function detectStrategy(
-  primary: AliasRecord,
-  secondary: AliasRecord | undefined,
+  primary: AliasOrCname,
+  secondary: AliasOrCname | undefined,
   checks: Listing<HealthCheck>,
 ): StrategyDraft {
   const homeControl = findRoutingControl(primary, checks);
@@ -50,7 +50,7 @@ export function detectStrategy(
 
 /** Returns the health check that decides about a record set and was not seen, so that it may be of any kind. */
 export const findUnreadHealthCheckId = (
-  { healthCheckId }: AliasRecord,
+  { healthCheckId }: AliasOrCname,
   { items }: Listing<HealthCheck>,
 ): string | undefined => (findChecks(items, healthCheckId ?? []).length > 0 ? undefined : healthCheckId);
 
@@ -68,7 +68,7 @@ export function findControlEndpoints(
 
 /** The checks that must all be healthy for a record set. Of a CALCULATED check, these are its children. */
 function listDecidingChecks(
-  { healthCheckId }: AliasRecord,
+  { healthCheckId }: AliasOrCname,
   { items }: Listing<HealthCheck>,
 ): { readonly ids: readonly string[]; readonly checks: readonly HealthCheck[] } {
   const [check] = findChecks(items, healthCheckId ?? []);
@@ -83,7 +83,7 @@ function listDecidingChecks(
 const isFlagCheck = ({ inverted, routingControlArn, calculated }: HealthCheck): boolean =>
   inverted && routingControlArn === undefined && calculated === undefined;
 
-function findRoutingControl(record: AliasRecord, checks: Listing<HealthCheck>): string | undefined {
+function findRoutingControl(record: AliasOrCname, checks: Listing<HealthCheck>): string | undefined {
   const [control, ...others] = listDecidingChecks(record, checks).checks.flatMap((check) =>
     check.inverted ? [] : (check.routingControlArn ?? []),
   );

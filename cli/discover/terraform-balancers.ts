@@ -9,7 +9,7 @@ import {
   type ResourcesByType,
   type TerraformAttributes,
 } from './attributes.ts';
-import { type LoadBalancer, plainHost, type TargetGroup } from './inventory.ts';
+import { type LoadBalancer, normalizeHostName, type TargetGroup } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
 const listForwardedGroups = (actions: unknown): readonly string[] =>
@@ -77,7 +77,7 @@ export function listTerraformLoadBalancers(
     asString(each['listener_arn']),
   );
   const findCertificates = indexBy(byType('aws_acm_certificate'), getResourceArn);
-  const findRecords = indexBy(records, (each) => plainHost(asString(each['fqdn'])));
+  const findRecords = indexBy(records, (each) => normalizeHostName(asString(each['fqdn'])));
   return byType('aws_lb').map((attributes) => {
     const listeners = findListeners(getResourceArn(attributes));
     const certificates = findCertificates(
@@ -87,8 +87,8 @@ export function listTerraformLoadBalancers(
     );
     const validationRecordNames = certificates
       .flatMap((certificate) => asBlocks(certificate['domain_validation_options']))
-      .map((each) => plainHost(asString(each['resource_record_name'])));
-    const [zone, ...others] = distinctNonEmpty(
+      .map((each) => normalizeHostName(asString(each['resource_record_name'])));
+    const [validationZoneId, ...others] = distinctNonEmpty(
       findRecords(validationRecordNames).map((each) => asString(each['zone_id'])),
     );
     const names = certificates.flatMap((certificate) => [
@@ -98,10 +98,13 @@ export function listTerraformLoadBalancers(
     return {
       arn: getResourceArn(attributes),
       name: asString(attributes['name']),
-      host: plainHost(asString(attributes['dns_name'])),
+      host: normalizeHostName(asString(attributes['dns_name'])),
       zoneId: asString(attributes['zone_id']),
       isInternal: attributes['internal'] === true,
-      certificates: { names: distinctNonEmpty(names), hostedZoneId: others.length === 0 ? zone : undefined },
+      certificates: {
+        names: distinctNonEmpty(names),
+        hostedZoneId: others.length === 0 ? validationZoneId : undefined,
+      },
     };
   });
 }

@@ -8,16 +8,17 @@ import {
   type ResourcesByType,
   type TerraformAttributes,
 } from './attributes.ts';
-import { type ApiGatewayDomain, type EdgeService, plainHost } from './inventory.ts';
+import { type ApiGatewayDomain, type EdgeService, normalizeHostName } from './inventory.ts';
 import { indexBy } from './lookup.ts';
 
-/** Returns the distributions of CloudFront and the accelerators. */
 export const listTerraformEdges = (byType: ResourcesByType): readonly EdgeService[] => [
   ...byType('aws_cloudfront_distribution').map((attributes) => ({
     kind: 'cloudfront' as const,
-    host: plainHost(asString(attributes['domain_name'])),
-    aliases: asStrings(attributes['aliases']).map(plainHost),
-    origins: distinctNonEmpty(asBlocks(attributes['origin']).map((each) => plainHost(asString(each['domain_name'])))),
+    host: normalizeHostName(asString(attributes['domain_name'])),
+    aliases: asStrings(attributes['aliases']).map(normalizeHostName),
+    origins: distinctNonEmpty(
+      asBlocks(attributes['origin']).map((each) => normalizeHostName(asString(each['domain_name']))),
+    ),
     hasOriginGroup: asBlocks(attributes['origin_group']).length > 0,
   })),
   ...[
@@ -25,7 +26,7 @@ export const listTerraformEdges = (byType: ResourcesByType): readonly EdgeServic
     ...byType('aws_globalaccelerator_custom_routing_accelerator'),
   ].map((attributes) => ({
     kind: 'accelerator' as const,
-    host: plainHost(asString(attributes['dns_name'])),
+    host: normalizeHostName(asString(attributes['dns_name'])),
     aliases: [],
     origins: [],
     hasOriginGroup: false,
@@ -44,27 +45,27 @@ export function listTerraformGateways(
   const index = (types: readonly string[], keyOf: (attributes: TerraformAttributes) => string) =>
     indexBy(types.flatMap(allByType), keyOf);
   const findMappings = index(['aws_api_gateway_base_path_mapping', 'aws_apigatewayv2_api_mapping'], (attributes) =>
-    plainHost(asString(attributes['domain_name'])),
+    normalizeHostName(asString(attributes['domain_name'])),
   );
   const findIntegrations = index(
     ['aws_api_gateway_integration', 'aws_apigatewayv2_integration'],
     (attributes) => asString(attributes['rest_api_id']) || asString(attributes['api_id']),
   );
   const findLinks = index(['aws_api_gateway_vpc_link'], (attributes) => asString(attributes['id']));
-  const findBalancers = index(['aws_lb'], (attributes) => plainHost(asString(attributes['dns_name'])));
+  const findBalancers = index(['aws_lb'], (attributes) => normalizeHostName(asString(attributes['dns_name'])));
   const listBalancerArns = (attributes: TerraformAttributes): readonly string[] => {
     const uri = asString(attributes['uri']) || asString(attributes['integration_uri']);
     return [
       ...findLinks(asString(attributes['connection_id'])).flatMap((link) => asStrings(link['target_arns'])),
-      ...findBalancers(plainHost(/^https?:\/\/([^:/]+)/.exec(uri)?.[1] ?? '')).map(getResourceArn),
+      ...findBalancers(normalizeHostName(/^https?:\/\/([^:/]+)/.exec(uri)?.[1] ?? '')).map(getResourceArn),
       uri.includes(':listener/') ? getBalancerArn(uri) : asString(attributes['integration_target']),
     ];
   };
   return [...regionalByType('aws_api_gateway_domain_name'), ...regionalByType('aws_apigatewayv2_domain_name')].flatMap(
     (attributes) => {
       const [httpApiConfig] = asBlocks(attributes['domain_name_configuration']);
-      const domain = plainHost(asString(attributes['domain_name']));
-      const host = plainHost(
+      const domain = normalizeHostName(asString(attributes['domain_name']));
+      const host = normalizeHostName(
         asString(attributes['regional_domain_name']) || asString(httpApiConfig?.['target_domain_name']),
       );
       const arns = findIntegrations(findMappings(domain).map((each) => asString(each['api_id']))).flatMap(

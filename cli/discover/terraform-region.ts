@@ -26,7 +26,6 @@ import { listTerraformGateways } from './terraform-edges.ts';
 import { isUnmovedKind, UNMOVED_TYPES } from './unmoved-types.ts';
 import { getEventSourceName, getFunctionName } from './workers.ts';
 
-/** Returns the resources of a region in the state. */
 export function toRegionInventory(region: string, resources: readonly TerraformResource[]): RegionInventory {
   const regionResources = resources.filter((resource) => resource.region === region);
   const [byType, allByType] = [indexResourcesByType(regionResources), indexResourcesByType(resources)];
@@ -44,7 +43,7 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
   );
   const findForwards = indexBy(listForwards(byType), (groups) => groups.map((group) => asString(group['arn'])));
   /** Names of those here, and of those elsewhere that have a replica here. */
-  const listNamesWithReplicas = (type: string, key: string): readonly string[] =>
+  const listNamesInRegion = (type: string, key: string): readonly string[] =>
     distinctNonEmpty(
       resources
         .filter((resource) => resource.type === type)
@@ -99,8 +98,8 @@ export function toRegionInventory(region: string, resources: readonly TerraformR
       enabled: asString(attributes['state']) !== 'DISABLED',
       roleName: parseRoleName(asString(asBlocks(attributes['target'])[0]?.['role_arn'])),
     })),
-    tables: partialListing(listNamesWithReplicas('aws_dynamodb_table', 'region_name')),
-    secrets: partialListing(listNamesWithReplicas('aws_secretsmanager_secret', 'region')),
+    tables: partialListing(listNamesInRegion('aws_dynamodb_table', 'region_name')),
+    secrets: partialListing(listNamesInRegion('aws_secretsmanager_secret', 'region')),
   };
 }
 
@@ -151,10 +150,10 @@ function findServiceTargetGroups(
   const siblingGroups = isBlueGreen ? findForwards(declaredGroupArns).flat() : [];
   const arns = distinctNonEmpty([...declaredGroupArns, ...siblingGroups.map((group) => asString(group['arn']))]);
   const hasZeroWeight = (arn: string): boolean => {
-    const weights = findForwards(arn)
+    const forwardEntries = findForwards(arn)
       .flat()
       .filter((each) => asString(each['arn']) === arn);
-    return weights.length > 0 && weights.every((weight) => asNumber(weight['weight']) === 0);
+    return forwardEntries.length > 0 && forwardEntries.every((entry) => asNumber(entry['weight']) === 0);
   };
   return {
     targetGroupArns: arns.toSorted((a, b) => Number(hasZeroWeight(a)) - Number(hasZeroWeight(b))),

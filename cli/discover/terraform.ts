@@ -11,7 +11,7 @@ import {
   type TerraformAttributes,
 } from './attributes.ts';
 import { listTerraformCaches } from './caches.ts';
-import { type ControlCluster, type Inventory, normalizeRdsId, plainHost } from './inventory.ts';
+import { type ControlCluster, type Inventory, normalizeHostName, normalizeRdsId } from './inventory.ts';
 import { partialListing } from './search-result.ts';
 import { readTerraformStateFile, type TerraformResource, type TerraformState } from './state-file.ts';
 import { listTerraformEdges } from './terraform-edges.ts';
@@ -29,7 +29,7 @@ export async function readTerraform(files: readonly string[], { home, standby }:
   const byType = indexResourcesByType(resources);
   const zones = byType('aws_route53_zone').map((attributes) => ({
     id: asString(attributes['zone_id']),
-    name: plainHost(asString(attributes['name'])),
+    name: normalizeHostName(asString(attributes['name'])),
     isPrivate: asBlocks(attributes['vpc']).length > 0 || attributes['private_zone'] === true,
   }));
   const accounts = [
@@ -45,7 +45,7 @@ export async function readTerraform(files: readonly string[], { home, standby }:
     standby: toRegionInventory(standby, resources),
     globalClusters: partialListing(byType('aws_rds_global_cluster').map(toGlobalCluster)),
     zones: partialListing(zones),
-    records: partialListing(toAliasRecords(byType('aws_route53_record'), zones)),
+    records: partialListing(toAliasesAndCnames(byType('aws_route53_record'), zones)),
     healthChecks: partialListing(
       byType('aws_route53_health_check').map((attributes) => ({
         id: asString(attributes['id']),
@@ -166,13 +166,13 @@ const ROUTING_POLICIES = {
   cidr_routing_policy: 'IP-based',
 };
 
-function toAliasRecords(
+function toAliasesAndCnames(
   records: readonly TerraformAttributes[],
   zones: Inventory['zones']['items'],
 ): Inventory['records']['items'] {
   const zoneNames = new Map(zones.map(({ id, name }) => [id, name]));
   const nameOf = (attributes: TerraformAttributes): string => {
-    const declaredName = plainHost(asString(attributes['fqdn']) || asString(attributes['name']));
+    const declaredName = normalizeHostName(asString(attributes['fqdn']) || asString(attributes['name']));
     const zone = zoneNames.get(asString(attributes['zone_id']));
     if (zone === undefined || declaredName === zone || declaredName.endsWith(`.${zone}`)) return declaredName;
     return declaredName === '' ? zone : `${declaredName}.${zone}`;
@@ -189,7 +189,7 @@ function toAliasRecords(
       {
         zoneId: asString(attributes['zone_id']),
         name: nameOf(attributes),
-        target: plainHost(cnameTarget ?? asString(alias?.['name'])),
+        target: normalizeHostName(cnameTarget ?? asString(alias?.['name'])),
         targetZoneId: asString(alias?.['zone_id']),
         ttl_s: cnameTarget === undefined ? undefined : asNumber(attributes['ttl']),
         ipv6: keysWithIpv6.has(keyOf(attributes)),

@@ -2,7 +2,7 @@ import { groupBy } from '../../core/base/group-by.ts';
 import {
   findBalancersForGroups,
   findCounterpartBalancer,
-  findOnlyPublicBalancer,
+  findSoleFrontBalancer,
   findTargetGroupsByArn,
   listTargetGroupArnsBehind,
   suggestAllBalancers,
@@ -50,7 +50,7 @@ export function findAppsWithoutRecord(
  * Gives each API whose integrations were not seen the services behind an internal load balancer: those that its domain
  * names, or the only ones for the only API.
  */
-export function attachWorkloads(apps: readonly DiscoveredApp[], inventory: Inventory): readonly DiscoveredApp[] {
+export function attachGatewayWorkloads(apps: readonly DiscoveredApp[], inventory: Inventory): readonly DiscoveredApp[] {
   const isUnattachedGateway = ({ traffic: { home }, loadBalancerArn }: DiscoveredApp): boolean =>
     loadBalancerArn === undefined &&
     home.kind === 'known' &&
@@ -110,7 +110,7 @@ const listWorkloads = memoize(({ home, standby }: Inventory): readonly Workload[
 
 function createAppFromWorkload({ title, clusters, balancers }: Workload, inventory: Inventory): DiscoveredApp {
   const { home, standby } = inventory;
-  const balancer = findOnlyPublicBalancer(balancers);
+  const balancer = findSoleFrontBalancer(balancers);
   const targetGroupArns = balancer === undefined ? [] : listTargetGroupArnsBehind(balancer.arn, home);
   const hosts = findTargetGroupsByArn(home.targetGroups.items, targetGroupArns).flatMap((group) => group.hosts ?? []);
   const certificateName = findNameOnCertificate(balancer, hosts);

@@ -23,7 +23,7 @@ export const formatWorker = (worker: Worker): string => {
 };
 
 /** Sorts what is on in home by its counterpart in the standby: one that is off makes a pair. */
-export const pairWorkers = memoize(({ home, standby }: Inventory) => {
+export const classifyWorkers = memoize(({ home, standby }: Inventory) => {
   const standbyWorkers = listWorkers(standby);
   const workersByKindAndState = new Map<string, Worker[]>(
     standbyWorkers.map(({ kind, enabled }) => [`${kind} ${enabled}`, []]),
@@ -48,7 +48,7 @@ export const pairWorkers = memoize(({ home, standby }: Inventory) => {
 
 /** Returns notes on what is on in home and is no application's worker. */
 export function listWorkerNotes(inventory: Inventory, assignedWorkers: ReadonlySet<Worker>): readonly string[] {
-  const { pairs, inBoth: enabledInBothRegions, homeOnly } = pairWorkers(inventory);
+  const { pairs, inBoth: enabledInBothRegions, homeOnly } = classifyWorkers(inventory);
   const format = (workers: readonly Worker[], why: string): readonly string[] =>
     workers.length === 0
       ? []

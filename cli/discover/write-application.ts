@@ -29,7 +29,6 @@ export function renderAccount({ services }: ApplicationDraft, musterAccount: str
   ];
 }
 
-/** Returns the lines for an application's services and its database. */
 export function renderServices({ services, unclaimedServices }: ApplicationDraft, pair: RegionPair): string[] {
   if (services.items.length > 0) {
     const partialNote = services.isComplete ? '' : ' # CHECK: those that were seen; there may be more';

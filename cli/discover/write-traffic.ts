@@ -11,14 +11,13 @@ import {
   collapseWhitespace,
   formatCandidates,
   formatNameList,
-  renderSearchResult as foundLine,
   renderFillIn,
+  renderSearchResult,
   toYamlScalar,
 } from './yaml.ts';
 
 const listZoneIds = memoize(({ zones }: Inventory) => new Set(zones.items.map((item) => item.id)));
 
-/** Returns the lines for an application's traffic strategy. */
 export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory: Inventory): string[] {
   const { dependentNames = [], strategyDraft } = traffic;
   const strategyLines = dispatchByKind(STRATEGY_LINE_RENDERERS, 'strategy', strategyDraft, traffic, pair, inventory);
@@ -28,7 +27,7 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
     : "the load balancer's DNS name and its canonical hosted zone id";
   const wasZoneRead = traffic.zoneId.kind === 'known' && listZoneIds(inventory).has(traffic.zoneId.value);
   const target = (side: 'home' | 'standby', hintSuffix: string): string =>
-    foundLine(side, traffic[side], {
+    renderSearchResult(side, traffic[side], {
       label: `{ target: ..., zoneId: ... }: ${targetDescription} in ${pair[side]}${hintSuffix}`,
       indent: 6,
       formatValue: ({ target, zoneId }) =>
@@ -38,7 +37,7 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
   return [
     '    traffic:',
     ...strategyLines.first,
-    foundLine('record', traffic.record, {
+    renderSearchResult('record', traffic.record, {
       label: 'the name that users resolve',
       indent: 6,
       formatValue: (name) => `${toYamlScalar(name)}${traffic.isRecordFromCertificate ? ` ${certificateHint}` : ''}`,
@@ -50,7 +49,7 @@ export function renderTraffic(traffic: TrafficDraft, pair: RegionPair, inventory
       ? []
       : [`      # These lead to it, and so follow it: ${collapseWhitespace(formatNameList(dependentNames))}`]),
     ...strategyLines.afterNames,
-    foundLine('hostedZoneId', traffic.zoneId, {
+    renderSearchResult('hostedZoneId', traffic.zoneId, {
       label: 'the public zone of that name',
       indent: 6,
       formatValue: (id) =>
@@ -99,7 +98,7 @@ const STRATEGY_LINE_RENDERERS: ByKind<StrategyDraft, 'strategy', StrategyLines, 
 
 function renderControls({ controls }: Extract<StrategyDraft, { strategy: 'arc' }>, inventory: Inventory): string[] {
   const renderControl = (side: 'home' | 'standby'): string =>
-    foundLine(side, controls[side], {
+    renderSearchResult(side, controls[side], {
       label: `the ARN of the routing control that lets users into ${inventory[side].region}; its record set follows none`,
       indent: 8,
       formatValue: toYamlScalar,
@@ -108,7 +107,7 @@ function renderControls({ controls }: Extract<StrategyDraft, { strategy: 'arc' }
     '      controls:',
     renderControl('home'),
     renderControl('standby'),
-    foundLine('endpoints', findControlEndpoints(controls.home, inventory.controlClusters), {
+    renderSearchResult('endpoints', findControlEndpoints(controls.home, inventory.controlClusters), {
       label:
         "the five endpoints of the controls' cluster, as a list (aws route53-recovery-control-config list-clusters --region us-west-2)",
       indent: 6,
@@ -148,7 +147,7 @@ function renderFlag(
     ...(homeCheck === undefined
       ? []
       : [
-          foundLine('homeCheckId', homeCheck, {
+          renderSearchResult('homeCheckId', homeCheck, {
             label: 'your own health check of home; PRIMARY follows several',
             indent: 6,
             formatValue: (id) => `${toYamlScalar(id)} # Route 53 also moves users by itself when this one fails`,

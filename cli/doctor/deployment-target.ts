@@ -6,7 +6,6 @@ import { isNotFoundError } from '../../lambdas/base/errors.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { readAllPages, withMarker } from '../discover/reader.ts';
 
-/** Returns the names of the deployment's parts. */
 export const getDeployedNames = (prefix: string) => ({
   table: names.ledgerTableName(prefix),
   macKey: `alias/${names.macKeyName(prefix)}`,
@@ -23,10 +22,8 @@ export interface DeploymentTarget {
 
 export const DEPLOY_COMMAND = 'npx cdk deploy Muster';
 
-/** The consequence of a missing part. */
 export const NOT_DEPLOYED_ADVICE = { means: 'Muster is not (wholly) deployed', todo: DEPLOY_COMMAND };
 
-/** The functions of Muster that are in a region. */
 export async function listDeployedFunctions(region: string, prefix: string): Promise<readonly FunctionConfiguration[]> {
   const lambda = new LambdaClient(createCliClientConfig(region));
   const allFunctions = await readAllPages(async (marker) => {

@@ -98,23 +98,23 @@ export async function runDoctor(
     ok('configuration', `${file}: ${Object.keys(config.applications).join(', ')}`),
     ...checkSingleApprover(config),
     ...checkAloneAfterTimeout(config),
-    ...checkApproversWithoutSlack(config),
+    ...checkCommandLineQuorum(config),
     ...findings,
   ];
   // They come last, because the deployment and the secrets are the earlier steps.
   const placeholderFindings = checkPlaceholders(config);
   if (account === undefined || findings.some((finding) => finding.status === 'bad'))
     return createDoctorReport([...initialFindings, ...placeholderFindings], '');
-  const applicationFindings = [...initialFindings, ...(await checkApplications(config, account, isBeforeDeploy))];
+  const findingsSoFar = [...initialFindings, ...(await checkApplications(config, account, isBeforeDeploy))];
   if (isBeforeDeploy) {
     const placeholderWarnings = placeholderFindings.map((placeholder) => ({ ...placeholder, status: 'warn' as const }));
     return createDoctorReport(
-      [...applicationFindings, ...placeholderWarnings, DEPLOYMENT_SKIPPED],
+      [...findingsSoFar, ...placeholderWarnings, DEPLOYMENT_SKIPPED],
       'deploy, then run npx muster doctor',
     );
   }
   const allFindings = [
-    ...applicationFindings,
+    ...findingsSoFar,
     ...(isMusterAccount(config, account)
       ? await checkMusterAccount(config, account, deployment)
       : [createOtherAccountFinding(config, account)]),
@@ -134,7 +134,6 @@ const DEPLOYMENT_SKIPPED = skipped('deployment', {
   todo: 'run npx muster doctor after the deployment',
 });
 
-/** The rule of two people, where it is switched off. */
 export const checkSingleApprover = (config: Config): readonly DoctorFinding[] =>
   Object.entries(config.approvals).flatMap(([kind, rule]) => {
     const what = rule === undefined ? undefined : formatSingleApproverWarning(rule);
@@ -162,7 +161,7 @@ const checkAloneAfterTimeout = ({ approvals: { promote } }: Config): readonly Do
       ];
 
 /** Too few approvers are known by their AWS identity to approve a promote on the command line. */
-export function checkApproversWithoutSlack({ people, approvals }: Config): readonly DoctorFinding[] {
+export function checkCommandLineQuorum({ people, approvals }: Config): readonly DoctorFinding[] {
   const approvers = Object.values(people).filter(({ approver }) => approver);
   const approversWithAws = approvers.filter(({ aws = [] }) => aws.length > 0);
   const quorum = approvals.promote.people;

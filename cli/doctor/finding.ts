@@ -15,7 +15,6 @@ export interface DoctorFinding {
   readonly what: string;
   /** The consequence for a promote. Missing if all is in order. */
   readonly means?: string;
-  /** The next action. */
   readonly todo?: string;
 }
 

@@ -14,7 +14,7 @@ export const startLedgerChecks = (deployment: DeploymentTarget): PendingChecks =
   checkTable(deployment),
   checkBackups(deployment),
   checkMacKey(deployment),
-  checkStream(deployment),
+  checkNotifyMapping(deployment),
 ];
 
 function checkTable({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
@@ -107,7 +107,7 @@ function checkMacKey({ prefix, region }: DeploymentTarget): Promise<readonly Doc
   });
 }
 
-function checkStream({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
+function checkNotifyMapping({ prefix, region }: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const FunctionName = getDeployedNames(prefix).function('notify');
   const lambda = new LambdaClient(createCliClientConfig(region));
   return runAwsCheck({

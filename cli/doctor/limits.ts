@@ -38,13 +38,13 @@ export const checkAccountLimits = (
     .map(([name]) => ({ ...FLAG_ENDPOINT_FUNCTION, name: `${FLAG_ENDPOINT_FUNCTION.name}-${name}` }));
   const missingFunctions = listDeployedFunctions(region, prefix).then((deployedFunctions) => {
     const deployedNames = new Set(deployedFunctions.map((configuration) => configuration.FunctionName));
-    const plannedFunctions = [
+    const configuredFunctions = [
       ...MAIN_FUNCTIONS,
       ...flagEndpoints,
       ...(flagEndpoints.length === 0 ? [] : [AWAIT_CHECK_FUNCTION]),
       ...(config.deployment.webhooks ? [WEBHOOK_FUNCTION] : []),
     ];
-    return plannedFunctions.filter(({ name }) => !deployedNames.has(getDeployedNames(prefix).function(name)));
+    return configuredFunctions.filter(({ name }) => !deployedNames.has(getDeployedNames(prefix).function(name)));
   });
   return collectFindings([
     checkConcurrency(config, region, missingFunctions),
@@ -71,13 +71,13 @@ function checkConcurrency(
     }),
     evaluate: ({ limits, more: newFunctions }) => {
       const { ConcurrentExecutions: limit = 0, UnreservedConcurrentExecutions: unreserved = 0 } = limits ?? {};
-      const plannedConcurrency = newFunctions.reduce(
+      const newReservedConcurrency = newFunctions.reduce(
         (sum, { reservedConcurrency = 0 }) => sum + reservedConcurrency,
         0,
       );
       // Provisioned concurrency counts like reserved concurrency, unless its function has some.
       const warmConcurrency = deployment.warmReceiver && newFunctions.some(({ name }) => name === 'slack') ? 1 : 0;
-      const requiredConcurrency = deployment.reserveConcurrency ? plannedConcurrency : warmConcurrency;
+      const requiredConcurrency = deployment.reserveConcurrency ? newReservedConcurrency : warmConcurrency;
       const shortfall = requiredConcurrency === 0 ? 0 : requiredConcurrency + MIN_UNRESERVED_CONCURRENCY - unreserved;
       const limitText = `Lambda in ${region} may run ${limit} functions at once`;
       const quotaCommand = `aws service-quotas request-service-quota-increase --region ${region} --service-code lambda --quota-code L-B99A9384 --desired-value ${Math.max(1_000, limit + shortfall)}`;
@@ -112,7 +112,7 @@ function checkConcurrency(
 }
 
 /** One for each function, state machine and schedule. */
-const countRoles = (functions: readonly FunctionSpec[]): number =>
+const countNewRoles = (functions: readonly FunctionSpec[]): number =>
   functions.length === 0
     ? 0
     : functions.length + functions.filter(({ schedule }) => schedule !== undefined).length + OPERATION_KINDS.length;
@@ -130,7 +130,7 @@ function checkRoleQuota(region: string, missingFunctions: MissingFunctions): Pro
     }),
     evaluate: ({ counts, more: newFunctions }) => {
       const { Roles: existingRoleCount = 0, RolesQuota: quota = 0 } = counts ?? {};
-      const newRoleCount = countRoles(newFunctions);
+      const newRoleCount = countNewRoles(newFunctions);
       if (existingRoleCount + newRoleCount <= quota)
         return [ok(AREA, `IAM has room for roles: ${existingRoleCount} of ${quota} are there`)];
       return [

@@ -82,7 +82,6 @@ const CONSEQUENCES = {
 const SECRET_PATTERNS = { signing: /^[0-9a-z]{32}$/, botToken: /^xoxb-.{8,}$/ } as const;
 export const isGeneratedPlaceholder = (value: string): boolean => /^[0-9A-Za-z]{40}$/.test(value);
 
-/** Returns the trouble with a secret, or undefined if it is in order. */
 export function findSecretProblem(secret: SlackSecret, text: string, todo: string): DoctorProblem | undefined {
   const value = text.trim();
   const consequence = CONSEQUENCES[secret];

@@ -9,7 +9,6 @@ const AREA = 'self-test';
 /** An older failure that has been fixed since does not matter now. */
 const MAX_RECENT_SELF_TESTS = 3;
 
-/** Returns findings about the results of the daily self-tests, from the ledger. */
 export function checkSelfTest(deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
   const { prefix, region } = deployment;
   const { table } = getDeployedNames(prefix);
@@ -33,8 +32,8 @@ const formatRunHint = ({ prefix, region }: DeploymentTarget): string =>
 export async function loadRecentSelfTests(region: string, table: string): Promise<readonly Operation[]> {
   const secrets = { signing: '', botToken: '', selfTest: '' };
   const ledger = createLedger({ prefix: '', region, table, macKeyId: '', secrets, stateMachineArnPrefix: '' });
-  const startRecords = await ledger.readNewest(ledger.app(SELF_TEST), MAX_RECENT_SELF_TESTS);
-  const ids = startRecords.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
+  const newestRecords = await ledger.readNewest(ledger.app(SELF_TEST), MAX_RECENT_SELF_TESTS);
+  const ids = newestRecords.flatMap(({ event }) => (event.type === 'operation-started' ? [event.data.operation] : []));
   const tests = await Promise.all(ids.toReversed().map((id) => loadOperation(ledger, id)));
   return tests.filter((test) => test !== undefined);
 }

@@ -44,10 +44,10 @@ async function runSlackChecks(config: Config, call: SlackCall): Promise<readonly
   return [
     checkTeam(resolvedConfig, authTest),
     checkScopes(authTest),
-    ...(isPlaceholder(config.slack.app_id) ? [] : [checkApp(config, app, error)]),
+    ...(isPlaceholder(config.slack.app_id) ? [] : [checkAppId(config, app, error)]),
     ...checkPlaceholders(config, { 'slack.team_id': teamId, 'slack.app_id': app }),
     ...(await checkChannels(config, call)),
-    ...(await checkPeopleAccounts(resolvedConfig, call, getOrganisationId(authTest.body))),
+    ...(await checkApproverAccounts(resolvedConfig, call, getOrganisationId(authTest.body))),
     ...(await checkApproverGroup(resolvedConfig, call)),
     ...(await checkOnCall(resolvedConfig, call)),
   ];
@@ -101,7 +101,7 @@ export async function findAppId(
   return { app: (body['bot'] as { app_id?: string } | undefined)?.app_id, error };
 }
 
-function checkApp({ slack }: Config, tokenAppId: string | undefined, error: string): DoctorFinding {
+function checkAppId({ slack }: Config, tokenAppId: string | undefined, error: string): DoctorFinding {
   if (tokenAppId === undefined)
     return unknown(AREA, {
       what: `bots.info does not say which app this is (${error})`,
@@ -116,7 +116,6 @@ function checkApp({ slack }: Config, tokenAppId: string | undefined, error: stri
   });
 }
 
-/** Checks that Muster can post in its channels. */
 export async function checkChannels({ slack }: Config, call: SlackCall): Promise<readonly DoctorFinding[]> {
   const { channel, selfTestChannel = channel } = slack;
   return [
@@ -164,7 +163,7 @@ async function checkChannel(
 }
 
 /** `users.info` takes 100 requests a minute or more (tier 4), and a team has far fewer approvers. */
-async function checkPeopleAccounts(
+async function checkApproverAccounts(
   config: Config,
   call: SlackCall,
   organisationId: string | undefined,

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
-import { type CodeVariable, listCodeVariables } from '../../core/plan/infrastructure-code.ts';
+import { type CodeVariable, listChangingCodeVariables } from '../../core/plan/infrastructure-code.ts';
 import { observeTraffic } from '../../lambdas/aws/traffic.ts';
 import { readConfig } from '../config-file.ts';
 import { UsageError, withUsageErrors } from '../usage.ts';
@@ -66,7 +66,7 @@ async function listExpectedVariables(
     );
   }
   const selectedApps = Object.entries(applications).filter(
-    ([name, app]) => (onlyApplication ?? name) === name && listCodeVariables(app, app.home).length > 0,
+    ([name, app]) => (onlyApplication ?? name) === name && listChangingCodeVariables(app, app.home).length > 0,
   );
   if (selectedApps.length === 0)
     throw new UsageError(
@@ -75,7 +75,7 @@ async function listExpectedVariables(
     );
   const variablesByName = new Map<string, CodeVariable>();
   for (const [name, app] of selectedApps) {
-    for (const variable of listCodeVariables(app, await findActiveRegion(name, app, activeRegion))) {
+    for (const variable of listChangingCodeVariables(app, await findActiveRegion(name, app, activeRegion))) {
       const existing = variablesByName.get(variable.name);
       if (existing !== undefined && existing.newValue !== variable.newValue) {
         throw new UsageError(

@@ -32,7 +32,7 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
       (assignment) => !isDefaultOverridden(assignment, fileAssignments, allFiles),
     ),
   }));
-  const unexpectedValues: string[] = [];
+  const unexpectedValueTexts: string[] = [];
   const patches = effectiveFiles.map(({ file, kind, assignments }) => {
     let { text } = file;
     // From the end, so that offsets stay true.
@@ -45,7 +45,7 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
           toCodeLiteral(variable.newValue, assignment, kind) +
           text.slice(assignment.to);
       else
-        unexpectedValues.push(
+        unexpectedValueTexts.push(
           `${file.path}: ${assignment.name} is ${assignment.value}, and must be ${variable.newValue}`,
         );
     }
@@ -56,7 +56,7 @@ export function findCodeDrift(files: readonly CodeFile[], variables: readonly Co
   );
   return {
     patch: patches.join(''),
-    unexpected: unexpectedValues,
+    unexpected: unexpectedValueTexts,
     missing: names.filter((name) => !assignedNames.has(name)),
   };
 }

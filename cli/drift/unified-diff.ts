@@ -36,14 +36,15 @@ function formatHunk(oldLines: readonly string[], newLines: readonly string[], fr
   for (let index = from; index <= to; index += 1) {
     const [oldLine, newLine] = [oldLines[index] ?? '', newLines[index] ?? ''];
     if (index < to && oldLine !== newLine) {
-      removed += withLineEnd(`-${oldLine}`);
-      added += withLineEnd(`+${newLine}`);
+      removed += markMissingNewline(`-${oldLine}`);
+      added += markMissingNewline(`+${newLine}`);
       continue;
     }
-    text += removed + added + (index < to ? withLineEnd(` ${oldLine}`) : '');
+    text += removed + added + (index < to ? markMissingNewline(` ${oldLine}`) : '');
     [removed, added] = ['', ''];
   }
   return text;
 }
 
-const withLineEnd = (line: string): string => (line.endsWith('\n') ? line : `${line}\n\\ No newline at end of file\n`);
+const markMissingNewline = (line: string): string =>
+  line.endsWith('\n') ? line : `${line}\n\\ No newline at end of file\n`;

@@ -55,16 +55,20 @@ function findInHcl(text: string, names: readonly string[], kind: 'tf' | 'tfvars'
   const getText = (index: number): string => tokens[index]?.text ?? '\n';
   const assignments: Assignment[] = [];
   let depth = 0;
-  let variable: string | undefined;
+  let enclosingVariable: string | undefined;
   for (const [index, { text: token, from }] of tokens.entries()) {
-    if (depth === 0) variable = getText(index - 2) === 'variable' ? unquote(getText(index - 1)) : undefined;
+    if (depth === 0) enclosingVariable = getText(index - 2) === 'variable' ? unquote(getText(index - 1)) : undefined;
     if (['{', '[', '('].includes(token)) depth += 1;
     if (['}', ']', ')'].includes(token)) depth -= 1;
     const isWholeValue = getText(index - 1) === '=' && ['\n', '}'].includes(getText(index + 1));
     if (!isWholeValue || !LITERAL_PATTERN.test(token)) continue;
     const attribute = unquote(getText(index - 2));
     const name =
-      kind === 'tfvars' ? (depth === 0 ? attribute : undefined) : findDefaultedVariable(variable, attribute, depth);
+      kind === 'tfvars'
+        ? depth === 0
+          ? attribute
+          : undefined
+        : findDefaultedVariable(enclosingVariable, attribute, depth);
     if (name !== undefined && names.includes(name))
       assignments.push({ name, value: unquote(token), isQuoted: token.startsWith('"'), from, to: from + token.length });
   }

@@ -49,7 +49,7 @@ export function ledgerCommand(args: readonly string[]): Promise<number> {
     });
     if (command === 'export') {
       if (operation !== undefined) throw new UsageError(`it exports all operations, and not '${operation}' alone`);
-      return exportAll(parseSince(values.since), readLocation);
+      return exportAndReport(parseSince(values.since), readLocation);
     }
     if (command !== 'verify')
       throw new UsageError(command === undefined ? 'say what to do' : `there is no '${command}'`);
@@ -81,7 +81,7 @@ const formatReadFailure = (error: unknown): string =>
   `The table could not be read: ${error instanceof NoCredentials ? `${error.message}; ${error.todo}` : describeAwsError(error).text}.`;
 
 /** Events go to the standard output and nothing else does, so that a program can read them. */
-async function exportAll(since: string, getLocation: () => Promise<LedgerLocation>): Promise<number> {
+async function exportAndReport(since: string, getLocation: () => Promise<LedgerLocation>): Promise<number> {
   const location = await getLocation();
   const reader = createLedgerReader(location);
   try {

@@ -48,12 +48,12 @@ export async function verifyAllStreams(reader: LedgerReader, region: string): Pr
   const parsedStreams = names.map((name) => ({ name, stream: parseStream(name) }));
   const regionStreams = parsedStreams.filter(({ stream }) => stream?.region === region);
   const unrecognizedStreams = parsedStreams.filter(({ stream }) => stream === undefined);
-  const applicationAudits: AuditResult[] = [];
+  const nonOperationAudits: AuditResult[] = [];
   for (const { name, stream } of regionStreams)
     if (stream !== undefined && !isOperationStream(stream.kind))
-      applicationAudits.push(await auditStream(reader, name));
-  const startedIds = applicationAudits.flatMap(({ streams }) =>
-    streams.flatMap(({ records }) => records.flatMap(listStartedOperation)),
+      nonOperationAudits.push(await auditStream(reader, name));
+  const startedIds = nonOperationAudits.flatMap(({ streams }) =>
+    streams.flatMap(({ records }) => records.flatMap(listStartedOperationIds)),
   );
   const operationIdsWithStream = regionStreams.flatMap(({ stream }) =>
     stream !== undefined && isOperationStream(stream.kind) ? [stream.name] : [],
@@ -62,7 +62,7 @@ export async function verifyAllStreams(reader: LedgerReader, region: string): Pr
   for (const id of new Set([...startedIds, ...operationIdsWithStream]))
     operationAudits.push(await auditOperation(reader, region, id));
   const unknownStreamFaults = unrecognizedStreams.map(({ name }) => `${name}: no stream of Muster's is called that`);
-  const audits = [...applicationAudits, ...operationAudits, { streams: [], faults: unknownStreamFaults }];
+  const audits = [...nonOperationAudits, ...operationAudits, { streams: [], faults: unknownStreamFaults }];
   return verifyMacs(reader, audits, parsedStreams.length - regionStreams.length - unrecognizedStreams.length);
 }
 
@@ -72,7 +72,7 @@ interface AuditResult {
 }
 const EMPTY_AUDIT: AuditResult = { streams: [], faults: [] };
 
-const listStartedOperation = ({ event }: LedgerRecord): readonly string[] =>
+const listStartedOperationIds = ({ event }: LedgerRecord): readonly string[] =>
   event.type === 'operation-started' ? [event.data.operation] : [];
 
 async function auditStream(reader: LedgerReader, name: string): Promise<AuditResult> {

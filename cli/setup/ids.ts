@@ -1,7 +1,7 @@
 import { findIneligibility, parseSlackAccount } from '../../core/base/slack-account.ts';
 import { type ConfiguredSlackId, findPlaceholders, formatSlackIdKey, isPlaceholder } from '../placeholders.ts';
 import { isYes, promptUntilValid } from '../questions.ts';
-import { findSlackEntriesByName, listChannels, listWorkspaceMembers, type SlackDirectoryEntry } from '../slack-ids.ts';
+import { findSlackEntries, listChannels, listWorkspaceMembers, type SlackDirectoryEntry } from '../slack-ids.ts';
 import { UsageError } from '../usage.ts';
 import { requirePrompt, type SetupContext } from './context.ts';
 import type { SlackApp } from './secrets.ts';
@@ -27,11 +27,11 @@ export async function resolvePlaceholderIds(
       eligibleMembers ??= (await listWorkspaceMembers(slack.call, team)).filter(
         ({ id, data }) => findIneligibility(parseSlackAccount(id, data, slack.organisationId), team) === undefined,
       );
-      const idsPersonAlreadyHas = [
+      const takenIds = [
         ...person.slack,
         ...resolvedIds.filter((configId) => formatSlackIdKey(configId) === key).map(({ id }) => id),
       ];
-      const candidates = eligibleMembers.filter(({ id }) => !idsPersonAlreadyHas.includes(id) || id === placeholder.id);
+      const candidates = eligibleMembers.filter(({ id }) => !takenIds.includes(id) || id === placeholder.id);
       resolvedIds.push({ path, id: await resolvePersonId(context, person.name, key, candidates) });
     } else if (key === 'slack.team_id' && slack.teamId !== undefined) resolvedIds.push({ path, id: slack.teamId });
     else if (key === 'slack.app_id') resolvedIds.push({ path, id: slack.appId });
@@ -45,7 +45,7 @@ async function resolveChannelId(context: SetupContext, { call }: SlackApp, team:
   const matchAndConfirm = async (text: string): Promise<string> => {
     // It may have been created, or Muster invited, since the last answer.
     const channels = await listChannels(call, team);
-    const matches = findSlackEntriesByName(channels, text);
+    const matches = findSlackEntries(channels, text);
     const fix = 'check the name. A private channel is found only after the invitation: type /invite @Muster in it';
     if (matches.length === 0) throw new UsageError(`Slack shows Muster no channel '${text}': ${fix}`);
     return confirmMatch(context, 'the channel', matches, 'give its id to --channel');
@@ -65,7 +65,7 @@ async function resolvePersonId(
   const shouldPrompt = prompt !== undefined && flags.yes !== true;
   const fix = shouldPrompt ? 'name the right account' : `write the right id as ${key} into ${configFile}`;
   const matchAndConfirm = (text: string): Promise<string> => {
-    const matches = findSlackEntriesByName(members, text);
+    const matches = findSlackEntries(members, text);
     const notFoundText = `no full member of the workspace is called '${text}' (guests and deactivated accounts cannot approve)`;
     if (matches.length === 0) throw new UsageError(`${notFoundText}: ${fix}`);
     return confirmMatch(context, name, matches, fix);

@@ -1,7 +1,7 @@
 import { PutSecretValueCommand, SecretsManagerClient } from '@aws-sdk/client-secrets-manager';
 import { secretName } from '../../core/base/secrets.ts';
 import { getOrganisationId } from '../../core/base/slack-account.ts';
-import { SLASH_COMMAND } from '../../core/base/slash-command.ts';
+import { DEFAULT_SLASH_COMMAND } from '../../core/base/slash-command.ts';
 import { createCliClientConfig } from '../aws-account.ts';
 import { findSlackRequestUrl } from '../doctor/deployment.ts';
 import {
@@ -36,7 +36,7 @@ export interface SlackApp {
 }
 
 /** Stores the secrets that are missing, once Slack has accepted the token. No message quotes a secret. */
-export async function storeMissingSecrets(context: SetupContext): Promise<SlackApp> {
+export async function ensureSlackSecrets(context: SetupContext): Promise<SlackApp> {
   const { target, flags } = context;
   const readStoredSecret = async (secret: SlackSecret) => (await readSecret(target, secret)).SecretString?.trim() ?? '';
   const storedValues = { signing: await readStoredSecret('signing'), botToken: await readStoredSecret('botToken') };
@@ -69,7 +69,7 @@ export async function storeMissingSecrets(context: SetupContext): Promise<SlackA
 async function printAppLink({ config, target }: SetupContext): Promise<void> {
   const url = await findSlackRequestUrl(target);
   if (url === undefined) throw new SetupError("Slack's request URL cannot be read: npx muster doctor says why");
-  const manifest = buildManifest({ url, command: config.slack.command ?? SLASH_COMMAND, name: 'Muster' });
+  const manifest = buildManifest({ url, command: config.slack.command ?? DEFAULT_SLASH_COMMAND, name: 'Muster' });
   console.log('\nOpen this link, create the Slack app, and press "Install to Workspace":\n');
   console.log(`https://api.slack.com/apps?new_app=1&manifest_json=${encodeURIComponent(JSON.stringify(manifest))}\n`);
   console.log(`Then copy ${SECRET_LOCATIONS.signing}, and ${SECRET_LOCATIONS.botToken}.`);

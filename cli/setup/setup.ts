@@ -20,7 +20,7 @@ import { RUN_AGAIN_HINT, type SetupContext, type SetupDependencies, SetupError }
 import { confirmAndDeploy } from './deploy.ts';
 import { fillInIdsAndProtect } from './edit-config.ts';
 import { resolvePlaceholderIds } from './ids.ts';
-import { type SlackApp, storeMissingSecrets } from './secrets.ts';
+import { ensureSlackSecrets, type SlackApp } from './secrets.ts';
 import { ensureSelfTestPassed, waitForInvitation } from './self-test.ts';
 
 const USAGE = `usage: muster setup [--config FILE] [--channel NAME] [--secrets] [--no-deploy] [--yes]
@@ -87,8 +87,8 @@ async function runStages(initialContext: SetupContext): Promise<void> {
     );
   if (isFirstDeployment)
     await confirmAndDeploy(initialContext, `Muster is not deployed in ${target.region}`, { isFirstDeployment });
-  const slack = await storeMissingSecrets(initialContext);
-  const context = { ...initialContext, config: await resolveAndWriteIds(initialContext, slack) };
+  const slack = await ensureSlackSecrets(initialContext);
+  const context = { ...initialContext, config: await writeIdsAndProtect(initialContext, slack) };
   const difference = await findDeploymentDifference(context);
   if (difference !== undefined) {
     await confirmAndDeploy(context, `The deployment differs from ${configFile}: ${difference}`, {
@@ -116,7 +116,7 @@ function findExpectedAccount({ account, applications }: Config, isFirstDeploymen
   return account ?? (isFirstDeployment ? targetGroupArns[0]?.split(':')[4] : undefined);
 }
 
-async function resolveAndWriteIds(context: SetupContext, slack: SlackApp): Promise<Config> {
+async function writeIdsAndProtect(context: SetupContext, slack: SlackApp): Promise<Config> {
   const { configFile, config } = context;
   const ids = await resolvePlaceholderIds(context, slack);
   if (ids.length === 0 && config.deployment.protected) return config;

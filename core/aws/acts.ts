@@ -96,7 +96,6 @@ export const toCapacityBounds = ({ min, desired, max, suspended = [] }: Capacity
   ...(suspended.length === 0 ? {} : { isSuspended: true }),
 });
 
-/** A name that users resolve, and the types of its records. */
 export interface DnsNameAndTypes {
   readonly name: string;
   readonly types: readonly string[];

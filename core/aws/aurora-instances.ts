@@ -10,7 +10,6 @@ export const listPermittedInstances = ({ home, homeInstances = [] }: InstanceNam
   // RDS stores identifiers in lower case.
   [`${home}-*`, ...homeInstances].map((name) => name.toLowerCase());
 
-/** Returns the instances that no role of Muster may delete or create. */
 export const listUnpermittedInstances = (database: InstanceNaming, instances: readonly string[]): readonly string[] => {
   const permittedPatterns = listPermittedInstances(database);
   const matchesPattern = (id: string, name: string): boolean =>

@@ -15,11 +15,11 @@ export function findServerlessProblem(
   homeSizeText?: string,
 ): string | undefined {
   const { MinCapacity: min = 0, MaxCapacity: max = 0 } = standby;
-  const range = `is serverless with ${min} to ${max} ACU`;
+  const rangeText = `is serverless with ${min} to ${max} ACU`;
   if (home.MaxCapacity !== undefined && max < home.MaxCapacity)
-    return `${range}, and home's has ${homeSizeText ?? `${home.MinCapacity ?? 0} to ${home.MaxCapacity}`}`;
+    return `${rangeText}, and home's has ${homeSizeText ?? `${home.MinCapacity ?? 0} to ${home.MaxCapacity}`}`;
   // A primary cluster never pauses, a secondary one does (Aurora User Guide, "Scaling to Zero ACUs").
-  return min === 0 ? `${range}: it pauses while it stands by, and takes about 15 s to resume` : undefined;
+  return min === 0 ? `${rangeText}: it pauses while it stands by, and takes about 15 s to resume` : undefined;
 }
 
 /** Aurora User Guide, "Aurora Serverless v2 capacity". */

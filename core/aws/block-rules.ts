@@ -1,7 +1,7 @@
 import type { Result } from '../base/result.ts';
 
 /** A listener of the region that is left, which may turn users away. */
-export interface ListenerObservation {
+export interface ListenerBlockState {
   readonly arn: string;
   /** Muster's rule answers every request with 503 before any other rule applies. */
   readonly isClosed: boolean;

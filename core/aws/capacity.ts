@@ -100,8 +100,8 @@ export const toCapacity = (observed: ServiceObserved): Capacity => ({
 
 /** `web: 5 of 6 running, 4 healthy` */
 export function formatScalingProgress(observed: ServiceObserved, desired: number): string {
-  const healthy = observed.healthy === undefined ? '' : `, ${observed.healthy} healthy`;
-  return `${observed.name}: ${observed.running} of ${desired} running${healthy}`;
+  const healthyText = observed.healthy === undefined ? '' : `, ${observed.healthy} healthy`;
+  return `${observed.name}: ${observed.running} of ${desired} running${healthyText}`;
 }
 
 /** Why a service cannot be stopped by its count (ECS API reference, UpdateService, `desiredCount`). */

@@ -43,11 +43,11 @@ const withoutHealthCheck = ({ HealthCheckId: _id, ...set }: RecordSet): RecordSe
  */
 function isMovedWithOldHealthCheck(set: RecordSet, setsOfName: readonly RecordSet[], traffic: TrafficNames): boolean {
   const isPreferred = set.Failover === 'PRIMARY' || (set.Weight ?? 0) > 0;
-  if (!isPreferred || set.HealthCheckId === undefined || !isAtStandby(set, traffic)) return false;
+  if (!isPreferred || set.HealthCheckId === undefined || !leadsToDestination(set, traffic)) return false;
   const others = setsOfName.filter((other) => other !== set && other.Type === set.Type);
   const isFallback = (other: RecordSet): boolean =>
     (other.Weight ?? 0) === 0 &&
-    !isAtStandby(other, traffic) &&
+    !leadsToDestination(other, traffic) &&
     !isTargetAtHome(summarizeRecordSet(other).target, traffic);
   return others.length > 0 && others.every(isFallback);
 }
@@ -148,10 +148,16 @@ function planRestoreFromLedger(
     if (currentSet !== undefined && (isHomeButNotRestored || isSameRecordSet(currentSet, after)))
       return { moves: [{ before: currentSet, after: setToRestore }] };
     // A person has led it home, with this or another weight.
-    if (currentSet !== undefined && (isSameRecordSet(currentSet, setToRestore) || isAtStandby(currentSet, traffic)))
+    if (
+      currentSet !== undefined &&
+      (isSameRecordSet(currentSet, setToRestore) || leadsToDestination(currentSet, traffic))
+    )
       return NO_MOVES;
     // Another set stands in its place, such as one alias for a pair.
-    if (currentSet === undefined && setsOfName.some((set) => set.Type === after.Type && isAtStandby(set, traffic)))
+    if (
+      currentSet === undefined &&
+      setsOfName.some((set) => set.Type === after.Type && leadsToDestination(set, traffic))
+    )
       return NO_MOVES;
     return { moves: [], fault: formatManualChange(after, currentSet) };
   });
@@ -168,7 +174,7 @@ function planRestoreWithoutLedger(
   const types = [...new Set(setsOfName.map(({ Type }) => Type))];
   const plans = types.map((type): RecordRestorePlan => {
     const setsOfType = setsOfName.filter(({ Type }) => Type === type);
-    if (setsOfType.some((set) => isAtStandby(set, traffic))) return NO_MOVES;
+    if (setsOfType.some((set) => leadsToDestination(set, traffic))) return NO_MOVES;
     const primary = setsOfType.find(({ Failover }) => Failover === 'PRIMARY');
     if (primary !== undefined) {
       // A check that SECONDARY has too asks the region that users leave. Any other is taken to be home's.
@@ -195,7 +201,7 @@ function planRestoreWithoutLedger(
 
 const withSingleName = (record: string, traffic: TrafficNames): TrafficNames => ({ ...traffic, record, names: [] });
 
-const isAtStandby = (set: RecordSet, traffic: TrafficNames): boolean =>
+const leadsToDestination = (set: RecordSet, traffic: TrafficNames): boolean =>
   isTargetAtHome(summarizeRecordSet(set).target, { home: traffic.standby });
 
 /** Both versions, by what differs: `weight 100, now weight 42`. */

@@ -1,7 +1,6 @@
 import type { CapacityConfig } from '../base/config/schema.ts';
 import type { ScheduledActionObserved } from './topology.ts';
 
-/** A scheduled action, and what it does to the plan. */
 export interface ConflictingSchedule {
   readonly service: string;
   readonly name: string;

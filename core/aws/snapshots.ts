@@ -29,7 +29,6 @@ export interface SnapshotObserved {
   readonly operation?: string | undefined;
 }
 
-/** The tag that names the operation. */
 export const OPERATION_TAG = 'muster:operation';
 
 /** The longest name that RDS takes, in characters (API reference, CreateDBClusterSnapshot). */

@@ -108,7 +108,6 @@ export interface ServiceObserved {
   readonly unreadParts?: { readonly bounds?: string; readonly health?: string };
 }
 
-/** A scheduled action of a service's scaling. */
 export interface ScheduledActionObserved {
   readonly service: string;
   readonly name: string;

@@ -9,7 +9,7 @@ export const ledgerTableName = (prefix: string): string => `${prefix}-ledger`;
 export const leaseTableName = (prefix: string): string => `${prefix}-leases`;
 export const pagingTopicName = (prefix: string): string => `${prefix}-pages`;
 /** The topic for Aurora's events at home. A topic can also deliver to functions in other regions. */
-export const homeTopicName = (prefix: string): string => `${prefix}-aurora`;
+export const auroraEventsTopicName = (prefix: string): string => `${prefix}-aurora`;
 /** Bucket names are global, so they contain the account. */
 export const runbookBucketName = (prefix: string, account: string, region: string): string =>
   `${prefix}-runbooks-${account}-${region}`;

@@ -312,7 +312,7 @@ export function refuse(code: RefusalCode, values: Readonly<Record<string, string
 }
 
 /** With the places `{...}` that are filled in. */
-export const getRefusalTemplate = (code: RefusalCode): string => REFUSALS[code][0];
+export const getRefusalSentenceTemplate = (code: RefusalCode): string => REFUSALS[code][0];
 
 export const formatRefusal = (refusal: Refusal): string => `${refusal.sentence} ${refusal.next}`;
 

@@ -1,11 +1,11 @@
 /** The slash command, unless `slack.command` of muster.yaml names another one. Texts are written with it. */
-export const SLASH_COMMAND = '/dr';
+export const DEFAULT_SLASH_COMMAND = '/dr';
 /** Not a part of a path or of an address. */
 const SLASH_COMMAND_PATTERN = /(?<![\w/.-])\/dr(?![\w/-])/g;
 
 /** Returns a text, or data with all its texts, that names the slash command of muster.yaml. Applied where texts leave Muster. */
 export function withSlashCommand<T>(content: T, command: string | undefined): T {
-  if (command === undefined || command === SLASH_COMMAND) return content;
+  if (command === undefined || command === DEFAULT_SLASH_COMMAND) return content;
   return mapStrings(content, (text) => text.replace(SLASH_COMMAND_PATTERN, command));
 }
 

@@ -42,7 +42,6 @@ export class ReadError extends Error {
   }
 }
 
-/** The application that a check is about. */
 export interface CheckContext {
   readonly name: string;
   readonly app: ApplicationConfig;
@@ -115,7 +114,6 @@ export async function runCheckSafely(
   }
 }
 
-/** Returns whether the outcome is unknown because the caller lacks a right. */
 export const isPermissionDenied = (outcome: CheckOutcome): boolean =>
   outcome.verdict === 'unknown' && outcome.id.startsWith('denied ');
 

@@ -6,34 +6,34 @@ import { getTrafficRules } from '../traffic/kinds.ts';
 export function checkAccounts(config: Config): KeyProblem[] {
   const entries = Object.entries(config.applications);
   const firstByAccount = new Map<string, { readonly name: string; readonly externalId: string }>();
-  const contradictions: KeyProblem[] = [];
+  const problems: KeyProblem[] = [];
   if (config.account === undefined && entries.some(([, app]) => app.account !== undefined)) {
     const fix =
       'add the account that Muster is deployed in, such as `account: "111122223333"`: the roles in the other account trust it, and no other';
-    contradictions.push({ path: ['account'], value: undefined, fix });
+    problems.push({ path: ['account'], value: undefined, fix });
   }
   for (const [name, app] of entries) {
     const appPath = ['applications', name];
-    contradictions.push(
-      ...checkArnAccounts(app, app.account?.id ?? config.account).map((contradiction) => ({
-        ...contradiction,
-        path: [...appPath, ...contradiction.path],
+    problems.push(
+      ...checkArnAccounts(app, app.account?.id ?? config.account).map((problem) => ({
+        ...problem,
+        path: [...appPath, ...problem.path],
       })),
     );
     const { account } = app;
     if (account === undefined) continue;
     if (account.id === config.account) {
       const fix = "leave 'account' out: the application lives in Muster's own account";
-      contradictions.push({ path: [...appPath, 'account', 'id'], value: account.id, fix });
+      problems.push({ path: [...appPath, 'account', 'id'], value: account.id, fix });
     }
     const firstInAccount = firstByAccount.get(account.id);
     if (firstInAccount !== undefined && firstInAccount.externalId !== account.externalId) {
       const fix = `make it the same as applications.${firstInAccount.name}.account.externalId: both are reached through the same roles`;
-      contradictions.push({ path: [...appPath, 'account', 'externalId'], value: account.externalId, fix });
+      problems.push({ path: [...appPath, 'account', 'externalId'], value: account.externalId, fix });
     }
     if (firstInAccount === undefined) firstByAccount.set(account.id, { name, externalId: account.externalId });
   }
-  return [...contradictions, ...checkCrossAccountSharing(entries)];
+  return [...problems, ...checkCrossAccountSharing(entries)];
 }
 
 /** A hosted zone and a bucket belong to one account. So two applications in two accounts cannot share them. */

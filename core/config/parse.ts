@@ -33,7 +33,7 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
   const toProblem = ({ path, value, fix }: KeyProblem): ConfigProblem =>
     locateProblem(yaml, normalized.toOriginalPath(path), value, fix);
   const parsed = v.safeParse(ConfigSchema, normalized.value);
-  const schemaProblems = parsed.success ? [] : parsed.issues.map(issueToContradiction);
+  const schemaProblems = parsed.success ? [] : parsed.issues.map(issueToKeyProblem);
   const valueProblems = keepFirstPerPath([...normalized.problems, ...schemaProblems]);
   const problems = [...yaml.problems.slice(0, MAX_PROBLEMS), ...valueProblems.slice(0, MAX_PROBLEMS).map(toProblem)];
   if (!parsed.success || problems.length > 0) return toFailure(problems);
@@ -46,7 +46,7 @@ export function parseConfig(file: string | Uint8Array): ConfigResult {
 const toFailure = (problems: readonly ConfigProblem[]): ConfigResult =>
   err(problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0)));
 
-function issueToContradiction(issue: v.BaseIssue<unknown>): KeyProblem {
+function issueToKeyProblem(issue: v.BaseIssue<unknown>): KeyProblem {
   const path = (issue.path ?? []).map((item) => item.key as PropertyKey);
   return { path, value: issue.input, fix: suggestValueFix(issue) };
 }

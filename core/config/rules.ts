@@ -16,7 +16,6 @@ import { checkIsolation } from './isolation.ts';
 import { checkResourceOverlaps } from './overlaps.ts';
 import { checkOwnSteps } from './own-steps.ts';
 
-/** Checks the rules between the keys of `muster.yaml`. */
 export function findConfigContradictions(config: Config): readonly KeyProblem[] {
   return [
     ...checkQuorums(config),
@@ -324,13 +323,13 @@ function checkHostNames({ traffic, standby, verify }: ApplicationConfig): KeyPro
   const targets = [traffic.home.target, traffic.standby.target].map(normalizeHostName);
   const regionalNameProblems = [traffic.record, ...traffic.names].flatMap((name, index) => {
     const path = index === 0 ? ['traffic', 'record'] : ['traffic', 'names', index - 1];
-    const owner = hasRegionCode(name, standby)
+    const regionText = hasRegionCode(name, standby)
       ? standby
       : targets.includes(normalizeHostName(name))
         ? 'a region'
         : undefined;
-    const fix = `name only what users resolve: this is the own name of ${owner}, and a move would lead it to the other region`;
-    return owner === undefined ? [] : [{ path, value: name, fix }];
+    const fix = `name only what users resolve: this is the own name of ${regionText}, and a move would lead it to the other region`;
+    return regionText === undefined ? [] : [{ path, value: name, fix }];
   });
   if (!isWildcard(traffic.record) || coversHost(traffic.record, new URL(verify.healthUrl).hostname))
     return regionalNameProblems;

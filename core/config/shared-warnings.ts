@@ -43,10 +43,12 @@ function warnOfUnfenceableHome(
 ): KeyProblem[] {
   const app = applications[name];
   if (app === undefined || !hasFenceWithoutTargetGroups(app)) return [];
-  const entryPoints = sharedResources.filter(
+  const sharedEntryPoints = sharedResources.filter(
     ({ kind, region }) => region === app.home && SHARING_RISKS[kind] === undefined,
   );
-  const [entryPoint] = entryPoints.filter(({ usedBy }) => usedBy.some((reference) => reference.application === name));
+  const [entryPoint] = sharedEntryPoints.filter(({ usedBy }) =>
+    usedBy.some((reference) => reference.application === name),
+  );
   const thisAppReference = entryPoint?.usedBy.find((reference) => reference.application === name);
   const otherAppReference = entryPoint?.usedBy.find((reference) => reference.application !== name);
   if (entryPoint === undefined || thisAppReference === undefined || otherAppReference === undefined) return [];

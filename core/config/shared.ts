@@ -89,7 +89,7 @@ function listLoadBalancerReferences(app: ApplicationConfig): ResourceReference[]
 
 function listDataReferences(app: ApplicationConfig): ResourceReference[] {
   const { caches = [], data = [], drill } = app;
-  const clusters = getDatabaseRules(app).parts.map(
+  const databaseParts = getDatabaseRules(app).parts.map(
     ({ side, ...reference }): ResourceReference => ({ ...reference, path: ['database', side] }),
   );
   const globalDatastores = caches.map(
@@ -112,5 +112,5 @@ function listDataReferences(app: ApplicationConfig): ResourceReference[] {
       (side): ResourceReference => ({ kind: 'bucket', name: pair[side], path: ['drill', 'buckets', index, side] }),
     ),
   );
-  return [...clusters, ...globalDatastores, ...dataStores, ...tables, ...buckets];
+  return [...databaseParts, ...globalDatastores, ...dataStores, ...tables, ...buckets];
 }

@@ -57,8 +57,8 @@ export interface DatabaseRules {
   describeTask(task: DatabaseTask): TaskWork;
   /** Returns why users must not move before the writer, if no page stands between them and the database. */
   findEarlyTrafficObstacle(isForced: boolean): string | undefined;
-  /** Returns what would let users move before the writer. `pageRemedy` advises a page, and `hasListener` hinders them. */
-  findEarlyTrafficRemedy(pageRemedy: string, hasListener: boolean): string | undefined;
+  /** Returns what would let users move before the writer. `staticPageAdvice` advises a page, and `hasListener` hinders them. */
+  findEarlyTrafficRemedy(staticPageAdvice: string, hasListener: boolean): string | undefined;
   /** The checks of a rehearsal. */
   checkStandby(observed: DatabaseObserved): readonly StepCheck[];
 }

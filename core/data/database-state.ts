@@ -25,11 +25,11 @@ export const isUnpromotable = (status: string): boolean => /^(deleting|stopped|i
 export const isHeadless = ({ instances }: ClusterObserved): boolean =>
   instances.every((instance) => instance.status === 'deleting');
 
-const UNAVAILABLE_STATUS_PATTERN =
+const NOT_SERVING_PATTERN =
   /^(creating|deleting|failed|inaccessible-.+|incompatible-.+|rebooting|restore-error|starting|stopped|stopping|storage-full)$/;
 
 /** No documented status of it says that it takes no connections. */
-export const isInstanceServing = ({ status }: InstanceObserved): boolean => !UNAVAILABLE_STATUS_PATTERN.test(status);
+export const isInstanceServing = ({ status }: InstanceObserved): boolean => !NOT_SERVING_PATTERN.test(status);
 
 export type WriterMovement = 'settled' | 'moving' | 'cancelling';
 
@@ -110,11 +110,11 @@ export function findWriterRegion(database: DatabaseObserved, to: string): string
 
 /** `2 instances`, or what those are at that are not simply available. */
 export function formatInstances(instances: readonly InstanceObserved[]): string {
-  const count = formatCount(instances.length, 'instance');
+  const countText = formatCount(instances.length, 'instance');
   const unavailable = instances.filter(({ status }) => status !== 'available');
   return unavailable.length === 0
-    ? count
-    : `${count} (${unavailable.map(({ id, status }) => `${id} ${status}`).join(', ')})`;
+    ? countText
+    : `${countText} (${unavailable.map(({ id, status }) => `${id} ${status}`).join(', ')})`;
 }
 
 export const formatLag = (lag: DatabaseObserved['lag']): string =>

@@ -18,17 +18,16 @@ export interface DatabaseGroup {
   readonly family?: string | undefined;
 }
 
-const toStringList = (value: unknown): readonly string[] => (typeof value === 'string' ? [value] : []);
+const listIfString = (value: unknown): readonly string[] => (typeof value === 'string' ? [value] : []);
 
-/** Returns the subnet and parameter groups that a database names. */
 export function listRequiredGroups({ cluster, instances }: DatabaseShape): readonly DatabaseGroup[] {
   const groups: readonly DatabaseGroup[] = [
-    ...toStringList(cluster['DBSubnetGroupName']).map((name) => ({ kind: 'subnet', name }) as const),
-    ...toStringList(omitDefaultGroups(cluster)['DBClusterParameterGroupName']).map(
+    ...listIfString(cluster['DBSubnetGroupName']).map((name) => ({ kind: 'subnet', name }) as const),
+    ...listIfString(omitDefaultGroups(cluster)['DBClusterParameterGroupName']).map(
       (name) => ({ kind: 'cluster', name }) as const,
     ),
     ...instances.flatMap((instance) =>
-      toStringList(omitDefaultGroups(instance)['DBParameterGroupName']).map(
+      listIfString(omitDefaultGroups(instance)['DBParameterGroupName']).map(
         (name) => ({ kind: 'instance', name }) as const,
       ),
     ),
@@ -39,7 +38,7 @@ export function listRequiredGroups({ cluster, instances }: DatabaseShape): reado
 }
 
 export const listInstanceClasses = ({ instances }: DatabaseShape): readonly string[] => [
-  ...new Set(instances.flatMap((instance) => toStringList(instance['DBInstanceClass']))),
+  ...new Set(instances.flatMap((instance) => listIfString(instance['DBInstanceClass']))),
 ];
 
 /** Returns why AWS would refuse to make the database again, with the next action, or undefined. */

@@ -13,7 +13,7 @@ import { type Refusal, refuse } from '../base/refusals.ts';
 import { err, ok, type Result } from '../base/result.ts';
 import { getDeletion } from '../data/rebuild.ts';
 import type { TypedConfirmation } from '../plan/approval.ts';
-import { getRepeatCommand } from '../plan/live-drill.ts';
+import { getRepeatCommandParts } from '../plan/live-drill.ts';
 import { isSafeUnfence } from '../plan/two-writers.ts';
 import { findArmedVote } from './armed.ts';
 import { countExtensions, EXTENSION_MINUTES, MAX_EXTENSIONS } from './extension.ts';
@@ -201,11 +201,10 @@ export function evaluateVote(ballot: Ballot, request: VoteRequest, now: string):
       ? checkAbort(operation)
       : request.choice === 'retry' || request.choice === 'skip'
         ? checkPauseDecision(ballot, person.value, request)
-        : checkApprovalVote(ballot, person.value, request, now);
+        : checkRoundVote(ballot, person.value, request, now);
   return refusal === undefined ? { accepted: true, identity: person.value } : rejectVote(refusal);
 }
 
-/** The person, if their word takes the operation further, or why it does not. */
 function requireEligibleApprover(
   config: Config,
   operation: Operation,
@@ -285,7 +284,7 @@ function checkPauseDecision(
   });
 }
 
-function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequest, now: string): Refusal | undefined {
+function checkRoundVote(ballot: Ballot, identity: Identity, request: VoteRequest, now: string): Refusal | undefined {
   const { config, rule, operation } = ballot;
   const round = getCurrentRound(operation);
   if (round === undefined || request.round !== round.round) {
@@ -295,7 +294,7 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
       : refuse('request-outdated');
   }
   // A command that starts operations of a kind is called like the kind (core/slack/commands.ts).
-  const retryCommand = getRepeatCommand(operation.plan);
+  const repeatCommand = getRepeatCommandParts(operation.plan);
   const quorum = evaluateQuorum(ballot, round, now);
   const roundDecision = round.decision;
   if (roundDecision?.outcome === 'not-needed')
@@ -313,11 +312,11 @@ function checkApprovalVote(ballot: Ballot, identity: Identity, request: VoteRequ
     return refuse('already-decided', { decision: quorum.state, by: formatNamesById(config, quorum.by), at: now });
   }
   if (quorum.state === 'expired' || roundDecision?.outcome === 'expired') {
-    return refuse('request-expired', { at: round.deadline, ...retryCommand });
+    return refuse('request-expired', { at: round.deadline, ...repeatCommand });
   }
   if (request.choice === 'extend' && countExtensions(round) >= MAX_EXTENSIONS) {
     const minutes = String(MAX_EXTENSIONS * EXTENSION_MINUTES);
-    return refuse('extended-enough', { minutes, at: round.deadline, command: retryCommand.command });
+    return refuse('extended-enough', { minutes, at: round.deadline, command: repeatCommand.command });
   }
   if (!isApproval(request.choice)) return undefined;
   const otherApprovers = formatRemainingApprovers(ballot, round);

@@ -10,8 +10,8 @@ import { findApprovedRound, type Operation } from './operation.ts';
 export function findApprovalStaleness(operation: Operation, valid_minutes: number, now_ms: number): string | undefined {
   const approvedAt = findApprovedRound(operation)?.decision?.at;
   if (approvedAt === undefined) return undefined;
-  const checkedAt = operation.steps.get('preflight')?.endedAt ?? '';
-  const observedAt = checkedAt > operation.facts.observedAt ? checkedAt : operation.facts.observedAt;
+  const preflightEndedAt = operation.steps.get('preflight')?.endedAt ?? '';
+  const observedAt = preflightEndedAt > operation.facts.observedAt ? preflightEndedAt : operation.facts.observedAt;
   // The wait for an instance gives a lost home minutes to take writes again, which the approved loss does not cover.
   const { facts, home, plan } = operation;
   if (findPlannedInstance(plan, 'before-move') && facts.verdict === 'lost' && (home.answeredAt ?? '') > observedAt)

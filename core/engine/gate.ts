@@ -20,12 +20,12 @@ export type GateDecision =
   /** The step is paused, and the deadline for a decision has passed. */
   | { readonly do: 'give-up' };
 
-export function evaluateGate(config: Config, operation: Operation, id: StepId, now: string): GateDecision {
-  const state = operation.steps.get(id);
+export function evaluateGate(config: Config, operation: Operation, stepId: StepId, now: string): GateDecision {
+  const state = operation.steps.get(stepId);
   // A step reports its result in the same way each time. If it failed, its first call stopped.
-  if (state?.outcome === 'failed') return { do: 'stop', why: `${id} failed` };
+  if (state?.outcome === 'failed') return { do: 'stop', why: `${stepId} failed` };
   if (state?.status === 'done') return { do: 'done' };
-  if (getStepRules(id).alwaysRuns) return operation.ended === undefined ? { do: 'run' } : { do: 'done' };
+  if (getStepRules(stepId).alwaysRuns) return operation.ended === undefined ? { do: 'run' } : { do: 'done' };
   if (operation.ended !== undefined) return { do: 'stop', why: `the operation is over: ${operation.ended.outcome}` };
   if (operation.abort !== undefined) return { do: 'stop', why: `aborted by ${operation.abort.identity}` };
   // After the point of no return, always run the remaining steps. Stopping here would leave users on the failed region.
@@ -34,12 +34,12 @@ export function evaluateGate(config: Config, operation: Operation, id: StepId, n
     return { do: 'stop', why: `${failedStep.step} failed` };
   // The approval branch succeeds even when people decline, so preflight has to check the decision.
   const round = operation.rounds.findLast(({ decision }) => decision?.outcome !== 'not-needed');
-  if (id === 'preflight' && round?.decision?.outcome !== 'approved') {
+  if (stepId === 'preflight' && round?.decision?.outcome !== 'approved') {
     // Preflight asked people itself, and died before it could report that.
     if (round !== undefined && round.decision === undefined) return { do: 'ask' };
     return { do: 'stop', why: `the request was ${round?.decision?.outcome ?? 'never made'}` };
   }
-  if (!getStepRules(id).runsWithoutApproval && !hasQuorum(config, operation)) {
+  if (!getStepRules(stepId).runsWithoutApproval && !hasQuorum(config, operation)) {
     return { do: 'stop', why: 'the ledger does not show the quorum for this plan', isUnproven: true };
   }
   return state?.status === 'paused' ? evaluatePausedGate(config, operation, state, now) : { do: 'run' };

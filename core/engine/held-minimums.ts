@@ -22,7 +22,7 @@ const wouldDriftFromCode = (holder: Operation): boolean =>
   (getApprovedApp(holder)?.infrastructureCode?.plans.length ?? 0) > 0 && (holder.facts.load?.grown.length ?? 0) > 0;
 
 /** Returns the minimums to give back now. An expired request may have raised them, before the one that moved. Pure. */
-export function listHeldMinimums(
+export function listMinimumsToRelease(
   intentHolder: Operation,
   newestFirst: readonly Operation[],
   now_ms: number,
@@ -35,10 +35,10 @@ export function listHeldMinimums(
   if (!isAdjustmentDue(Date.parse(heldSince) + holdDuration_ms, undefined, now_ms)) return [];
   const { region, services } = getIntent(intentHolder).capacity;
   const olderOperations = newestFirst.slice(newestFirst.indexOf(intentHolder) + 1);
-  const lastMove = findIntentHolder(olderOperations);
+  const previousHolder = findIntentHolder(olderOperations);
   // Their pre-warm was still there, and the load may have given them another count.
   const expiredRequests = olderOperations
-    .slice(0, lastMove && olderOperations.indexOf(lastMove))
+    .slice(0, previousHolder && olderOperations.indexOf(previousHolder))
     .filter(({ ended, undone }) => ended?.outcome === 'expired' && undone === undefined);
   return services.flatMap(({ service, min: plannedMin, desired }) => {
     const listRaises = (operations: readonly Operation[]) =>

@@ -116,7 +116,7 @@ export function isHomeNeeded(operation: Operation): boolean {
   return isStillAtHome && (movingStep.status === 'paused' || getCurrentRound(operation)?.decision === undefined);
 }
 
-const OLD_WRITER_LASTS_S = 30 * 60;
+const OLD_WRITER_MAX_AGE_S = 30 * 60;
 
 /**
  * Returns whether a writer in the region that is left can only be the old one, which this move is about to replace. After
@@ -125,7 +125,7 @@ const OLD_WRITER_LASTS_S = 30 * 60;
 export function isReplacingOldWriter(operation: Operation, now: string): boolean {
   if (operation.ended !== undefined || isHomeNeeded(operation)) return false;
   const sinceMove_s = secondsSince(operation.steps.get('promote-database')?.endedAt, Date.parse(now));
-  return sinceMove_s < OLD_WRITER_LASTS_S && findUnsettledInterruption(operation, now) === undefined;
+  return sinceMove_s < OLD_WRITER_MAX_AGE_S && findUnsettledInterruption(operation, now) === undefined;
 }
 
 /** Returns whether the fence that stands since the newest irreversible call was already lifted. Pure. */

@@ -304,7 +304,6 @@ export interface PersonLock {
   readonly reason: string;
 }
 
-/** The locks that a requester passed, and the reason. */
 export interface LockOverride {
   readonly locks: readonly PersonLock[];
   readonly reason: string;
@@ -376,7 +375,6 @@ export type NewEvent = {
   [T in EventType]: { readonly type: T; readonly by: string; readonly data: EventData[T] };
 }[EventType];
 
-/** The next event of a stream, after `last`. */
 export function createNextEvent(
   stream: Stream,
   last: LedgerRecord | undefined,

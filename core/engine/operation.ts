@@ -5,7 +5,7 @@ import { type Abort, foldAbort, type NoReturn } from './abort.ts';
 import { EMPTY_HOME_HISTORY, foldHome, type HomeHistory, refenceAfterNoReturn } from './folds/home.ts';
 import { foldActivity, type OperationActivity, resumeInterruptedSteps } from './folds/interruption.ts';
 import { foldLostRegion, type LostRegion } from './folds/lost-region.ts';
-import { foldRequest, type OperationRequest, readRequest } from './folds/request.ts';
+import { foldRequest, type OperationRequest, readDraftedRequest } from './folds/request.ts';
 import { type ApprovalRound, foldRounds, foldVote } from './folds/rounds.ts';
 import { foldStep, type StepState } from './folds/steps.ts';
 import type { EventData, LedgerEvent, OperationOutcome } from './ledger.ts';
@@ -82,7 +82,7 @@ export function foldOperation(
   aborts: readonly LedgerEvent[],
 ): Operation | undefined {
   const [first] = events;
-  const request = readRequest(events);
+  const request = readDraftedRequest(events);
   if (first?.type !== 'operation-drafted' || request === undefined) return undefined;
   const { plan, planHash, facts } = request.choices[0];
   const { openNoReturns, abort } = foldAbort(aborts);

@@ -44,7 +44,7 @@ export const isPlacementCurrent = (recorded: RecordedPlacement, at: string): boo
  * Returns the record of a new placement, continuing the last one. `lastObservedAt` is the watch's last observation, which may
  * be newer than its last record.
  */
-export function continuePlacementHistory(
+export function createNextPlacementRecord(
   lastRecord: RecordedPlacement | undefined,
   placement: Placement,
   lastObservedAt = '',

@@ -2,7 +2,6 @@ import type { Config } from '../base/config/schema.ts';
 import { findUnprovenSessionRole, formatApproverNames } from '../base/people.ts';
 import { type Refusal, refuse } from '../base/refusals.ts';
 
-/** Returns why Muster cannot match this AWS principal to a person. */
 export function refuseUnknownPrincipal(config: Config, principal: string): Refusal {
   const role = findUnprovenSessionRole(config, principal);
   return role === undefined

@@ -31,7 +31,6 @@ export type NotifiedFinding = Pick<ReadinessFinding, 'verdict' | 'id' | 'what'>;
 
 export const EMPTY_READINESS: Readiness = { passed: [], findings: [], told: [] };
 
-/** A state that was written down, and when. */
 export interface ReadinessSnapshot {
   /** UTC, ISO 8601. */
   readonly at: string;

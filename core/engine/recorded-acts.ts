@@ -24,7 +24,6 @@ export function markActAccepted(
   return { ...recordedAct, ...changeUpdate, acceptedAt: at };
 }
 
-/** Marks the act as refused while it is tried again. */
 export const markActRefused = (
   acts: readonly RecordedAct[],
   { at, data }: Extract<LedgerEvent, { type: 'step-noted' }>,

@@ -135,7 +135,6 @@ export const INTERNAL_STEP_DEFAULTS = {
   describe: (plan: Plan): StepDescription => describeReadOnlyStep(plan.to, 'writes to the ledger only'),
 } as const;
 
-/** Describes a step that changes nothing in AWS. */
 export const describeReadOnlyStep = (region: string, note: string): StepDescription => ({
   applies: true,
   region,

@@ -9,7 +9,6 @@ export function parseStoredEvent(body: string): LedgerEvent {
   return stored.v < 3 ? upgradeFromVersion2(stored) : (stored as unknown as LedgerEvent);
 }
 
-/** A fault in an event's place or text. */
 export interface ChainFault {
   readonly stream: string;
   readonly seq: number;

@@ -64,7 +64,6 @@ export const hashTerms = (terms: Terms, digest: Digest): string => digest(toCano
 /** Returns whether both are equal, whatever the order of their keys. */
 export const isSameTerms = (left: Terms, right: Terms): boolean => toCanonicalJson(left) === toCanonicalJson(right);
 
-/** An operation. */
 export interface HasTerms {
   readonly request: { readonly terms: Terms };
 }

@@ -45,7 +45,7 @@ export function planRollback(operation: Operation, app: ApplicationConfig): read
   if (mayHaveMovedApplication(operation)) return [];
   const changesToUndo = listChanges(operation).filter(
     (recordedChange) =>
-      isHomeChange(recordedChange, operation) ||
+      isOldRegionChange(recordedChange, operation) ||
       recordedChange.change?.resource.kind === 'db-instance' ||
       (recordedChange.step !== undefined && getStepRules(recordedChange.step as StepId).isRolledBack),
   );
@@ -71,7 +71,7 @@ export function planHomeRestore(newestFirst: readonly Operation[], app: Applicat
   ].filter((operation) => operation === liftedOperation || operation.undone?.left.length !== 0);
   return toOriginalSettings(
     operationsSinceNormal.flatMap((operation) =>
-      listChanges(operation).filter((change) => isHomeChange(change, operation)),
+      listChanges(operation).filter((change) => isOldRegionChange(change, operation)),
     ),
     app,
     liftedOperation,
@@ -92,7 +92,7 @@ const listChanges = ({ steps, home: { fenceActs } }: Operation): readonly Record
  * Returns whether the change took something from home: what ran there, or the users who were moved early. Users who
  * were moved after the writer stay there.
  */
-const isHomeChange = ({ step, change }: RecordedChange, { plan, steps }: Operation): boolean =>
+const isOldRegionChange = ({ step, change }: RecordedChange, { plan, steps }: Operation): boolean =>
   (isMove(plan) && change?.region === plan.from) || (step === 'early-traffic' && !steps.has('switch-traffic'));
 
 function toOriginalSettings(
@@ -154,7 +154,6 @@ export function findRestoreTarget(change: Change, app: ApplicationConfig): Resto
   return listener === undefined ? undefined : { ...base, kind: 'users', listener };
 }
 
-/** A capacity as the ledger has it. */
 export const getPreviousCapacity = ({ before }: Change): Capacity => {
   const { min, desired, max, suspended } = before as Partial<Capacity>;
   return { min, desired: desired ?? 0, max, ...(suspended === undefined ? {} : { suspended }) };

@@ -24,7 +24,6 @@ export function upgradeFromVersion2(event: StoredEvent): LedgerEvent {
   return { ...event, data: { ...data, ...UPGRADES[event.type]?.(data) } } as unknown as LedgerEvent;
 }
 
-/** Fields that the first events did not have. */
 const MISSING_FIELD_DEFAULTS: Readonly<Record<string, (event: StoredEvent) => Data>> = {
   'operation-drafted': () => ({ terms: { rule: FALLBACK_APPROVAL_RULE, approvers: [] }, tool: 'unknown' }),
   'approval-asked': ({ prev }) => ({ nonce: prev }),

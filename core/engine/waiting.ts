@@ -9,7 +9,7 @@ import { findApprovedRound, type Operation } from './operation.ts';
  * which people may sleep through. So the longer it takes, and the more often people choose Retry, the rarer its calls
  * are. test/statemachines/history.slow.test.ts plays the worst case on the compiled machine.
  */
-export interface ExecutionHistoryUsage {
+export interface AgeAndRetries {
   /**
    * Seconds since the first approval, or since the request before that. Neither Retry nor a further approval resets it.
    * But in the hour after users first notice the operation, it is checked as often as in the first hour.
@@ -19,7 +19,7 @@ export interface ExecutionHistoryUsage {
   readonly retries: number;
 }
 
-export function getExecutionHistoryUsage(operation: Operation, now_ms: number): ExecutionHistoryUsage {
+export function getAgeAndRetries(operation: Operation, now_ms: number): AgeAndRetries {
   const approvalTimes = operation.rounds.flatMap(({ decision }) =>
     decision?.outcome === 'approved' ? [decision.at] : [],
   );
@@ -57,15 +57,14 @@ export function getPausedPollInterval_s(paused_s: number): number {
 }
 
 /** The least time from the beginning of one call of a step to the next, in seconds. */
-export const minInvocationInterval_s = ({ age_s, retries }: ExecutionHistoryUsage): number =>
+export const minInvocationInterval_s = ({ age_s, retries }: AgeAndRetries): number =>
   Math.max(pickByAge(age_s, [1, 60, 300, 600, 900]), retries <= 5 ? 1 : retries <= 20 ? 20 : 60);
 
 /**
  * Returns the seconds until Muster calls a step again whose function failed more often than Step Functions retries it.
  * Such a call costs more than twice as much of the history.
  */
-export const crashBackoff_s = ({ age_s }: ExecutionHistoryUsage): number =>
-  pickByAge(age_s, [60, 240, 600, 1_200, 1_800]);
+export const crashBackoff_s = ({ age_s }: AgeAndRetries): number => pickByAge(age_s, [60, 240, 600, 1_200, 1_800]);
 
 /**
  * Returns a wait in seconds if several steps are open. They share the execution's history, so with more than two, each
@@ -93,10 +92,10 @@ function pickByAge(age_s: number, [inFirstHour, upTo4Hours, upTo8Hours, upToOneD
  * Returns the seconds since the step began, since people last decided how to go on, or since an interruption. The step is
  * checked often again then.
  */
-export function getStepElapsed_s(operation: Operation, elapsed_s: number, now_ms: number): number {
+export function getStepElapsed_s(operation: Operation, sinceStepStart_s: number, now_ms: number): number {
   const decidedAt = findApprovedRound(operation)?.decision?.at;
   const clockRestartTimes = [decidedAt, operation.activity?.settledAt].filter((at) => at !== undefined);
-  return Math.min(elapsed_s, ...clockRestartTimes.map((at) => secondsSince(at, now_ms)));
+  return Math.min(sinceStepStart_s, ...clockRestartTimes.map((at) => secondsSince(at, now_ms)));
 }
 
 const HOUR_S = 3_600;

@@ -47,7 +47,7 @@ export function listFollowUps(
     operation?.ended !== undefined && isOpen(operation)
       ? [{ kind, operation: operation.id, region: operation.plan.from }]
       : [];
-  const commands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
+  const standbyCommands = intentHolder === undefined ? [] : getMoveRules(intentHolder.plan).standbyCommands;
   const followUps: readonly FollowUp[] = [
     ...entryIfOpen('fence', fenceHolder, lacksConfirmedFence),
     ...entryIfOpen('code', intentHolder, isInfrastructureCodeOutdated),
@@ -59,7 +59,7 @@ export function listFollowUps(
     ),
     ...entryIfOpen('standby', intentHolder, hasNoStandby).map((entry) => ({
       ...entry,
-      ...(commands.length > 0 && { commands }),
+      ...(standbyCommands.length > 0 && { commands: standbyCommands }),
     })),
   ];
   const dismissals = lockEvents.flatMap((event) => (event.type === 'follow-up-dismissed' ? [event.data] : []));

@@ -21,7 +21,7 @@ import { defineOperation } from './definition.ts';
 import { approval, parallel, step, warm } from './flow.ts';
 
 /** Users wait for each cold start of these. */
-const STEPS_AFTER_PROMOTION = [
+const STEPS_AFTER_WRITER_MOVE = [
   switchWorkers,
   restartTasks,
   ownReady,
@@ -51,7 +51,7 @@ export const promote = defineOperation({
           scaleOut,
           ownCapacity,
           earlyTraffic,
-          ...STEPS_AFTER_PROMOTION,
+          ...STEPS_AFTER_WRITER_MOVE,
           ownServed,
           isolate,
         ),

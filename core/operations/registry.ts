@@ -9,7 +9,6 @@ import { promote } from './promote.ts';
 import { selfTest } from './self-test.ts';
 import { unfence } from './unfence.ts';
 
-/** Every kind of operation. */
 export const OPERATION_DEFINITIONS = {
   promote,
   failback,

@@ -60,7 +60,7 @@ export function findApprovalInvalidation(
   { database, at, home }: { readonly database: Topology['database']; readonly at: string; readonly home: HomeResponse },
 ): string | undefined {
   if (plan.database.method === 'none') return findUnfenceInvalidation(plan, database);
-  const targetChange = database?.known === true ? findTargetChange(plan.database, database.value) : undefined;
+  const targetChange = database?.known === true ? findWriterOrTargetChange(plan.database, database.value) : undefined;
   if (targetChange !== undefined) return targetChange;
   const { method } = plan.database;
   if ((method !== 'failover' && method !== 'detach') || plan.maxLoss_s === null) return undefined;
@@ -72,7 +72,7 @@ export function findApprovalInvalidation(
     : undefined;
 }
 
-function findTargetChange(plan: DatabasePlan, observed: DatabaseObserved): string | undefined {
+function findWriterOrTargetChange(plan: DatabasePlan, observed: DatabaseObserved): string | undefined {
   const { method, writerArn, targetArn } = plan;
   const cluster = observed.standbyCluster;
   if (cluster.known && cluster.value.arn !== targetArn) {

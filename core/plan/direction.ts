@@ -33,7 +33,7 @@ export function orientAppForMove(
 }
 
 /** Returns the database as the region that takes over sees it. The plan's target and lag were observed there. */
-export const getTargetDatabase = (
+export const getDatabaseSeenFromTarget = (
   { database, homeDatabase }: Topology,
   app: Pick<ApplicationConfig, 'standby'>,
   { from }: { readonly from: string },

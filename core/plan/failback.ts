@@ -28,7 +28,7 @@ export function planFailback(
   /** The hash that it carries (core/engine/terms.ts). */
   termsHash?: string,
 ): PlanResult {
-  const refusal = checkHomeReachable(name, app, topology);
+  const refusal = checkFailbackObservation(name, app, topology);
   if (refusal !== undefined) return err(refusal);
   const databaseDecision = getDatabaseRules(app).planFailback({ ...topology, application: name });
   if (!databaseDecision.ok) return databaseDecision;
@@ -56,7 +56,7 @@ export function planFailback(
 }
 
 /** Returns a refusal if home does not answer, or differs from muster.yaml. */
-function checkHomeReachable(name: string, app: ApplicationConfig, topology: Topology): Refusal | undefined {
+function checkFailbackObservation(name: string, app: ApplicationConfig, topology: Topology): Refusal | undefined {
   const refuseUnreachable = (why: string): Refusal =>
     refuse('home-unreachable', { application: name, region: app.home, why });
   if (topology.accessError !== undefined) return refuseUnreachable(topology.accessError);

@@ -67,7 +67,6 @@ export function evaluateHomeProbes(probes: readonly Probe[]): HomeVerdict {
   return conclusive.length > 0 && conclusive.every(isHealthyProbe) ? 'healthy' : 'impaired';
 }
 
-/** Judges one part from one check. */
 export function evaluateHomePart(part: HomePart, probes: readonly Probe[]): PartVerdict {
   const conclusive = probes.filter(
     (probe) => probe.part === part && probe.result !== 'fenced' && probe.result !== 'untold',
@@ -184,10 +183,10 @@ function toPartObservation(part: HomePart, { parts, samples }: HomeObservation):
   const verdict = parts[part];
   const isUnhealthySample = ({ probes }: HomeSample): boolean =>
     !['healthy', 'unknown'].includes(evaluateHomePart(part, probes));
-  const lastHealthyIndex = samples.findLastIndex((sample) => !isUnhealthySample(sample));
+  const lastFaultlessIndex = samples.findLastIndex((sample) => !isUnhealthySample(sample));
   // Where the newest look found it well again, the last one that did not is what there is to tell.
   const faultStartSample =
-    lastHealthyIndex === samples.length - 1 ? samples.findLast(isUnhealthySample) : samples[lastHealthyIndex + 1];
+    lastFaultlessIndex === samples.length - 1 ? samples.findLast(isUnhealthySample) : samples[lastFaultlessIndex + 1];
   const isPartUnhealthy = verdict === 'impaired' || verdict === 'lost';
   const newestProbes = (samples.at(-1)?.probes ?? []).filter((probe) => probe.part === part);
   const isFenced = newestProbes.length > 0 && newestProbes.every(({ result }) => result === 'fenced');

@@ -13,7 +13,7 @@ export interface CodeVariable {
  * Returns the variables that the infrastructure code needs while the application is active in `region`. Leaves out
  * those with the same value on both sides. Pure.
  */
-export function listCodeVariables(app: ApplicationConfig, region: string): readonly CodeVariable[] {
+export function listChangingCodeVariables(app: ApplicationConfig, region: string): readonly CodeVariable[] {
   const isHome = region === app.home;
   return Object.entries(app.infrastructureCode?.variables ?? {}).flatMap(([name, { home, standby }]) => {
     if (home === standby) return [];

@@ -12,7 +12,6 @@ export interface Intent {
   readonly fenced: { readonly region: string; readonly parts: 'everything' | 'workers' };
 }
 
-/** Returns what people intend when they approve this move. */
 export const deriveIntent = ({ from, to, forced, database, capacity }: Plan): Intent => ({
   writer: getMoveRules({ database }).decidingStep === 'promote-database' ? to : null,
   users: to,

@@ -41,14 +41,13 @@ export function asLiveDrill(result: PlanResult): PlanResult {
 }
 
 /** Returns what to type after `/dr` to request the same again. The direction depends on where the application runs. */
-export const getRepeatCommand = (
+export const getRepeatCommandParts = (
   plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced'>,
 ): { readonly command: string; readonly application: string } =>
   getRunMode(plan) === 'live drill'
     ? { command: 'drill', application: `${plan.application} live` }
     : { command: plan.kind, application: plan.application };
 
-/** Returns whether an operation was requested as a live drill and has become a real move. */
 export function hasDrillBecomeReal({
   request: { choices },
   plan,

@@ -42,22 +42,22 @@ interface SourceRegion {
 export function findGrowth(
   service: ServiceConfig,
   { counts = [], share }: Partial<ServiceLoad> = {},
-  liveCount?: Pick<ServiceObserved, 'region' | 'desired'>,
+  liveService?: Pick<ServiceObserved, 'region' | 'desired'>,
 ): ServiceGrowth | undefined {
   const { desired, max } = service.active;
   const sampledPeak = Math.max(desired, ...counts);
-  const peak = Math.max(sampledPeak, liveCount?.desired ?? 0);
+  const peak = Math.max(sampledPeak, liveService?.desired ?? 0);
   if (peak === desired) return undefined;
   // The share is of the sampled growth. What grew since then has no room in a quota that is full.
-  const fittingCount =
+  const maxAllowedCount =
     share === undefined ? max : desired + Math.floor((Math.min(sampledPeak, max) - desired) * share + 1e-9);
-  const count = Math.min(peak, fittingCount);
+  const count = Math.min(peak, maxAllowedCount);
   return {
     service: service.name,
     unit: getComputeRules(service).countNoun,
     configured: desired,
     peak,
-    ...(liveCount !== undefined && peak > sampledPeak ? { region: liveCount.region } : {}),
+    ...(liveService !== undefined && peak > sampledPeak ? { region: liveService.region } : {}),
     count,
     ...(count === peak ? {} : { cap: count === max ? 'active.max' : 'quota' }),
   };

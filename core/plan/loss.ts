@@ -93,7 +93,7 @@ function estimateLastWrite(verdict: HomeVerdict, lag: Observed<LagPoint>, at: st
 }
 
 /** Returns the loss that a plan made at `at` shows, if it is called in time. */
-export const plannedLoss_s = (
+export const estimateForcedLoss_s = (
   verdict: HomeVerdict,
   lag: Observed<LagPoint>,
   at: string,

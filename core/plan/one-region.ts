@@ -12,11 +12,10 @@ interface OneRegionPlan {
  */
 export function planOneRegionTables(app: ApplicationConfig): OneRegionPlan {
   const oneRegion = listOneRegionTables(app);
-  return oneRegion.length === 0 || !hasStoppableWriters(app) ? {} : { oneRegion };
+  return oneRegion.length === 0 || !hasServicesOrWorkers(app) ? {} : { oneRegion };
 }
 
-/** Returns whether muster.yaml names anything that Muster could stop. */
-export const hasStoppableWriters = ({ services, workers }: Pick<ApplicationConfig, 'services' | 'workers'>): boolean =>
+export const hasServicesOrWorkers = ({ services, workers }: Pick<ApplicationConfig, 'services' | 'workers'>): boolean =>
   services.length + workers.length > 0;
 
 /** Returns the notice that users are cut off on purpose, or that people have to do it. Empty if neither holds. */
@@ -26,7 +25,7 @@ export function listWriteStopNotices(
 ): readonly string[] {
   const tables = listOneRegionTables(app).join(', ');
   if (forced || tables === '') return [];
-  return hasStoppableWriters(app)
+  return hasServicesOrWorkers(app)
     ? [
         `Muster stops all tasks in ${from} before users move, because only one region may write to ${tables}. Users get errors until they reach the new region.`,
       ]

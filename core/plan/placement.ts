@@ -171,7 +171,7 @@ function mayWriteDuringDetach(placement: Placement, region: string): boolean {
 }
 
 /** Returns whether the users who are in a region write there. */
-function canUsersWrite(placement: Placement, region: string): Observed<boolean> {
+function canCurrentUsersWriteIn(placement: Placement, region: string): Observed<boolean> {
   if (mayWriteDuringDetach(placement, region)) return unknown('the old writer may take writes during a detach');
   const { writer } = placement;
   const writeAccess = canWriteIfRoutedTo(withOldWriterAsWriter(placement, region), region);
@@ -188,7 +188,7 @@ export function getUserAccess(placement: Placement): Observed<UserAccess> {
   if (!dns.known) return unknown(dns.why);
   const verdicts = listUserRegions(placement).map((region) => ({
     region,
-    can: canUsersWrite(placement, region),
+    can: canCurrentUsersWriteIn(placement, region),
   }));
   const regions = verdicts.flatMap(({ region, can }) => (can.known && can.value ? [region] : []));
   const unknownAccess = verdicts.map(({ can }) => can).find((can) => !can.known);

@@ -18,7 +18,7 @@ import type { TrafficPlan } from '../traffic/rules.ts';
 import { estimateDowntime } from './downtime.ts';
 import { type HomeFacts, type HomeVerdict, toHomeFacts } from './home.ts';
 import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoadFacts } from './load.ts';
-import { getLag, hasWriteAfter, plannedLoss_s } from './loss.ts';
+import { estimateForcedLoss_s, getLag, hasWriteAfter } from './loss.ts';
 import { listPlanWarnings, listStandardNotices } from './notices.ts';
 import { listWriteStopNotices, planOneRegionTables } from './one-region.ts';
 import { isPromoted } from './promoted.ts';
@@ -243,7 +243,7 @@ function estimateLoss_s(
 ): Observed<number> {
   if (loss === 'none') return known(0);
   if (loss !== 'lag') return unknown(loss.unknown);
-  return plannedLoss_s(topology.home.verdict, lag, topology.at, findLostSince(topology, lag));
+  return estimateForcedLoss_s(topology.home.verdict, lag, topology.at, findLostSince(topology, lag));
 }
 
 function getLagBeforeSilence(app: ApplicationConfig, { at, database, home, since }: Topology): Observed<LagPoint> {
@@ -265,7 +265,6 @@ function planTraffic({ traffic }: ApplicationConfig): Plan['traffic'] {
   return { strategy, record, ...(names.length === 0 ? {} : { names }), target: traffic.standby.target };
 }
 
-/** Every name that the plan moves, in words. */
 export const formatTrafficNames = ({ record, names = [] }: Plan['traffic']): string => [record, ...names].join(', ');
 
 /** Returns the control planes in the left region that this plan needs, or undefined if there are none. */

@@ -1,5 +1,5 @@
 import { KIND_TRAITS, type OperationKind } from '../base/kinds.ts';
-import { getRepeatCommand } from './live-drill.ts';
+import { getRepeatCommandParts } from './live-drill.ts';
 import type { Plan } from './plan.ts';
 
 /** Returns the command that requests this kind of operation, or '' if there is none. */
@@ -8,7 +8,7 @@ export const formatRequestCommand = (kind: OperationKind, application: string): 
 
 /** Returns the command that requests the same operation again. After a live drill, it requests the second half. */
 export function formatRepeatCommand(plan: Pick<Plan, 'kind' | 'application' | 'drill' | 'forced'>): string {
-  const { command, application } = getRepeatCommand(plan);
+  const { command, application } = getRepeatCommandParts(plan);
   return KIND_TRAITS[plan.kind].isInternal ? '' : `/dr ${command} ${application}`;
 }
 

@@ -23,23 +23,23 @@ import type { Topology } from './topology.ts';
 export const mapKnownValue = <T, U>(field: TimedObservation<T>, map: (value: T) => U): TimedObservation<U> =>
   field.known ? { ...field, value: map(field.value) } : field;
 
-/** Returns where users are sent, and what they get there. One request, `users`, does not speak for resolvers that differ. */
+/** Returns where users are sent, and what they get there. One request, `publicHealth`, does not speak for resolvers that differ. */
 export function toRouting(
   traffic: TimedObservation<TrafficObserved>,
-  users: Placement['users'],
+  publicHealth: Placement['users'],
   app: ApplicationConfig,
 ): Pick<Placement, 'dns' | 'users' | 'hasSilentResolver'> {
   const { isIncomplete, isPartlyElsewhere, hasSilentResolver } = traffic.known
     ? traffic.value
     : ({} as Partial<TrafficObserved>);
   const toUnknown = (why: string) => ({ ...unknown(why), at: traffic.at });
-  const areOnlySomeUsersServed = isPartlyElsewhere && users.known && users.value.result === 'ok';
+  const areOnlySomeUsersServed = isPartlyElsewhere && publicHealth.known && publicHealth.value.result === 'ok';
   return {
     ...(hasSilentResolver && { hasSilentResolver }),
     dns: isIncomplete
       ? toUnknown('a resolver is silent, and Route 53 may send its users elsewhere')
       : mapKnownValue(traffic, (observed) => toRegions(observed, app)),
-    users: areOnlySomeUsersServed ? toUnknown('DNS sends some users to neither region') : users,
+    users: areOnlySomeUsersServed ? toUnknown('DNS sends some users to neither region') : publicHealth,
   };
 }
 
@@ -66,11 +66,11 @@ export function toWriterPlacement(
   const detachFrom = region === null && isDatabaseIdle(observed) ? findWriter(observed)?.region : undefined;
   const otherWriter = members.find((member) => member.isWriter && member.region !== region)?.region;
   // RDS does not name the former source of a promoted replica, which stays writable too.
-  const oldRegion = region === null ? undefined : (otherWriter ?? (isStandalone(observed) ? home : undefined));
+  const secondWriterRegion = region === null ? undefined : (otherWriter ?? (isStandalone(observed) ? home : undefined));
   return {
     region,
     takesRemoteWrites: hasBothMembers && (hasGlobalEndpoint || hasWriteForwarding),
-    ...(oldRegion && { oldRegion }),
+    ...(secondWriterRegion && { oldRegion: secondWriterRegion }),
     ...(switchoverFrom && { switchover: { from: switchoverFrom, isPending: failover?.status === 'pending' } }),
     ...(detachFrom && { detach: { from: detachFrom, isReachedByBoth: hasGlobalEndpoint } }),
     ...(hasGlobalEndpoint && isStandalone(observed) && { isEndpointUnverified: true }),

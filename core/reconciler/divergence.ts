@@ -155,15 +155,15 @@ export function describeGuardRefusal(
 ): BlockedIntent | undefined {
   const { app } = facts;
   const { application, home, undone } = operation;
-  const guardRefusals = [undone, home.restored, home.scaledIn].flatMap((adjustments) => {
+  const refusedAdjustments = [undone, home.restored, home.scaledIn].flatMap((adjustments) => {
     const age_s = adjustments === undefined ? 0 : (now_ms - Date.parse(adjustments.at)) / 1000;
     return age_s > getPropagationTime_s(app) ? (adjustments?.left.filter(isRefusedByGuard) ?? []) : [];
   });
-  const refusedAdjustment = guardRefusals.find(({ why }) => why.code !== 'deferred');
+  const refusedAdjustment = refusedAdjustments.find(({ why }) => why.code !== 'deferred');
   if (refusedAdjustment === undefined || home.intentBlocked !== undefined || !('says' in refusedAdjustment.why))
     return undefined;
   const { region, why } = refusedAdjustment;
-  const names = guardRefusals
+  const names = refusedAdjustments
     .flatMap((adjustment) => (adjustment.region === region ? [formatResource(adjustment.resource)] : []))
     .join(', ');
   // The move has a message of its own.

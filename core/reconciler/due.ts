@@ -47,7 +47,6 @@ export function findDueHomeRestore(newestFirst: readonly Operation[], now_ms: nu
   return isAdjustmentDue(Date.parse(fenceLift.at), operation.home.restored, now_ms) ? operation : undefined;
 }
 
-/** Returns the operation whose old side is to be scaled in now. Pure. */
 export function findDueScaleIn(
   newestFirst: readonly Operation[],
   app: ApplicationConfig,

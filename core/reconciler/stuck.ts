@@ -8,7 +8,7 @@ const DECISION_TIMEOUT_MINUTES = 10;
 /** Muster pages people itself about these questions (lambdas/engine/page.ts). */
 export const STEPS_THAT_PAGE = ['step:request-approval', 'step:read-approval', 'step:preflight'];
 /** The state machine asks for an approval within seconds. */
-const REQUEST_TIMEOUT_MINUTES = 5;
+const UNASKED_TIMEOUT_MINUTES = 5;
 /** No one can answer a question that Slack does not show. */
 const UNPOSTED_TIMEOUT_MINUTES = 1;
 
@@ -20,7 +20,7 @@ export function findStuckReason(operation: Operation, now_ms: number, unpostedSi
   if (operation.ended !== undefined || operation.request.requestedAt === undefined) return undefined;
   const minutesSince = (at: string): number => (now_ms - Date.parse(at)) / 60_000;
   const round = getCurrentRound(operation);
-  if (round === undefined && minutesSince(operation.request.requestedAt) > REQUEST_TIMEOUT_MINUTES) {
+  if (round === undefined && minutesSince(operation.request.requestedAt) > UNASKED_TIMEOUT_MINUTES) {
     return 'no one was asked for an approval';
   }
   const decisionTimeout_minutes = getApprovalRule(operation).page_minutes[0] ?? DECISION_TIMEOUT_MINUTES;

@@ -40,7 +40,7 @@ export function findBake(newestFirst: readonly Operation[], app: ApplicationConf
  * Returns the services of the old side to set to their idle capacity. It raises only what the move itself stopped, so
  * that the old side can stand by. Pure.
  */
-export function planScaleIn(
+export function planIdleCapacity(
   operation: Operation,
   app: ApplicationConfig,
   observed: readonly Observed<ServiceObserved>[],

@@ -59,8 +59,8 @@ export const parseApplicationOrPage: ArgumentParser<{
   const [first = '', ...extraWords] = words;
   const page = normalizeName(first);
   if (/^\d{1,4}$/.test(page) && extraWords.length === 0) return accept({ application: undefined, page: Number(page) });
-  const pagedName = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchName(first, applications) : undefined;
-  if (pagedName !== undefined) return accept({ application: pagedName, page: Number(extraWords[0]) });
+  const pagedApplication = /^\d{1,4}$/.test(extraWords.join(' ')) ? matchName(first, applications) : undefined;
+  if (pagedApplication !== undefined) return accept({ application: pagedApplication, page: Number(extraWords[0]) });
   const wantsDetails =
     normalizeName(words.at(-1) ?? '') === 'details' && matchName('details', applications) === undefined;
   const result = parseOptionalApplication(wantsDetails ? { ...input, words: words.slice(0, -1) } : input);
@@ -114,13 +114,13 @@ export const parseDrillArguments: ArgumentParser<{
   readonly reason: string;
 }> = (input) => {
   const [first = '', ...others] = input.words;
-  const soleApplication = input.applications.length === 1 ? input.applications : [];
+  const impliedWords = input.applications.length === 1 ? input.applications : [];
   const isFirstWordDrillMode =
     matchDrillMode(first) !== undefined ||
     (others.length === 0 && findNearestWord(normalizeName(first), DRILL_MODES) !== undefined);
   const omitsApplication = matchName(first, input.applications) === undefined && isFirstWordDrillMode;
   const parsed = parseApplicationAndReason(
-    omitsApplication ? { ...input, words: [...soleApplication, first, ...others] } : input,
+    omitsApplication ? { ...input, words: [...impliedWords, first, ...others] } : input,
   );
   if (!parsed.ok) return parsed;
   const { application, reason } = parsed.value;
@@ -188,7 +188,7 @@ export const parseRunningTarget: ArgumentParser<RunningTarget> = (input) => {
   const namedApplication = matchName(first, applications);
   if (namedApplication !== undefined) return accept({ running: namedApplication, reason });
   const operation = normalizeName(first);
-  if (isOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation, reason });
+  if (canBeOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation, reason });
   const [soleApplication, ...others] = applications;
   if (soleApplication !== undefined && others.length === 0)
     return accept({ running: soleApplication, reason: words.join(' ') });
@@ -201,7 +201,7 @@ export const parseOperationSelector: ArgumentParser<OperationSelector> = (input)
   const [first, extra] = words;
   if (extra !== undefined) return reject(refuseExtraArgument(command, extra));
   const operation = normalizeName(first ?? '');
-  if (isOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation });
+  if (canBeOperationId(operation) && parseOperationKind(operation) !== undefined) return accept({ operation });
   const [soleApplication, ...others] = applications;
   const newestOf = first === undefined && others.length === 0 ? soleApplication : matchName(first ?? '', applications);
   if (newestOf !== undefined) return accept({ newestOf });
@@ -229,7 +229,7 @@ export const parseWatchArguments: ArgumentParser<OperationSelector & { readonly 
  * Returns whether the word can be an operation's id. Ids are short and plain, and other words cost no read of the
  * ledger.
  */
-export const isOperationId = (word: string): boolean => /^[a-z0-9][a-z0-9-]{0,119}$/.test(word);
+export const canBeOperationId = (word: string): boolean => /^[a-z0-9][a-z0-9-]{0,119}$/.test(word);
 
 /** Returns a typed word in a form that is safe to show: short, and without backticks. */
 export const sanitizeWord = (word: string): string =>

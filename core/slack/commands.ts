@@ -25,7 +25,7 @@ import {
 } from './command-arguments.ts';
 import { suggestCommands } from './command-synonyms.ts';
 import { needsConfirmationModal } from './inbound.ts';
-import { checkDryRun, checkReason, isHelpRequest, isHelpWord } from './stray-arguments.ts';
+import { checkNoDryRun, checkReason, isHelpRequest, isHelpWord } from './stray-arguments.ts';
 
 const HELP_SECTION_TITLES = { outage: 'In an outage', quiet: 'On a quiet day' } as const;
 
@@ -277,7 +277,7 @@ export const findCommandByModal = (name: string): CommandDefinition | undefined 
   COMMANDS.find((command) => command.dialog === name);
 
 /** Returns the kind of operation if the text after `/dr` asks for its plan and has no word that could be a name. */
-export function findKindWithoutApplication(input: string): OperationKind | undefined {
+export function findKindIfApplicationOmitted(input: string): OperationKind | undefined {
   const [name = '', first] = splitWords(input);
   const spec: CommandSpec | undefined = findCommand(name);
   const omitsApplication =
@@ -312,7 +312,7 @@ export function parseCommand(text: string, applications: readonly string[], grou
   if (COMMANDS.some((command) => command.name === `${spec.name}-${normalizeName(freeWord)}`))
     return { ok: false, failure: refuseUnknownCommand(name, [freeWord]) };
   const input = { command: spec.name, words, applications };
-  const dryRunRefusal = checkDryRun({ ...input, applications: names });
+  const dryRunRefusal = checkNoDryRun({ ...input, applications: names });
   if (dryRunRefusal !== undefined) return { ok: false, failure: dryRunRefusal };
   const parsedArguments = spec.read(words, names);
   if (!parsedArguments.ok) return parsedArguments;
@@ -357,11 +357,11 @@ export function formatHelp(topic: string | undefined, application = 'shop'): str
   if (suggestedCommands.length > 0)
     return suggestedCommands.map(({ usage, description }) => `\`${usage}\`: ${description}.`).join('\n');
   const commandSpecs: readonly CommandSpec[] = COMMANDS;
-  const menuLines = Object.entries(HELP_SECTION_TITLES).flatMap(([group, title]) => [
+  const menuLines = Object.entries(HELP_SECTION_TITLES).flatMap(([helpSection, title]) => [
     `*${title}*`,
     ...commandSpecs.flatMap(({ name, usage, menu }) => {
       const requiredArgument = /<.*>/.exec(usage)?.[0];
-      return menu?.when === group
+      return menu?.when === helpSection
         ? [
             `\`/dr ${name} ${application}${requiredArgument === undefined ? '' : ` ${requiredArgument}`}\` ${menu.description}`,
           ]

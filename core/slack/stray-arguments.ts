@@ -8,7 +8,6 @@ import { type CommandInput, DRILL_MODES, sanitizeWord } from './command-argument
 const FLAG_PATTERN = /^["'`“‘]?[\p{Pd}\u2212]{1,2}[A-Za-z]/u;
 const isFlag = (word: string): boolean => FLAG_PATTERN.test(word);
 
-/** Returns whether the word asks for help: `help`, `--help`, `-h` or `?`. */
 export const isHelpWord = (word: string): boolean =>
   /^[?？]+$/.test(word) || normalizeName(word) === 'help' || (isFlag(word) && normalizeName(word) === 'h');
 
@@ -27,7 +26,7 @@ export function isHelpRequest(words: readonly string[], applications: readonly s
 }
 
 /** Refuses `--dry-run` wherever it stands: the person expects that nothing happens. */
-export function checkDryRun({ command, words, applications }: CommandInput): Refusal | undefined {
+export function checkNoDryRun({ command, words, applications }: CommandInput): Refusal | undefined {
   const nonApplicationWords = words.filter((word) => matchName(word, applications) === undefined);
   const word = nonApplicationWords.find(
     (candidate) =>

@@ -57,7 +57,6 @@ const refuse = (code: (typeof GUARD_CODES)[number], says: string): GuardRefusal 
 /** Returns whether the guard held a change back, and not AWS. People must not make such a change by hand. */
 export const isRefusedByGuard = ({ why }: FailedAdjustment): boolean => GUARD_CODES.some((code) => code === why.code);
 
-/** Returns why Muster must not make this change now, or undefined if it may. Pure. */
 export function checkGuardedChange(change: GuardedChange, facts: GuardFacts): GuardRefusal | undefined {
   const { placement, otherRunningOperation } = facts;
   const { kind, region } = change;

@@ -9,7 +9,7 @@ import { hasRecordSetsLeadingHome } from './switch-traffic/moved.ts';
  * does one that has left record sets, for as long as the reconciler tries to move them. Users at home then show no move by
  * people. Pure.
  */
-export const canUndoMoveHome = (operation: Operation, now: string): boolean =>
+export const wouldUndoMissedMoveHome = (operation: Operation, now: string): boolean =>
   isInterruptible(operation) &&
   (operation.ended === undefined ||
     (getMoveRules(operation.plan).decidingStep === 'switch-traffic' &&
@@ -18,4 +18,4 @@ export const canUndoMoveHome = (operation: Operation, now: string): boolean =>
 
 /** Returns the interruption because of which this operation must not go on, or undefined if there is none. Pure. */
 export const findInterruption = (operation: Operation, now: string): Interruption | undefined =>
-  canUndoMoveHome(operation, now) ? findUnsettledInterruption(operation, now) : undefined;
+  wouldUndoMissedMoveHome(operation, now) ? findUnsettledInterruption(operation, now) : undefined;

@@ -32,7 +32,7 @@ const RecordSetsPage = v.object({
   NextRecordIdentifier: v.optional(v.string()),
 });
 
-export const formatMissingZone = (id: string) => ({
+export const describeMissingZone = (id: string) => ({
   what: `there is no hosted zone ${id} in Route 53`,
   fix: 'fix traffic.hostedZoneId in muster.yaml',
 });
@@ -46,7 +46,7 @@ export async function readTrafficRecords(read: ReadAws, app: ApplicationConfig):
           region: 'us-east-1',
           input: { ...input },
           answer: RecordSetsPage,
-          missing: formatMissingZone(app.traffic.hostedZoneId),
+          missing: describeMissingZone(app.traffic.hostedZoneId),
         }),
       ),
     ),

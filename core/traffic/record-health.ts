@@ -12,7 +12,6 @@ export async function checkRecordHealthChecks(
   return [...checkSecondaryRecords(sets), ...(await checkRoutingHealthChecks(context, listHealthCheckIds(sets)))];
 }
 
-/** Checks health checks that decide where the application's users go. */
 export async function checkRoutingHealthChecks(
   context: CheckContext,
   ids: readonly string[],
@@ -72,8 +71,8 @@ async function checkSharedHealthChecks(
     ([otherName, { account }]) => otherName !== name && account?.id === app.account?.id,
   );
   const warnings = await Promise.all(
-    otherApplications.map(async ([otherName, config]) => {
-      const usedCheckIds = listHealthCheckIds(await readTrafficRecords(read, config));
+    otherApplications.map(async ([otherName, otherApp]) => {
+      const usedCheckIds = listHealthCheckIds(await readTrafficRecords(read, otherApp));
       return ids
         .filter((id) => usedCheckIds.includes(id))
         .map((id) =>

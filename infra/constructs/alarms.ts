@@ -6,7 +6,7 @@ import { Construct } from 'constructs';
 import { type DeploymentTarget, topicName } from '../deployment-target.ts';
 
 /** Every kind of alarm, and its heading in docs/operate.md; a test compares the two. */
-export const RUNBOOK_HEADINGS = {
+export const ALARM_DOC_HEADINGS = {
   errors: 'Alarm: a function fails',
   throttles: 'Alarm: a function is throttled',
   dropped: 'Alarm: an event was dropped',
@@ -18,7 +18,7 @@ export const RUNBOOK_HEADINGS = {
   'self-test': 'Alarm: no self-test has passed',
   flag: 'Alarm: the flag’s endpoint fails',
 } as const;
-type AlarmKind = keyof typeof RUNBOOK_HEADINGS;
+type AlarmKind = keyof typeof ALARM_DOC_HEADINGS;
 
 export interface AlarmSpec {
   readonly kind: AlarmKind;
@@ -55,7 +55,7 @@ export class Alarms extends Construct {
     const name = [this.#deployment.prefix, spec.kind, ...(spec.subject === undefined ? [] : [spec.subject])].join('-');
     const alarm = new Alarm(this, name, {
       alarmName: name,
-      alarmDescription: `${spec.description} ${this.#runbook}#${toHeadingAnchor(RUNBOOK_HEADINGS[spec.kind])}`,
+      alarmDescription: `${spec.description} ${this.#runbook}#${toHeadingAnchor(ALARM_DOC_HEADINGS[spec.kind])}`,
       metric: spec.metric,
       threshold: spec.threshold,
       evaluationPeriods: spec.evaluationPeriods ?? 1,

@@ -20,14 +20,14 @@ export function addWatchedAlarmsRule(
   { config }: DeploymentTarget,
   watchFunction: LambdaFunction,
 ): void {
-  const alarmName = listWatchedAlarms(config);
-  if (alarmName.length === 0) return;
+  const alarmNames = listWatchedAlarms(config);
+  if (alarmNames.length === 0) return;
   const rule = new CfnRule(scope, 'AlarmsRule', {
     description: 'An alarm of an application rings: people are told, and offered a promote',
     eventPattern: {
       source: ['aws.cloudwatch'],
       'detail-type': ['CloudWatch Alarm State Change'],
-      detail: { alarmName, state: { value: ['ALARM'] } },
+      detail: { alarmName: alarmNames, state: { value: ['ALARM'] } },
     },
     targets: [{ id: 'function', arn: watchFunction.functionArn }],
   });

@@ -9,14 +9,14 @@ const DEPLOY_CHECK_TIMEOUT_S = 120;
 
 /**
  * A deployment is refused while an operation runs. The check is a resource that everything else depends on, named by the
- * rest of the template: a template that differs makes a new one, before it changes anything, and `guard` says whether it may.
+ * rest of the template: a template that differs makes a new one, before it changes anything, and `checkFunction` says whether it may.
  * A roll-back takes the new one away again without asking people (docs/architecture.md, "Steps and state machines").
- * `guardDependencies`: what the guard itself needs, and so cannot wait for it.
+ * `checkDependencies`: what the guard itself needs, and so cannot wait for it.
  */
 export function addDeployCheck(
   stack: Stack,
-  guard: LambdaFunction,
-  guardDependencies: readonly IConstruct[],
+  checkFunction: LambdaFunction,
+  checkDependencies: readonly IConstruct[],
   deployDuringOperation: string | undefined,
 ): void {
   if (deployDuringOperation !== undefined)
@@ -25,20 +25,20 @@ export function addDeployCheck(
   const check = new CfnResource(stack, 'DeployCheck', {
     type: 'Custom::MusterDeployCheck',
     properties: {
-      ServiceToken: guard.functionArn,
+      ServiceToken: checkFunction.functionArn,
       ServiceTimeout: String(DEPLOY_CHECK_TIMEOUT_S),
       ...(deployDuringOperation === undefined ? {} : { DeployDuringOperation: deployDuringOperation }),
     },
   });
-  const guardConstructs = new Set(
-    [guard, guard.role, guard.node.scope, ...guardDependencies].flatMap(
+  const exemptConstructs = new Set(
+    [checkFunction, checkFunction.role, checkFunction.node.scope, ...checkDependencies].flatMap(
       (dependency) => dependency?.node.findAll() ?? [],
     ),
   );
-  const guardedResources = listResources(stack).filter(
-    (resource) => resource !== check && !guardConstructs.has(resource),
+  const dependentResources = listResources(stack).filter(
+    (resource) => resource !== check && !exemptConstructs.has(resource),
   );
-  for (const resource of guardedResources) resource.addResourceDependency(check);
+  for (const resource of dependentResources) resource.addResourceDependency(check);
   check.overrideLogicalId(Lazy.uncachedString({ produce: createLogicalIdProducer(stack, check) }));
 }
 

@@ -82,7 +82,7 @@ export class StopSwitch extends Construct {
     });
     this.healthCheckId = flagCheck.attrHealthCheckId;
     // A new inverted check is unhealthy until it has data. A change of its interval also makes a new one.
-    const checkHasDataResource = new CfnResource(this, 'CheckHasData', {
+    const awaitDataResource = new CfnResource(this, 'CheckHasData', {
       type: 'Custom::MusterAwaitCheck',
       properties: {
         ServiceToken: props.awaitCheckFunction.functionArn,
@@ -102,7 +102,7 @@ export class StopSwitch extends Construct {
             },
             healthCheckTags: [{ key: 'Name', value: `${deployment.prefix} ${name}: home is healthy and to be served` }],
           });
-    if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(checkHasDataResource);
+    if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(awaitDataResource);
     if (traffic.recordsInStack === false) {
       // Records outside the stack use the old check until `muster adopt-record` gives them its replacement.
       flagCheck.cfnOptions.updateReplacePolicy = CfnDeletionPolicy.RETAIN;
@@ -112,7 +112,7 @@ export class StopSwitch extends Construct {
     const addRecords = (failoverRole: string) =>
       recordSets.filter(({ Failover }) => Failover === failoverRole).map((set) => this.#addRecord(set, traffic));
     const primaries = addRecords('PRIMARY');
-    for (const primary of primaries) primary.addResourceDependency(checkHasDataResource);
+    for (const primary of primaries) primary.addResourceDependency(awaitDataResource);
     // A SECONDARY without its PRIMARY gets all users.
     for (const secondary of addRecords('SECONDARY')) {
       for (const primary of primaries) if (primary.name === secondary.name) secondary.addResourceDependency(primary);

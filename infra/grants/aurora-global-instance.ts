@@ -52,7 +52,7 @@ export const allowDeleteAddedInstance = (apps: Apps): readonly Grant[] =>
     resources: listAddedInstanceArns(apps, 'db'),
   });
 
-export const allowCheckAddedInstance = (apps: Apps): readonly Grant[] => [
+export const allowCheckInstanceSettings = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeOffer',
     actions: ['rds:DescribeOrderableDBInstanceOptions'],

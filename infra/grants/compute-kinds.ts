@@ -13,7 +13,6 @@ const allowForAllKinds =
       Object.values(COMPUTE_GRANTS).flatMap((kindGrants) => kindGrants[access]?.(deployment, sides) ?? []),
     );
 
-/** Adds the right to read which targets are healthy. */
 const withTargetHealth =
   (allow: ComputeGrantBuilder): ComputeGrantBuilder =>
   (deployment, sides) => {

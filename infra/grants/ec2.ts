@@ -2,7 +2,7 @@ import type { Side } from '../../core/base/side.ts';
 import { EC2_READ_ACTIONS } from '../../core/checks/actions.ts';
 import { listServicesOfKind } from '../../core/compute/rules.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { allowUnscoped, type ComputeGrants } from './compute.ts';
+import { allowOnAllResources, type ComputeGrants } from './compute.ts';
 import { collectFromSides, grantIfAnyResource } from './grant.ts';
 
 const listAutoScalingGroupArns = (deployment: DeploymentTarget, sides: readonly Side[]): readonly string[] =>
@@ -12,7 +12,7 @@ const listAutoScalingGroupArns = (deployment: DeploymentTarget, sides: readonly 
     ),
   );
 
-const allowOnGroups =
+const allowOnScalingGroups =
   (sid: string, actions: readonly string[]) => (deployment: DeploymentTarget, sides: readonly Side[]) =>
     grantIfAnyResource({
       sid,
@@ -23,17 +23,21 @@ const allowOnGroups =
 
 export const EC2_GRANTS: ComputeGrants = {
   readTargetGroups: null,
-  readCounts: allowUnscoped('SeeGroups', 'autoscaling:DescribeAutoScalingGroups', listAutoScalingGroupArns),
+  readCounts: allowOnAllResources('SeeGroups', 'autoscaling:DescribeAutoScalingGroups', listAutoScalingGroupArns),
   readBounds: null,
-  readActivities: allowUnscoped(
+  readActivities: allowOnAllResources(
     'SeeGroupActivities',
     'autoscaling:DescribeScalingActivities',
     listAutoScalingGroupArns,
   ),
-  readSchedules: allowUnscoped('SeeGroupSchedules', 'autoscaling:DescribeScheduledActions', listAutoScalingGroupArns),
-  set: allowOnGroups('SetGroups', ['autoscaling:UpdateAutoScalingGroup']),
+  readSchedules: allowOnAllResources(
+    'SeeGroupSchedules',
+    'autoscaling:DescribeScheduledActions',
+    listAutoScalingGroupArns,
+  ),
+  set: allowOnScalingGroups('SetGroups', ['autoscaling:UpdateAutoScalingGroup']),
   setWithoutRead: null,
-  suspend: allowOnGroups('SuspendGroups', ['autoscaling:SuspendProcesses', 'autoscaling:ResumeProcesses']),
+  suspend: allowOnScalingGroups('SuspendGroups', ['autoscaling:SuspendProcesses', 'autoscaling:ResumeProcesses']),
   restart: null,
   check: (deployment, sides) => {
     if (listAutoScalingGroupArns(deployment, sides).length === 0) return [];

@@ -2,7 +2,7 @@ import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import type { Side } from '../../core/base/side.ts';
 import { listServicesOfKind, type ServiceOfKind } from '../../core/compute/rules.ts';
 import { arn, type DeploymentTarget } from '../deployment-target.ts';
-import { allowUnscoped, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
+import { allowOnAllResources, type ComputeGrantBuilder, type ComputeGrants } from './compute.ts';
 import { listDependentActions } from './dependent.ts';
 import { collectFromSides, type Grant, grantIfAnyResource, grantOnAllResources } from './grant.ts';
 
@@ -23,9 +23,17 @@ const allowDescribeServices: ComputeGrantBuilder = (deployment, sides) =>
 export const ECS_GRANTS: ComputeGrants = {
   readTargetGroups: allowDescribeServices,
   readCounts: allowDescribeServices,
-  readBounds: allowUnscoped('SeeScaling', 'application-autoscaling:DescribeScalableTargets', listServiceArns),
-  readActivities: allowUnscoped('SeeActivities', 'application-autoscaling:DescribeScalingActivities', listServiceArns),
-  readSchedules: allowUnscoped('SeeSchedules', 'application-autoscaling:DescribeScheduledActions', listServiceArns),
+  readBounds: allowOnAllResources('SeeScaling', 'application-autoscaling:DescribeScalableTargets', listServiceArns),
+  readActivities: allowOnAllResources(
+    'SeeActivities',
+    'application-autoscaling:DescribeScalingActivities',
+    listServiceArns,
+  ),
+  readSchedules: allowOnAllResources(
+    'SeeSchedules',
+    'application-autoscaling:DescribeScheduledActions',
+    listServiceArns,
+  ),
   set: (deployment, sides) => [
     ...grantIfAnyResource({
       sid: 'SetServices',

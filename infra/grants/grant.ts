@@ -26,7 +26,6 @@ export const hasWildcardResource = (grant: Grant): boolean =>
 /** A grant that would apply to nothing is none. */
 export const grantIfAnyResource = (grant: Grant): readonly Grant[] => (grant.resources.length === 0 ? [] : [grant]);
 
-/** The applications that `muster.yaml` names. */
 export const listApplications = (deployment: DeploymentTarget): readonly ApplicationConfig[] =>
   Object.values(deployment.config.applications);
 export const unique = (list: readonly string[]): readonly string[] => [...new Set(list)];

@@ -178,7 +178,7 @@ export const allowPagePeople = (deployment: DeploymentTarget): readonly Grant[] 
 };
 
 /** A stream mapping reads on the function's behalf (Lambda developer guide, "Using Lambda with DynamoDB"). */
-export const allowReadStream = (ownArns: MusterResourceArns): readonly Grant[] => [
+export const allowReadTableStream = (ownArns: MusterResourceArns): readonly Grant[] => [
   {
     sid: 'Stream',
     actions: ['dynamodb:DescribeStream', 'dynamodb:GetRecords', 'dynamodb:GetShardIterator'],

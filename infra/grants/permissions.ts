@@ -5,7 +5,7 @@ import type { Permission } from '../../core/engine/step-definition.ts';
 import type { StepId } from '../../core/engine/steps.ts';
 import { getStepDefinition, listSteps } from '../../core/operations/registry.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import { allowPlanInfrastructureCode } from './builds.ts';
+import { allowRunCodePlans } from './builds.ts';
 import { allowReadStepBlockers } from './check-ahead.ts';
 import {
   allowReadCapacity,
@@ -44,11 +44,11 @@ import {
 } from './traffic.ts';
 import { allowTraffic } from './traffic-kinds.ts';
 import {
+  allowEnableWorkerRules,
+  allowFenceToStopWorkers,
   allowReadWorkers,
-  allowRestoreWorkers,
   allowStartWorkers,
   allowStopWorkers,
-  allowStopWriters,
 } from './workers.ts';
 
 /** Rights to the applications of one account: by the function's own role in Muster's, by a role there in another. */
@@ -108,7 +108,7 @@ const GRANTS_BY_PERMISSION: Readonly<
   'read-instance-cluster': allowDatabases('readInstanceCluster'),
   'add-instance': allowDatabases('addInstance'),
   'stop-workers': allowStopWorkers,
-  'stop-writers': allowStopWriters,
+  'stop-writers': allowFenceToStopWorkers,
   'start-workers': allowStartWorkers,
   'keep-snapshots': allowDatabases('rescue'),
   'read-home-snapshot': allowDatabases('readSnapshot'),
@@ -121,7 +121,7 @@ const GRANTS_BY_PERMISSION: Readonly<
   'route-away': allowTraffic(['routeAway']),
   'route-home': allowTraffic(['routeHome']),
   'switch-traffic': allowTraffic(['routeAway', 'routeHome', 'readPin', 'pin']),
-  'restore-workers': allowRestoreWorkers,
+  'restore-workers': allowEnableWorkerRules,
   'read-alarms': allowReadAlarms,
   'make-test-record': allowCreateTestRecords,
   'remove-test-record': allowRemoveTestRecords,
@@ -133,7 +133,7 @@ const GRANTS_BY_PERMISSION: Readonly<
   'read-tables': allowReadTables,
   'read-replication': allowReadBucketReplication,
   'read-bucket-keys': allowReadBucketEncryption,
-  'plan-infrastructure-code': allowPlanInfrastructureCode,
+  'plan-infrastructure-code': allowRunCodePlans,
 };
 
 /** Returns the sides of the plans that a step may work for: those of every operation that contains it. */
@@ -162,7 +162,6 @@ export function createStepAppGrantBuilder(id: StepId): (deployment: DeploymentTa
     );
 }
 
-/** The rights of a step to Muster's own parts. */
 export const getStepMusterGrants = (
   id: StepId,
   deployment: DeploymentTarget,

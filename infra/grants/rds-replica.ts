@@ -37,7 +37,7 @@ export const allowPromoteReplica = (apps: Apps): readonly Grant[] => [
 ];
 
 /** Also whether home's region has what its instance is made of, which is read before the old one is deleted. */
-export const allowReadSnapshots = (apps: Apps): readonly Grant[] => [
+export const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   {
     sid: 'SeeInstanceSnapshots',
     actions: ['rds:DescribeDBSnapshots'],
@@ -65,7 +65,7 @@ export const allowReadSnapshots = (apps: Apps): readonly Grant[] => [
 ];
 
 export const allowSnapshotHome = (apps: Apps): readonly Grant[] => [
-  ...allowReadSnapshots(apps),
+  ...allowCheckBeforeDeletion(apps),
   {
     sid: 'TakeInstanceSnapshots',
     actions: ['rds:CreateDBSnapshot'],

@@ -7,7 +7,7 @@ const ROUTING_CONTROL_ACTION = 'route53-recovery-cluster:GetRoutingControlState'
 type DiscoveryAction = Exclude<(typeof READ_ACTIONS)[number], typeof ROUTING_CONTROL_ACTION>;
 
 /** The resource of each action in the Service Authorization Reference, or undefined if the action has none. */
-const RESOURCE_ARNS: Readonly<Record<DiscoveryAction, ((region: string) => string) | undefined>> = {
+const ARN_BUILDER_BY_ACTION: Readonly<Record<DiscoveryAction, ((region: string) => string) | undefined>> = {
   'acm:DescribeCertificate': (region) => arn('acm', region, 'certificate/*'),
   'application-autoscaling:DescribeScalableTargets': undefined,
   'application-autoscaling:DescribeScheduledActions': undefined,
@@ -61,7 +61,7 @@ export function allowReadinessChecks(deployment: DeploymentTarget): readonly Gra
   const actionsByResources = new Map<string, ReadAction[]>();
   for (const action of READ_ACTIONS) {
     if (action === ROUTING_CONTROL_ACTION) continue;
-    const toArn = RESOURCE_ARNS[action];
+    const toArn = ARN_BUILDER_BY_ACTION[action];
     const resources = toArn === undefined ? ['*'] : [...new Set(regions.map(toArn))];
     const key = resources.join(' ');
     actionsByResources.set(key, [...(actionsByResources.get(key) ?? []), action]);

@@ -13,7 +13,7 @@ const allowOnFlags = (stopConfigs: StopConfigs, sid: string, actions: readonly s
   });
 
 /** Without it a flag that is not there answers 403 instead of 404 (S3 API reference, HeadObject). */
-const allowListBuckets = (stopConfigs: StopConfigs, sid: string): readonly Grant[] =>
+const allowListFlagBuckets = (stopConfigs: StopConfigs, sid: string): readonly Grant[] =>
   grantIfAnyResource({
     sid,
     actions: ['s3:ListBucket'],
@@ -30,15 +30,15 @@ const allowOnHealthChecks = (stopConfigs: StopConfigs, sid: string, action: stri
 export const STOP_GRANTS: TrafficGrants<StopTraffic> = {
   readSwitch: (stopConfigs) => [
     ...allowOnFlags(stopConfigs, 'SeeFlags', ['s3:GetObject']),
-    ...allowListBuckets(stopConfigs, 'SeeFlagsAbsent'),
+    ...allowListFlagBuckets(stopConfigs, 'SeeFlagsAbsent'),
   ],
   readPin: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'SeeHealthChecks', 'route53:GetHealthCheck'),
   readStatus: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'SeeCheckers', 'route53:GetHealthCheckStatus'),
   check: null,
-  checkAhead: (stopConfigs) => allowListBuckets(stopConfigs, 'SeeFlagBuckets'),
+  checkAhead: (stopConfigs) => allowListFlagBuckets(stopConfigs, 'SeeFlagBuckets'),
   routeAway: (stopConfigs) => [
     ...allowOnFlags(stopConfigs, 'Flags', ['s3:GetObject', 's3:PutObject']),
-    ...allowListBuckets(stopConfigs, 'FlagsAbsent'),
+    ...allowListFlagBuckets(stopConfigs, 'FlagsAbsent'),
   ],
   routeHome: (stopConfigs) => allowOnFlags(stopConfigs, 'LiftFlags', ['s3:DeleteObject']),
   pin: (stopConfigs) => allowOnHealthChecks(stopConfigs, 'PinHealthChecks', 'route53:UpdateHealthCheck'),

@@ -52,8 +52,8 @@ export const allowReadRecords = (deployment: DeploymentTarget): readonly Grant[]
 
 export const zoneArn = ({ hostedZoneId }: ApplicationConfig['traffic']): string =>
   globalArn('route53', `hostedzone/${hostedZoneId}`);
-export const allowReadZones = (resources: readonly string[]): readonly Grant[] =>
-  grantIfAnyResource({ sid: 'SeeRecords', actions: ['route53:ListResourceRecordSets'], resources });
+export const allowReadZones = (zoneArns: readonly string[]): readonly Grant[] =>
+  grantIfAnyResource({ sid: 'SeeRecords', actions: ['route53:ListResourceRecordSets'], resources: zoneArns });
 
 /** The names of rehearsals, and no name that users resolve. CREATE replaces nothing, and DELETE takes only what is given exactly. */
 const createTestRecordGrantBuilder =

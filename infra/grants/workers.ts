@@ -75,7 +75,7 @@ export const allowStopWorkers = (deployment: DeploymentTarget, sides: readonly S
   allowSwitchWorkers(deployment, sides, 'Off');
 
 /** Returns the deployment with each application as `select` returns it, and without those for which it returns undefined. */
-function selectApplications(
+function mapApplications(
   deployment: DeploymentTarget,
   select: (app: ApplicationConfig) => ApplicationConfig | undefined,
 ): DeploymentTarget {
@@ -90,19 +90,19 @@ const keepIfFenceStopsEverything = (app: ApplicationConfig) =>
   getDatabaseRules(app).plannedFence === 'everything' ? app : undefined;
 
 /** The fence stops crons and consumers itself only where the database does not stop its old writer. */
-export const allowStopWriters = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
-  allowStopWorkers(selectApplications(deployment, keepIfFenceStopsEverything), sides);
+export const allowFenceToStopWorkers = (deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] =>
+  allowStopWorkers(mapApplications(deployment, keepIfFenceStopsEverything), sides);
 
 /**
  * Crons and consumers, and the services marked `worker` that start after the fence (`findServiceStartStep`). Otherwise a
  * promote's `scale-out` starts them, with rights of its own.
  */
 export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly Side[]): readonly Grant[] {
-  const workerServicesScope = selectApplications(deployment, (app) => ({
+  const workerServicesScope = mapApplications(deployment, (app) => ({
     ...app,
     services: app.services.filter(isWorkerService),
   }));
-  const standbyWorkersScope = selectApplications(workerServicesScope, (app) =>
+  const standbyWorkersScope = mapApplications(workerServicesScope, (app) =>
     listOneRegionTables(app).length > 0 ? app : keepIfFenceStopsEverything(app),
   );
   return [
@@ -115,7 +115,7 @@ export function allowStartWorkers(deployment: DeploymentTarget, sides: readonly 
 }
 
 /** Rules get back what the fence took from them, once it is lifted, or what an operation did that came to nothing. */
-export const allowRestoreWorkers = (deployment: DeploymentTarget): readonly Grant[] =>
+export const allowEnableWorkerRules = (deployment: DeploymentTarget): readonly Grant[] =>
   grantIfAnyResource({
     sid: 'RulesBack',
     actions: ['events:EnableRule'],

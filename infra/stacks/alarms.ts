@@ -5,7 +5,7 @@ import { SELF_TEST_OVERDUE_HOURS } from '../../core/features/self-test/self-test
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
 import { type Alarms, lambdaMetric } from '../constructs/alarms.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import { STREAM_READERS } from '../grants.ts';
+import { TABLE_STREAM_READERS } from '../grants.ts';
 
 /** Functions that people or Lambda itself call, many at once; a throttled step is tried again by its state machine. */
 const THROTTLE_ALARM_FUNCTIONS = ['slack', 'command', 'approve'];
@@ -49,7 +49,7 @@ export function addOperationalAlarms(alarms: Alarms, { deployment, deadLetterQue
     }),
     threshold: 1,
   });
-  for (const name of STREAM_READERS) {
+  for (const name of TABLE_STREAM_READERS) {
     alarms.add({
       kind: 'stream-age',
       subject: name,

@@ -14,7 +14,7 @@ import type { Construct } from 'constructs';
 import { lambdaMetric } from '../constructs/alarms.ts';
 import type { MusterStateMachine } from '../constructs/machine.ts';
 import type { DeploymentTarget } from '../deployment-target.ts';
-import { STREAM_READERS } from '../grants.ts';
+import { TABLE_STREAM_READERS } from '../grants.ts';
 import { musterMetric } from './alarms.ts';
 
 interface DashboardProps {
@@ -70,7 +70,7 @@ export function addDashboard(
     new GraphWidget({
       title: 'How far Slack and the archive are behind the ledger, ms',
       width: 12,
-      left: STREAM_READERS.map((name) => lambdaMetric(deployment, name, 'IteratorAge').with({ label: name })),
+      left: TABLE_STREAM_READERS.map((name) => lambdaMetric(deployment, name, 'IteratorAge').with({ label: name })),
     }),
     new GraphWidget({
       title: 'How long people wait for an answer, ms',

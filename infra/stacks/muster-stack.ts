@@ -45,7 +45,7 @@ import {
   topicName,
 } from '../deployment-target.ts';
 import type { MusterResourceArns } from '../grants/muster.ts';
-import { getFunctionGrants, getSchedulerGrants, isAsynchronous, STREAM_READERS } from '../grants.ts';
+import { getFunctionGrants, getSchedulerGrants, isAsynchronous, TABLE_STREAM_READERS } from '../grants.ts';
 import { addOperationalAlarms } from './alarms.ts';
 import { addDashboard } from './dashboard.ts';
 import { MusterBaseStack } from './own-stack.ts';
@@ -125,8 +125,8 @@ export class MusterStack extends MusterBaseStack {
       if (spec.onExecutionStatuses !== undefined) addExecutionRule(this, spec, lambda, machines);
     }
     // Lambda refuses a destination that does not exist, and a name makes no order.
-    for (const [events, name] of failureTargets) events.node.addDependency(getFunction(name));
-    for (const name of STREAM_READERS) {
+    for (const [invokeConfig, name] of failureTargets) invokeConfig.node.addDependency(getFunction(name));
+    for (const name of TABLE_STREAM_READERS) {
       addStreamMapping(this, `${toPascalCase(name)}Stream`, {
         lambda: getFunction(name),
         streamArn,
@@ -236,7 +236,7 @@ function addSchedule(
   deployment: DeploymentTarget,
   spec: FunctionSpec,
   target: LambdaFunction,
-  rate: string,
+  expression: string,
 ): void {
   const id = toPascalCase(spec.name);
   const role = createRole(
@@ -247,7 +247,7 @@ function addSchedule(
   );
   new CfnSchedule(scope, `${id}Schedule`, {
     name: functionName(deployment, spec.name),
-    scheduleExpression: rate,
+    scheduleExpression: expression,
     flexibleTimeWindow: { mode: 'OFF' },
     target: {
       arn: target.functionArn,

@@ -1,7 +1,7 @@
 import { Stack, type StackProps } from 'aws-cdk-lib';
 import { futureFlagDefault } from 'aws-cdk-lib/cx-api';
 import type { Construct } from 'constructs';
-import { shortenTemplate } from '../limits.ts';
+import { shortenTemplateIfTooLong } from '../limits.ts';
 
 /**
  * A stack with the same template in every CDK app. A team's own app may have switched on feature flags of CDK, which change
@@ -18,6 +18,6 @@ export class MusterBaseStack extends Stack {
   }
 
   protected override _toCloudFormation(): object {
-    return shortenTemplate(super._toCloudFormation());
+    return shortenTemplateIfTooLong(super._toCloudFormation());
   }
 }

@@ -79,11 +79,11 @@ function writeStack(
   const template = readFileSync(assembly.getStackArtifact(stack.artifactId).templateFullPath, 'utf8');
   const file = `templates/${stack.artifactId}.json`;
   writeFileSync(join(packageFolder, file), template);
-  const foreignAccount = config.account !== stack.account && /^\d{12}$/.test(stack.account) && stack.account;
+  const otherAccountOrFalse = config.account !== stack.account && /^\d{12}$/.test(stack.account) && stack.account;
   return {
     name: stack.stackName,
     region: stack.region,
-    account: foreignAccount === false ? null : foreignAccount,
+    account: otherAccountOrFalse === false ? null : otherAccountOrFalse,
     template: file,
     code: hasCode ? writeCode(assembly, stack, template, packageFolder) : [],
     bucketParameters: hasCode ? [BUCKET_PARAMETER] : [],

@@ -37,7 +37,6 @@ function parseFunctionError(payload: string): string {
 export const invokeRedraw = (environment: Environment, operation: string): Promise<void> =>
   invokeAsync(environment, 'notify', { redraw: [operation] });
 
-/** Calls another function of Muster asynchronously. */
 export async function invokeAsync({ prefix, region }: Environment, name: string, payload: object): Promise<void> {
   await new LambdaClient(createClientConfig(region, STANDARD_RETRY)).send(
     new InvokeCommand({

@@ -66,7 +66,7 @@ async function observeName(resolver: string, app: ApplicationConfig, name: strin
       return { sides: [reportedSide ?? classifyAddresses(addresses, { home, standby })], addresses };
     }),
   );
-  const answered = viewsPerAddressType.filter((family) => family !== undefined);
+  const answered = viewsPerAddressType.filter((view) => view !== undefined);
   if (answered.length < viewsPerAddressType.length) return undefined;
   const nonEmpty = answered.filter((view) => view.addresses.length > 0);
   return nonEmpty.length === 0 ? { sides: ['neither'], addresses: [] } : mergeViews(nonEmpty);

@@ -7,7 +7,6 @@ import { startWaitBudget } from '../base/deadline.ts';
 import { createTimeoutError } from '../base/errors.ts';
 import { MAX_CPU_MS } from '../base/stopwatch.ts';
 
-/** The application's answer. */
 export interface ProbeResponse {
   readonly status: number;
   readonly body: string;

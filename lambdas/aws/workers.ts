@@ -105,9 +105,9 @@ export function findScheduleRoleMismatch(
 ): string | undefined {
   const actualRole = parseRoleName(definition.Target?.RoleArn);
   if (actualRole === ref.roleName) return undefined;
-  const schedule = `${ref.group}/${ref.name}`;
+  const scheduleLabel = `${ref.group}/${ref.name}`;
   return (
-    `the schedule ${schedule} has the role ${actualRole ?? 'of no name'}, and muster.yaml says ${ref.roleName}: ` +
+    `the schedule ${scheduleLabel} has the role ${actualRole ?? 'of no name'}, and muster.yaml says ${ref.roleName}: ` +
     `give it that role, or fix ${side}.roleName and deploy Muster again; meanwhile switch it by hand`
   );
 }

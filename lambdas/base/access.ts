@@ -11,7 +11,7 @@ export interface Credentials {
 }
 
 /** The function of Muster that enters another account. */
-export interface CallerIdentity {
+export interface CallingFunction {
   /** As Lambda knows it. Its roles are named after it. */
   readonly functionName: string;
   /** Where Muster runs. */
@@ -36,7 +36,6 @@ const RENEW_RETRY_MS = 30_000;
 interface CredentialCacheEntry {
   /** The last credentials from STS. */
   credentials: Credentials | undefined;
-  /** The request to STS that is under way. */
   pendingRequest: Promise<Credentials> | undefined;
   renewNotBefore_ms: number;
   /** Why STS refused, if its last answer was a refusal. Undefined if it gave credentials, or did not answer. */
@@ -44,7 +43,6 @@ interface CredentialCacheEntry {
 }
 const credentialCache = new Map<string, CredentialCacheEntry>();
 
-/** Settings of the STS client. */
 type StsClientConfig = NonNullable<Parameters<typeof fromTemporaryCredentials>[0]['clientConfig']>;
 
 /**
@@ -54,7 +52,7 @@ type StsClientConfig = NonNullable<Parameters<typeof fromTemporaryCredentials>[0
  */
 export async function getOrRenewCredentials(
   account: AccountConfig,
-  caller: CallerIdentity,
+  caller: CallingFunction,
   settings: StsClientConfig,
   wait_ms: number,
 ): Promise<Credentials> {
@@ -106,7 +104,7 @@ function refreshCredentials(entry: CredentialCacheEntry, assumeRole: () => Promi
 
 async function assumeAccountRole(
   account: AccountConfig,
-  { functionName, region, partition }: CallerIdentity,
+  { functionName, region, partition }: CallingFunction,
   settings: StsClientConfig,
 ): Promise<Credentials> {
   const arn = formatRoleArn(partition, account.id, getFunctionRoleName(functionName, region));

@@ -1,9 +1,8 @@
 import type { AccountConfig } from '../../core/base/access.ts';
-import { type CallerIdentity, type Credentials, getOrRenewCredentials } from './access.ts';
+import { type CallingFunction, type Credentials, getOrRenewCredentials } from './access.ts';
 import { type ClientOptions, createClientConfig, type RetryPolicy, STANDARD_RETRY } from './clients.ts';
 import { readEnvironment } from './environment.ts';
 
-/** An application, as far as it says whose it is. */
 interface HasAccount {
   readonly account?: AccountConfig | undefined;
 }
@@ -42,7 +41,7 @@ function getAccountCredentials(
  * Returns who this function is. It is the same for all calls of a function, so no call has to name it: a call that forgot
  * would fail only for an application in another account.
  */
-function getOwnIdentity(): CallerIdentity {
+function getOwnIdentity(): CallingFunction {
   const { region, stateMachineArnPrefix } = readEnvironment();
   const [, partition = 'aws'] = stateMachineArnPrefix.split(':');
   return { functionName: process.env['AWS_LAMBDA_FUNCTION_NAME'] ?? '', region, partition };

@@ -2,7 +2,6 @@ import { ConfiguredRetryStrategy } from '@smithy/core/retry';
 import type { RetryErrorInfo, StandardRetryToken } from '@smithy/types';
 import { getAgents } from './connections.ts';
 
-/** How long and how often a client tries. */
 export interface RetryPolicy {
   /** The limit of one attempt, including the connection. The function's own CPU time does not count. */
   readonly timeout_ms: number;

@@ -12,7 +12,6 @@ export interface Environment {
   readonly secrets: {
     /** Proves that a request is Slack's. */
     readonly signing: string;
-    /** Speaks in Slack. */
     readonly botToken: string;
     /** Proves that a request is the daily self-test's. */
     readonly selfTest: string;

@@ -99,7 +99,6 @@ export function isAccessDenied(error: unknown): boolean {
   );
 }
 
-/** The services' codes for a missing resource. */
 const NOT_FOUND_PATTERN =
   /NotFound|NoSuch|DoesNotExist|NonExistent|OperationNotEnabled|^(ResourceNotFoundException|ClusterNotFoundException|NotFoundException|ValidationError|404)$/;
 

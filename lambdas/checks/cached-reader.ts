@@ -44,7 +44,6 @@ interface ReaderOptions {
   readonly rateLimiter: RateLimiter | null;
   /** No call begins after that. */
   readonly deadline_ms: number;
-  /** Returns what to do if the caller lacks a permission. */
   readonly suggestPermissionFix: (action: ReadAction, region: string) => string;
   /** Returns what to do if AWS gave no answer, or refused for another reason. */
   readonly suggestRetry: (region: string) => string;

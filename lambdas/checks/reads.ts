@@ -78,7 +78,6 @@ import { DescribeParametersCommand, SSMClient } from '@aws-sdk/client-ssm';
 import type { ReadAction } from '../../core/checks/actions.ts';
 import type { ReadRequest } from '../../core/checks/check.ts';
 
-/** The settings of every SDK client. */
 export type SdkClientConfig = { readonly region: string };
 
 interface Client {

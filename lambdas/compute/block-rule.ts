@@ -10,7 +10,7 @@ import {
 import { getHostToResolve } from '../../core/aws/alias.ts';
 import {
   type BlockRulePlan,
-  type ListenerObservation,
+  type ListenerBlockState,
   type ListenerRule,
   planBlockRules,
   type TargetGroupOwners,
@@ -22,10 +22,9 @@ import { getComputeClient } from './kinds.ts';
 
 /** The rules that turn an application's users away from a region that is left. */
 export interface BlockRuleClient {
-  observe(listener: string): Promise<ListenerObservation>;
+  observe(listener: string): Promise<ListenerBlockState>;
   /** From now on every user of the application gets a 503. */
   close(listener: string): Promise<void>;
-  /** Returns whether Muster has a rule for this application. */
   hasBlockRule(listener: string): Promise<boolean>;
   /** Deletes Muster's rules, if there are any. A repeated call has no effect. */
   open(listener: string): Promise<void>;
@@ -64,7 +63,7 @@ export function createBlockRuleClient(
   const listMusterRules = async (listener: string): Promise<readonly Rule[]> =>
     (await listRules(listener)).filter((rule) => isMusterBlockRule(rule, applicationHost));
   const planRules = async (listener: string): Promise<BlockRulePlan> => {
-    const rules = (await listRules(listener)).map((rule) => toRuleObservation(rule, applicationHost));
+    const rules = (await listRules(listener)).map((rule) => toListenerRule(rule, applicationHost));
     const configuredGroups = listConfiguredGroups(app, region);
     const areAllGroupsConfigured = rules.every(({ targetGroups }) =>
       targetGroups.every((group) => configuredGroups.includes(group)),
@@ -115,7 +114,7 @@ export const planBlockRulesFromConfig = (
 ): BlockRulePlan =>
   planBlockRules(
     listener,
-    rules.map((rule) => toRuleObservation(rule, getHostToResolve(app))),
+    rules.map((rule) => toListenerRule(rule, getHostToResolve(app))),
     listConfiguredGroups(app, region),
     neighbours,
   );
@@ -130,7 +129,7 @@ const isMusterBlockRule = (rule: Rule, applicationHost: string): boolean =>
     return ownerHost === undefined || ownerHost === applicationHost;
   }) === true;
 
-const toRuleObservation = (rule: Rule, applicationHost: string): ListenerRule => ({
+const toListenerRule = (rule: Rule, applicationHost: string): ListenerRule => ({
   priority: rule.IsDefault === true || rule.Priority === 'default' ? undefined : Number(rule.Priority),
   conditions: (rule.Conditions ?? []).map(toWritableCondition),
   targetGroups: (rule.Actions ?? []).flatMap(listActionTargetGroups),

@@ -43,7 +43,6 @@ export interface TasksObserved {
   readonly tasks: readonly TaskObserved[];
 }
 
-/** The tasks of one service. */
 export interface TaskClient {
   observe(): Promise<TasksObserved>;
   /** A rolling replacement of all tasks, within the service's own bounds. */
@@ -62,7 +61,7 @@ interface ScalingActivity {
 export type ObservationScope = 'all' | 'count' | 'left';
 
 /** Answers of other services about an ECS service or a group. Only where everything is needed does a missing one throw. */
-export function createOptionalReader(scope: ObservationScope) {
+export function createPartReader(scope: ObservationScope) {
   const failuresByPart: { bounds?: string; health?: string } = {};
   return {
     told: async <T>(part: keyof typeof failuresByPart, answer: Promise<T>): Promise<T | undefined> => {

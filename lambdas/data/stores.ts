@@ -11,7 +11,7 @@ import { startWaitBudget, withWaitBudget } from '../base/deadline.ts';
 import { formatNoAnswer, toObserved, tryCall } from '../base/errors.ts';
 import { listTableSeriesSelectors, observeTable } from './dynamodb-table/table.ts';
 import {
-  getBucketCopy,
+  getReplicationPair,
   groupMetricsByRule,
   listBucketSeriesSelectors,
   observeSourceBucket,
@@ -51,37 +51,37 @@ export async function observeStores(
       pendingSeries.then((result) => (result.ok ? known(result.value[index] ?? []) : toObserved<never>(result)));
   };
   const createFailureSelector = (bucket: BucketConfig): SeriesSelector =>
-    createFailedCopiesSelector(getBucketCopy(bucket, app, from), now_ms, failedCopiesSince_ms);
+    createFailedCopiesSelector(getReplicationPair(bucket, app, from), now_ms, failedCopiesSince_ms);
   const getTableMetrics = startMetricsRead('from', (candidate) =>
     candidate.kind === 'dynamodb-table' ? listTableSeriesSelectors(candidate.name, direction) : [],
   );
-  const getSourceMetrics = startMetricsRead('from', (candidate) =>
+  const getFailedCopyMetrics = startMetricsRead('from', (candidate) =>
     candidate.kind === 's3-bucket' ? [createFailureSelector(candidate)] : [],
   );
   const getDestinationMetrics = startMetricsRead('to', (candidate) =>
-    candidate.kind === 's3-bucket' ? listBucketSeriesSelectors(getBucketCopy(candidate, app, from)) : [],
+    candidate.kind === 's3-bucket' ? listBucketSeriesSelectors(getReplicationPair(candidate, app, from)) : [],
   );
   const observeBucket = async (store: BucketConfig, index: number): Promise<StoreObserved> => {
-    const copy = getBucketCopy(store, app, from);
+    const pair = getReplicationPair(store, app, from);
     const sourceContext = { app, region: from, clientOptions: clientOptions.from, now_ms };
-    const failedCopies = getSourceMetrics(index).then((observedSeries) =>
-      countFailedCopies(copy.source, createFailureSelector(store), observedSeries, sourceContext),
+    const failedCopies = getFailedCopyMetrics(index).then((observedSeries) =>
+      countFailedCopies(pair.source, createFailureSelector(store), observedSeries, sourceContext),
     );
     const [source, lags] = await Promise.all([
-      observeSourceBucket(copy, from, clientOptions.from, failedCopies),
+      observeSourceBucket(pair, from, clientOptions.from, failedCopies),
       getDestinationMetrics(index),
     ]);
     return { kind: 's3-bucket', ...source, metrics: lags.known ? known(groupMetricsByRule(lags.value)) : lags };
   };
-  const deadline = startWaitBudget(deadline_ms - now_ms);
-  const timeoutObservation = unknown(formatNoAnswer(deadline.limit_ms));
+  const waitBudget = startWaitBudget(deadline_ms - now_ms);
+  const timeoutObservation = unknown(formatNoAnswer(waitBudget.limit_ms));
   return Promise.all(
     stores.map((store, index) => {
       const observation: Promise<StoreObserved> =
         store.kind === 'dynamodb-table'
           ? observeTable(store.name, direction, clientOptions.to, getTableMetrics(index))
           : observeBucket(store, index);
-      return withWaitBudget<Observed<StoreObserved>>(deadline, observation.then(known), timeoutObservation);
+      return withWaitBudget<Observed<StoreObserved>>(waitBudget, observation.then(known), timeoutObservation);
     }),
   );
 }

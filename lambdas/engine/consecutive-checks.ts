@@ -4,7 +4,7 @@ import { getLastDecisionTime } from '../../core/engine/waiting.ts';
 import type { StepContext } from './runner/step.ts';
 
 /** Checks that take longer do not fit into one call of a function. */
-const MAX_INVOCATION_S = 45;
+const MAX_INLINE_STREAK_S = 45;
 
 /** From the first check of `verify.inARow` to the last, in seconds. */
 export const getStreakDuration_s = ({ verify }: Pick<ApplicationConfig, 'verify'>): number =>
@@ -12,7 +12,7 @@ export const getStreakDuration_s = ({ verify }: Pick<ApplicationConfig, 'verify'
 
 /** Each call makes one check then, and the ledger has since when all of them passed. */
 export const needsSeveralInvocations = (app: Pick<ApplicationConfig, 'verify'>): boolean =>
-  getStreakDuration_s(app) > MAX_INVOCATION_S;
+  getStreakDuration_s(app) > MAX_INLINE_STREAK_S;
 
 type Context = Pick<StepContext, 'app' | 'operation' | 'now_ms' | 'state'>;
 

@@ -9,7 +9,6 @@ export async function loadGroupOperations(ledger: Ledger, { members }: GroupRequ
   return (await loadOperations(ledger, ids)).filter((operation) => operation !== undefined);
 }
 
-/** Returns the newest operation of each application that has one. */
 export async function loadNewestOperations(
   ledger: Ledger,
   applications: readonly string[],

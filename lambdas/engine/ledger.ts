@@ -75,24 +75,24 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
       const recordsByStream = await reader.readAll(streams);
       return versionMode === undefined ? recordsByStream.map(requireSupportedVersion) : recordsByStream;
     },
-    readNewest: async (stream, count, before, versionMode) => {
-      const records = await table.readNewest(stream, count, before);
+    readNewest: async (stream, count, knownRecords, versionMode) => {
+      const records = await table.readNewest(stream, count, knownRecords);
       return versionMode === undefined ? requireSupportedVersion(records) : records;
     },
     isGenuine: (record) => verifyMac(kms, environment.macKeyId, record),
     append: async (stream, decide, readMode) => {
       const cacheRecords = (records: readonly LedgerRecord[]) =>
         readMode === undefined ? remember(stream, records) : records;
-      let before = cache.get(stream);
+      let knownRecords = cache.get(stream);
       for (let attempt = 0; attempt < MAX_APPEND_ATTEMPTS; attempt += 1) {
         // The condition on the place proves of what is appended that nothing came between. Nothing proves it of what is not.
         let records = requireSupportedVersion(
-          before ?? (await (readMode === undefined ? read(stream) : table.readNewest(stream, 1))),
+          knownRecords ?? (await (readMode === undefined ? read(stream) : table.readNewest(stream, 1))),
         );
         let newEvent = await decide(records);
-        if (newEvent === undefined && before !== undefined) {
+        if (newEvent === undefined && knownRecords !== undefined) {
           records = await read(stream);
-          if (records.length > before.length) newEvent = await decide(records);
+          if (records.length > knownRecords.length) newEvent = await decide(records);
         }
         if (newEvent === undefined) return { records, appended: undefined };
         const event = createNextEvent(stream, records.at(-1), newEvent, randomUUID(), new Date().toISOString());
@@ -106,7 +106,7 @@ export function createLedger(environment: Environment, cache: StreamCache = new 
         // After its first lost race, a writer goes on from the record that won. After more, it reads to the end of the
         // stream, which is faster than meeting each winner.
         const hasWinnerBody = attempt === 0 && winningItem['body'] !== undefined;
-        before = hasWinnerBody ? cacheRecords([...records, parseLedgerRecord(stream, winningItem)]) : undefined;
+        knownRecords = hasWinnerBody ? cacheRecords([...records, parseLedgerRecord(stream, winningItem)]) : undefined;
         // Without a random pause, all losers would return at the same instant, and all but one would lose again.
         await sleep(Math.random() * Math.min(MAX_BACKOFF_MS, 20 * 2 ** attempt));
       }
@@ -126,7 +126,6 @@ function requireSupportedVersion(records: readonly LedgerRecord[]): readonly Led
   return records;
 }
 
-/** Reads an operation's streams and folds them. */
 export async function loadOperation(ledger: Ledger, id: string): Promise<Operation | undefined> {
   const [operation] = await loadOperations(ledger, [id]);
   return operation;

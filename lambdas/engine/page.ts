@@ -71,8 +71,8 @@ function planArmedPages(operation: Operation, round: ApprovalRound, rule: Approv
   const vetoEndsAt = getVetoEnd(operation, round);
   if (vetoEndsAt === undefined) return undefined;
   const { hold, askedAt } = round;
-  const start_minutes = (Date.parse(hold?.at ?? vetoEndsAt) - Date.parse(askedAt)) / 60_000;
-  const laterStageMinutes = [...(hold ? [0] : []), ...rule.page_minutes].map((minutes) => start_minutes + minutes);
+  const windowEnd_minutes = (Date.parse(hold?.at ?? vetoEndsAt) - Date.parse(askedAt)) / 60_000;
+  const laterStageMinutes = [...(hold ? [0] : []), ...rule.page_minutes].map((minutes) => windowEnd_minutes + minutes);
   return {
     minutes: [0, ...laterStageMinutes],
     why: hold ? formatArmedHold(hold.says) : 'Muster has requested the promote by itself',
@@ -127,7 +127,7 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   );
   if (duePage === undefined) return;
   // The first member that waits for the answer pages for its whole group.
-  const members = await loadGroupOfRound(operation, deps);
+  const members = await loadMembersIfGroupRound(operation, deps);
   if (members !== undefined && members.find(isAskingWithGroup)?.id !== operation.id) return;
   const { appended } = await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
     records.some(
@@ -161,14 +161,13 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
     await recordArmedAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.now_ms()).toISOString() });
 }
 
-/** Returns the members of the operation's group if its newest round is the group's. */
-async function loadGroupOfRound(operation: Operation, { ledger }: StepDependencies) {
+async function loadMembersIfGroupRound(operation: Operation, { ledger }: StepDependencies) {
   const { group } = operation.request;
   return group && isGroupRound(operation, getCurrentRound(operation)) ? loadGroupOperations(ledger, group) : undefined;
 }
 
 /** An approved operation must not wait for SNS. */
-const PAGE_RETRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, bestEffort: false };
+const SINGLE_QUICK_TRY: RetryPolicy = { timeout_ms: 2_000, attempts: 1, bestEffort: false };
 
 /** Returns whether people were paged for the last decision, or for the unanswered requests before it. Pure. */
 export const wasPaged = ({ rounds }: Pick<Operation, 'rounds'>): boolean =>
@@ -182,7 +181,7 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
   if (topicArn === undefined || vote === undefined) return;
   const hasSoloVote = (member: Operation) =>
     getCurrentRound(member)?.votes.some(({ choice }) => choice === vote.choice);
-  if (((await loadGroupOfRound(operation, deps))?.find(hasSoloVote) ?? operation).id !== operation.id) return;
+  if (((await loadMembersIfGroupRound(operation, deps))?.find(hasSoloVote) ?? operation).id !== operation.id) return;
   try {
     await publishPagerMessage(
       topicArn,
@@ -190,7 +189,7 @@ export async function pageSoloApproval(operation: Operation, deps: PagingDepende
         { name: `${operation.id}-alone`, ...pageFormatter.formatSoloApproval(operation, config, vote) },
         config.slack.command,
       ),
-      PAGE_RETRY,
+      SINGLE_QUICK_TRY,
     );
   } catch (error) {
     logError('the page about a decision of one person was not sent', {
@@ -212,7 +211,7 @@ export async function resolvePage(operation: Operation, { config, pageFormatter 
         { name: operation.id, ...pageFormatter.formatResolved(operation, config), isResolved: true },
         config.slack.command,
       ),
-      PAGE_RETRY,
+      SINGLE_QUICK_TRY,
     );
   } catch (error) {
     // The approvers were reached and have answered, so they can close the incident themselves.

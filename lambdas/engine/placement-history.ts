@@ -1,6 +1,6 @@
 import { toEvents } from '../../core/engine/ledger.ts';
 import {
-  continuePlacementHistory,
+  createNextPlacementRecord,
   isPlacementCurrent,
   isWorthRecording,
   listPlacements,
@@ -30,7 +30,7 @@ export async function readCurrentPlacement(
 }
 
 /** Returns what the watch knows of the start of an outage, for a plan. A plan does without it if the ledger fails. */
-export async function readOutageStart(ledger: Ledger, application: string, home: string): Promise<Topology['since']> {
+export async function readOutageStarts(ledger: Ledger, application: string, home: string): Promise<Topology['since']> {
   const result = await tryCall(readCurrentPlacement(ledger, application));
   const recorded = result.ok ? result.value : undefined;
   // Without an outage the watch records only changes, so a gap in its observations would not show.
@@ -53,17 +53,17 @@ export async function recordPlacement(
   placement: Placement,
   isArmed = false,
 ): Promise<RecordedPlacement> {
-  let recordedPlacement = continuePlacementHistory(undefined, placement);
+  let recordedPlacement = createNextPlacementRecord(undefined, placement);
   await ledger.append(
     ledger.placement(application),
     (records) => {
       const previous = listPlacements(toEvents(records)).at(-1);
-      recordedPlacement = continuePlacementHistory(previous, placement, lastObservedAt.get(application));
+      recordedPlacement = createNextPlacementRecord(previous, placement, lastObservedAt.get(application));
       if (isArmed)
         recordedPlacement = { ...recordedPlacement, routedWhileUp: listRegionsRoutedWhileUp(previous, placement) };
-      const isArmedLossCheck =
+      const isArmedAndRegionLost =
         isArmed && Object.keys(recordedPlacement.lostSince).length > 0 && placement.at > (previous?.placement.at ?? '');
-      return isArmedLossCheck || isWorthRecording(previous, placement)
+      return isArmedAndRegionLost || isWorthRecording(previous, placement)
         ? { type: 'placement-observed', by: 'muster', data: recordedPlacement }
         : undefined;
     },

@@ -3,7 +3,7 @@ import { EMPTY_READINESS, type Readiness, type ReadinessSnapshot } from '../../c
 import type { Ledger } from './ledger.ts';
 
 /** The stream that records the checks of all applications. No application can have this name. */
-export const READINESS_RUNS_STREAM = '_runs';
+export const READINESS_RUNS_KEY = '_runs';
 
 /** This many changes show which findings flap within a day, and a trend. */
 export const READINESS_HISTORY_LENGTH = 40;
@@ -26,13 +26,13 @@ export const getLatestReadiness = (states: readonly ReadinessSnapshot[]): Readin
 
 /** Returns when the last check of all applications ended, UTC, ISO 8601. Undefined if there was none. */
 export async function readLastReadinessRunTime(ledger: Ledger): Promise<string | undefined> {
-  const [lastRecord] = await ledger.readNewest(ledger.ready(READINESS_RUNS_STREAM), 1);
+  const [lastRecord] = await ledger.readNewest(ledger.ready(READINESS_RUNS_KEY), 1);
   return lastRecord?.event.at;
 }
 
 /** Returns when the last check ended, and what it noted of an application. */
 export async function readLastReadinessRun(ledger: Ledger, application: string) {
-  const [lastRecord] = await ledger.readNewest(ledger.ready(READINESS_RUNS_STREAM), 1);
+  const [lastRecord] = await ledger.readNewest(ledger.ready(READINESS_RUNS_KEY), 1);
   const data = lastRecord?.event.type === 'readiness-looked' ? lastRecord.event.data : undefined;
   return {
     at: lastRecord?.event.at,

@@ -84,7 +84,7 @@ const IDS_PER_READ = 500;
 const OPERATIONS_PER_READ = 20;
 
 /** Rehearsals decide nothing, and there are more of them than of all else. */
-const isNotDrill = (id: string): boolean => findKindTraits(id)?.changes !== 'rolled-back';
+const isNotRehearsal = (id: string): boolean => findKindTraits(id)?.changes !== 'rolled-back';
 
 /**
  * Returns the newest operations, back to the one for which `isOldestNeeded` returns true. The operation that decided where the
@@ -97,8 +97,8 @@ export async function loadOperationsBackTo(
   isOldestNeeded: (operation: Operation) => boolean = hasDecidedPlacement,
   {
     initialCount = RECENT_OPERATION_COUNT,
-    isRelevant = isNotDrill,
-  }: { readonly initialCount?: number; readonly isRelevant?: typeof isNotDrill } = {},
+    isRelevant = isNotRehearsal,
+  }: { readonly initialCount?: number; readonly isRelevant?: typeof isNotRehearsal } = {},
 ): Promise<RecentOperations> {
   const newestEntries = await readLockEntries(ledger, application, initialCount);
   const recent = [...(await loadStartedOperations(ledger, newestEntries))];

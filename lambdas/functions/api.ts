@@ -35,14 +35,14 @@ export async function handler(event: UrlEvent): Promise<UrlResponse> {
     return jsonResponse(403, { refusal: refuseUnknownPrincipal(config, principal) });
   }
   const signed = parseSignedRequest(event);
-  const request = signed === undefined ? undefined : routeRequest(signed);
-  if (request === undefined) {
+  const route = signed === undefined ? undefined : routeRequest(signed);
+  if (route === undefined) {
     return jsonResponse(400, {
       error: 'Muster cannot read this request: use the command line of the version that is deployed',
     });
   }
   try {
-    return jsonResponse(200, await invokeForCli(readEnvironment(), request.functionName, request.inbound));
+    return jsonResponse(200, await invokeForCli(readEnvironment(), route.functionName, route.inbound));
   } catch (error) {
     logError(`not answered: ${String(error)}`);
     return jsonResponse(502, { error: error instanceof Error ? error.message : String(error) });

@@ -23,7 +23,7 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { logError } from '../base/log.ts';
 import { createLedger, loadOperation } from '../engine/ledger.ts';
-import { castArmedVote } from '../features/armed/vote.ts';
+import { settleVetoWindow } from '../features/armed/vote.ts';
 import { recordGroupVote, renderGroupVoteModal } from '../features/groups/vote.ts';
 import { showConfirmation } from '../slack/approve/confirmation.ts';
 import { type IncomingVote, parseVote } from '../slack/approve/incoming.ts';
@@ -45,7 +45,7 @@ export async function handler(inbound: InboundRequest | VetoPoll): Promise<Submi
   setUserAgentTag('approve');
   const environment = readEnvironment();
   if ('armed' in inbound) {
-    await castArmedVote({ config, environment, ledger: createLedger(environment) }, inbound);
+    await settleVetoWindow({ config, environment, ledger: createLedger(environment) }, inbound);
     return null;
   }
   const verified = await verifyRequest(config, environment, inbound.signed, Date.now());
@@ -132,20 +132,21 @@ async function castVote(
   incomingVote: IncomingVote,
   selfTest: SelfTestRequest | undefined,
 ): Promise<Refusal | undefined> {
-  const { operation } = incomingVote;
-  if (isSelfTestHidden(operation, selfTest)) return refuse('unknown-operation', { word: operation.slice(0, 60) });
-  return recordVote(context, incomingVote, selfTest === undefined ? verifyAccount : verifySelfTestLookup);
+  const { operation: operationId } = incomingVote;
+  if (isPersonVotingOnSelfTest(operationId, selfTest))
+    return refuse('unknown-operation', { word: operationId.slice(0, 60) });
+  return recordVote(context, incomingVote, selfTest === undefined ? verifyAccount : verifyAnyApproverLookup);
 }
 
 /** People cannot vote on a self-test, so Muster tells them that it does not exist. */
-const isSelfTestHidden = (operation: string, selfTest: SelfTestRequest | undefined): boolean =>
-  selfTest === undefined && findKindTraits(operation)?.isInternal === true;
+const isPersonVotingOnSelfTest = (operationId: string, selfTest: SelfTestRequest | undefined): boolean =>
+  selfTest === undefined && findKindTraits(operationId)?.isInternal === true;
 
 const verifyAccount: VerifyVoter = async (context, { slackUser }) =>
   (await checkAccountWithSlack(context, slackUser)) ?? checkApproverGroup(context, slackUser);
 
 /** Slack does not know the self-test's user. So Muster looks up an approver instead, which also tests lookups. */
-const verifySelfTestLookup: VerifyVoter = async (context) => {
+const verifyAnyApproverLookup: VerifyVoter = async (context) => {
   const approver = Object.values(context.config.people).find((person) => person.approver);
   const account = await context.slack.usersInfo(approver?.slack[0] ?? '');
   return account.ok ? undefined : refuseFailedLookup(account.failure);

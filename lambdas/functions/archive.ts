@@ -16,14 +16,14 @@ import {
 } from '../features/archive/truncation.ts';
 
 /** EventBridge Scheduler's event has no records. */
-type Event = Partial<Pick<DynamoDBStreamEvent, 'Records'>>;
+type ArchiveEvent = Partial<Pick<DynamoDBStreamEvent, 'Records'>>;
 
 /**
  * Copies every new event of the ledger, unchanged, to a bucket with Object Lock. An event that was changed, removed,
  * cut off or written a second time is counted in a metric with an alarm, because Muster itself never does that. Once a
  * day, on schedule, it compares the end of every stream with the table, and exports the runbooks.
  */
-export async function handler(event: Event): Promise<void> {
+export async function handler(event: ArchiveEvent): Promise<void> {
   setUserAgentTag('archive');
   const env = readEnvironment();
   const { region } = env;
@@ -71,11 +71,11 @@ export function toArchiveObject(record: DynamoDBRecord): { readonly key: string;
   const { Keys, NewImage, OldImage } = record.dynamodb ?? {};
   const stream = Keys?.['stream']?.S ?? 'unknown';
   const seq = padSequence(Keys?.['seq']?.N ?? '0');
-  const eventType = (record.eventName ?? 'unknown').toLowerCase();
-  const idSuffix = eventType === 'insert' ? '' : `-${record.eventID ?? ''}`;
+  const changeType = (record.eventName ?? 'unknown').toLowerCase();
+  const idSuffix = changeType === 'insert' ? '' : `-${record.eventID ?? ''}`;
   return {
-    key: `${archiveFolder(stream)}${seq}-${eventType}${idSuffix}.json`,
-    body: JSON.stringify({ event: eventType, new: NewImage ?? null, old: OldImage ?? null }),
+    key: `${archiveFolder(stream)}${seq}-${changeType}${idSuffix}.json`,
+    body: JSON.stringify({ event: changeType, new: NewImage ?? null, old: OldImage ?? null }),
   };
 }
 

@@ -33,9 +33,9 @@ export async function handler(event: CloudFormationCustomResourceEvent): Promise
 
 async function waitForHealthCheckData(id: string): Promise<boolean> {
   const route53 = new Route53Client(createClientConfig(ROUTE_53_REGION, STANDARD_RETRY));
-  const config = await readHealthCheck(route53, id);
+  const healthCheck = await readHealthCheck(route53, id);
   // A promote has pinned it. It is not new, and its checkers ask nothing.
-  if (config.Disabled === true) return true;
+  if (healthCheck.Disabled === true) return true;
   const sleep = (delay_ms: number) => new Promise<void>((resolve) => setTimeout(resolve, delay_ms));
-  return (await waitForSettledHealthCheck(route53, id, config, { now_ms: () => Date.now(), sleep })) !== undefined;
+  return (await waitForSettledHealthCheck(route53, id, healthCheck, { now_ms: () => Date.now(), sleep })) !== undefined;
 }

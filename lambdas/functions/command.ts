@@ -92,8 +92,8 @@ async function dispatch(
   }
 }
 
-const formatRequestReceipt = (operation: string): string =>
-  `\`${operation}\` is requested. Approvers answer in Slack, or with \`/dr approve ${operation}\`.`;
+const formatRequestReceipt = (operationId: string): string =>
+  `\`${operationId}\` is requested. Approvers answer in Slack, or with \`/dr approve ${operationId}\`.`;
 
 async function handleCommand(context: RequestContext, payload: CommandPayload, inbound: InboundRequest): Promise<void> {
   const request: CommandRequest = { payload, inbound, viewId: getViewId(inbound), person: undefined };
@@ -184,29 +184,29 @@ async function handleAction(context: RequestContext, payload: ActionPayload, inb
   const { actionId, ids } = payload;
   if (actionId === 'modal:move-back' && ids !== undefined)
     return handleMoveBack(context, payload, ids.operation, inbound);
-  const openedKind = (['promote', 'failback'] as const).find((candidate) => actionId === `modal:open-${candidate}`);
-  if (openedKind !== undefined && payload.application !== undefined)
-    return runAsCommand(context, payload, formatRequestCommand(openedKind, payload.application), inbound);
+  const kindToRequest = (['promote', 'failback'] as const).find((candidate) => actionId === `modal:open-${candidate}`);
+  if (kindToRequest !== undefined && payload.application !== undefined)
+    return runAsCommand(context, payload, formatRequestCommand(kindToRequest, payload.application), inbound);
   const modalOrCommand = await findFeatureModal(actionId)?.open(context, payload, Date.now());
   if (typeof modalOrCommand === 'string') return runAsCommand(context, payload, modalOrCommand, inbound);
   if (modalOrCommand !== undefined)
     return showModal(context, payload, viewId, modalOrCommand, refuse('button-not-opened'));
-  const kind = opensInputModal(actionId) ? actionId.slice('modal:'.length) : '';
+  const modalKind = opensInputModal(actionId) ? actionId.slice('modal:'.length) : '';
   const group = findGroupName(context.config, ids?.operation);
-  if (ids !== undefined && group !== undefined && isReasonModalKind(kind)) {
+  if (ids !== undefined && group !== undefined && isReasonModalKind(modalKind)) {
     const notOpenedRefusal = refuse('confirmation-not-opened', { application: group });
-    return showModal(context, payload, viewId, renderGroupStopModal(kind, ids.operation, group), notOpenedRefusal);
+    return showModal(context, payload, viewId, renderGroupStopModal(modalKind, ids.operation, group), notOpenedRefusal);
   }
   const operation = ids === undefined ? undefined : await loadOperation(context.ledger, ids.operation);
   const view =
-    operation === undefined || !isReasonModalKind(kind)
+    operation === undefined || !isReasonModalKind(modalKind)
       ? renderRefusalModal(refuse('button-unknown'))
-      : renderStopModal(kind, operation, ids?.round ?? 0);
+      : renderStopModal(modalKind, operation, ids?.round ?? 0);
   // To stop no dialog is needed.
   const refusal = refuse('confirmation-not-opened', { application: operation?.application ?? '<application>' });
   await Promise.all([
     showModal(context, payload, viewId, view, refusal),
-    operation && isReasonModalKind(kind) && vetoIfArmed(context, operation, payload.user),
+    operation && isReasonModalKind(modalKind) && vetoIfArmed(context, operation, payload.user),
   ]);
 }
 

@@ -26,7 +26,7 @@ interface FlagRequest {
 }
 
 /** An execution environment that was not asked for so long may have missed a failback. */
-const FLAG_CACHE_MS = 120_000;
+const ASSUME_FLAG_FOR_MS = 120_000;
 /** Until when a doubt counts as "the flag still exists". */
 let flagAssumedUntil_ms = 0;
 
@@ -49,7 +49,7 @@ export async function handler({ rawPath }: FlagRequest): Promise<FlagResponse> {
     logError(`in doubt: ${String(error)}`);
     if (Date.now() > flagAssumedUntil_ms) return toFlagResponse(503, 'in doubt');
   }
-  flagAssumedUntil_ms = Date.now() + FLAG_CACHE_MS;
+  flagAssumedUntil_ms = Date.now() + ASSUME_FLAG_FOR_MS;
   return toFlagResponse(200, 'the standby is active');
 }
 

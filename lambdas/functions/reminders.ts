@@ -6,7 +6,7 @@ import { config } from '../base/config.ts';
 import { readEnvironment } from '../base/environment.ts';
 import { readBotToken } from '../base/secrets.ts';
 import { createLedger } from '../engine/ledger.ts';
-import { assignRemindersToPresentPeople } from '../features/reminders/people.ts';
+import { assignToPresentPeople } from '../features/reminders/people.ts';
 import { loadRehearsalHistory, type RehearsalHistory } from '../features/reminders/rehearsal-history.ts';
 import { type ReminderDependencies, reserveReminder, sendReminders } from '../features/reminders/send.ts';
 import { createSlack } from '../slack/slack.ts';
@@ -31,7 +31,7 @@ export async function handler(): Promise<void> {
     const slack = createSlack(await readBotToken(env), config.slack.command, { retries: 0 });
     const deps: ReminderDependencies = { config, ledger, slack, today };
     const now = new Date(now_ms).toISOString();
-    const assignments = await assignRemindersToPresentPeople(
+    const assignments = await assignToPresentPeople(
       deps,
       takeMostUrgentReminders(dueReminders, MAX_REMINDERS_PER_MESSAGE),
       rehearsalHistories,

@@ -81,7 +81,7 @@ async function runSelfTest(test: SelfTestRun): Promise<string | undefined> {
       lastSentAt_ms.request = Date.now();
       lastRefusal = await sendSelfTestCommand(test.receiver, test.at_s, test.triggerId);
     }
-    if (operation !== undefined && needsApproval(operation) && isSendDue('vote')) {
+    if (operation !== undefined && isAwaitingFirstVote(operation) && isSendDue('vote')) {
       lastSentAt_ms.vote = Date.now();
       const { round = 1, nonce = '' } = getCurrentRound(operation) ?? {};
       const now_s = Math.floor(lastSentAt_ms.vote / 1000);
@@ -92,7 +92,7 @@ async function runSelfTest(test: SelfTestRun): Promise<string | undefined> {
   }
 }
 
-const needsApproval = (operation: Operation): boolean => {
+const isAwaitingFirstVote = (operation: Operation): boolean => {
   const round = getCurrentRound(operation);
   return round !== undefined && round.decision === undefined && round.votes.length === 0;
 };

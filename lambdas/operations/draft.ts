@@ -36,14 +36,14 @@ type Draft = Pick<EventData['operation-drafted'], 'application' | 'terms' | 'rea
   readonly choices: PlanChoices;
 };
 
-interface PlannedDraft {
+interface RecheckableDraft {
   readonly draft: Draft;
   /** Checks home again, and calls `onChange` for news. Returns a refusal if the draft still waits and has no plan. */
   recheck(onChange: () => Promise<unknown>): Promise<Refusal | undefined>;
 }
 
 /** Observes both regions and plans an operation, for `recordDraft`. If no plan is possible, it records the refusal. */
-export async function planOperation(deps: Dependencies, input: PlanInput): Promise<Result<PlannedDraft, Refusal>> {
+export async function planOperation(deps: Dependencies, input: PlanInput): Promise<Result<RecheckableDraft, Refusal>> {
   const { id, application, requester } = input;
   const app = deps.config.applications[application];
   if (app === undefined) {
@@ -67,7 +67,7 @@ async function planDraft(
   deps: Dependencies,
   input: PlanInput,
   app: ApplicationConfig,
-): Promise<Result<PlannedDraft, Refusal>> {
+): Promise<Result<RecheckableDraft, Refusal>> {
   const { id, kind, application, isLiveDrill } = input;
   // Runs in parallel with the observation of both regions, which takes longer, so the dialog waits no longer.
   const pendingReadiness = KIND_TRAITS[kind].moves.to === 'standby' ? readReadiness(deps, application) : undefined;
@@ -97,17 +97,17 @@ async function planDraft(
       topology = resampledTopology;
   const choices = shouldResample ? planFrom(topology) : firstChoices;
   if (!choices.ok) return choices;
-  const recheck: PlannedDraft['recheck'] = async (onChange) => {
-    let [shownChoice] = choices.value;
+  const recheck: RecheckableDraft['recheck'] = async (onChange) => {
+    let [lastValidChoice] = choices.value;
     let newestChoices: Result<PlanChoices, Refusal> = choices;
     for await (const observedTopology of resampleHome(application, app, topology, observe)) {
       newestChoices = planFrom({ ...observedTopology, draftLoad: choices.value[0].facts.load ?? NO_GROWTH });
       const result = await recordRecheck(deps, id, newestChoices);
       if (result === 'over') return undefined;
-      if (newestChoices.ok) [shownChoice] = newestChoices.value;
+      if (newestChoices.ok) [lastValidChoice] = newestChoices.value;
       if (result === 'news') await onChange();
     }
-    return !newestChoices.ok && isAwaitingRecheck(shownChoice) ? newestChoices.failure : undefined;
+    return !newestChoices.ok && isAwaitingRecheck(lastValidChoice) ? newestChoices.failure : undefined;
   };
   return ok({
     draft: { application, choices: choices.value, terms, ...(readiness === undefined ? {} : { readiness }) },

@@ -8,7 +8,7 @@ import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts'
 import { toObserved, tryCall } from '../base/errors.ts';
 import { readBucketCopyFaults } from '../engine/known-faults.ts';
 import type { Ledger } from '../engine/ledger.ts';
-import { readOutageStart } from '../engine/placement-history.ts';
+import { readOutageStarts } from '../engine/placement-history.ts';
 import { readLastReadinessRun } from '../engine/readiness-history.ts';
 import { loadOperationsBackTo } from '../engine/recent-operations.ts';
 import { observeFlag } from '../plan/observe-flag.ts';
@@ -20,18 +20,18 @@ export async function readPlanningHistory(
   app: ApplicationConfig,
   kind: OperationKind,
 ) {
-  const [lastMove, since, knownFaults, lastReadinessRun] = await Promise.all([
-    readLastMove(ledger, application, app, kind),
-    readOutageStart(ledger, application, app.home),
+  const [priorMoveFacts, outageStarts, bucketCopyFaults, lastReadinessRun] = await Promise.all([
+    readPriorMoveFacts(ledger, application, app, kind),
+    readOutageStarts(ledger, application, app.home),
     readBucketCopyFaults(ledger, application, app),
     // A plan does not fail for its samples: it takes what it has, and says so.
     tryCall(readLastReadinessRun(ledger, application)).then(toObserved),
   ]);
   const loadSamples = lastReadinessRun.known ? known(lastReadinessRun.value.samples) : lastReadinessRun;
   return {
-    ...lastMove,
-    since,
-    knownFaults,
+    ...priorMoveFacts,
+    since: outageStarts,
+    knownFaults: bucketCopyFaults,
     loadSamples,
     homeInstance: lastReadinessRun.known ? lastReadinessRun.value.homeInstance : undefined,
   };
@@ -41,7 +41,7 @@ export async function readPlanningHistory(
  * Returns where Muster's newest finished move holds users, and whether the flag still does. A promote needs it only
  * without a database (core/plan/promoted.ts), so with one nothing is read.
  */
-async function readLastMove(
+async function readPriorMoveFacts(
   ledger: Ledger,
   application: string,
   app: ApplicationConfig,

@@ -2,7 +2,6 @@ import { type EventData, type LockOverride, type PersonLock, toEvents } from '..
 import { listActiveLocks } from '../../core/engine/person-locks.ts';
 import type { Ledger } from '../engine/ledger.ts';
 
-/** Returns the people's locks that are now in force for an application. */
 export const loadActiveLocks = async (ledger: Ledger, application: string): Promise<readonly PersonLock[]> =>
   listActiveLocks(toEvents(await ledger.read(ledger.lock(application))));
 

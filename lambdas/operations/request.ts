@@ -12,7 +12,7 @@ import { getOperationConfig } from '../../core/engine/self-test.ts';
 import { createTerms, isSameTerms } from '../../core/engine/terms.ts';
 import { losesData, targetRegionConfirmation } from '../../core/plan/approval.ts';
 import { MAX_HOME_SAMPLES } from '../../core/plan/home.ts';
-import { getRepeatCommand } from '../../core/plan/live-drill.ts';
+import { getRepeatCommandParts } from '../../core/plan/live-drill.ts';
 import { startExecution } from '../aws/executions.ts';
 import type { Dependencies } from '../engine/dependencies.ts';
 import { acquireLock, refuseAlreadyRunning } from './operation-lock.ts';
@@ -62,7 +62,7 @@ const reject = (refusal: Refusal, field?: RefusedRequest['field']): RefusedReque
 });
 
 const rejectStaleDraft = ({ plan }: Operation, why: string): RefusedRequest =>
-  reject(refuse('draft-gone', { why, ...getRepeatCommand(plan) }));
+  reject(refuse('draft-gone', { why, ...getRepeatCommandParts(plan) }));
 
 /**
  * Requests a drafted operation (draft.ts), and is the only way to start one. It checks the request, takes the lock,
@@ -125,7 +125,7 @@ function checkDraft(
   const { id, application, ended, plan, request } = operation;
   if (request.requester !== input.requester) {
     return reject(
-      refuse('not-your-dialog', { who: formatNamesById(config, [request.requester]), ...getRepeatCommand(plan) }),
+      refuse('not-your-dialog', { who: formatNamesById(config, [request.requester]), ...getRepeatCommandParts(plan) }),
     );
   }
   if (ended !== undefined)
@@ -160,14 +160,14 @@ function checkInput(
   if (regionRefusal !== undefined) return err(reject(regionRefusal, 'region'));
   const reason = input.reason.trim();
   if (reason === '') return err(reject(refuse('reason-missing'), 'reason'));
-  const method = input.choice || (facts.stay === undefined ? 'proposed' : STAY_CHOICE);
-  if (method === STAY_CHOICE) return err(reject(refuse('stays'), 'choice'));
-  const chosen = request.choices.find(({ choice }) => choice === method);
+  const choiceId = input.choice || (facts.stay === undefined ? 'proposed' : STAY_CHOICE);
+  if (choiceId === STAY_CHOICE) return err(reject(refuse('stays'), 'choice'));
+  const chosen = request.choices.find(({ choice }) => choice === choiceId);
   if (chosen === undefined) return err(rejectStaleDraft(operation, 'it offers another method now'));
   // A method that gives up data needs a second check of home, which runs while the requester reads. So a fast requester
   // has to submit again. If that check never comes because its function died, the request passes later.
-  const hasSingleSample =
+  const isSecondSamplePending =
     (chosen.facts.home?.lookedAt.length ?? MAX_HOME_SAMPLES) <= 1 && draftAge_s <= SECOND_SAMPLE_WITHIN_S;
-  const needsSecondSample = hasSingleSample && request.requestedAt === undefined && losesData(chosen.plan);
+  const needsSecondSample = isSecondSamplePending && request.requestedAt === undefined && losesData(chosen.plan);
   return needsSecondSample ? err(reject(refuse('seen-once'))) : ok({ reason, choice: chosen.choice });
 }

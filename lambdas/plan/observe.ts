@@ -29,7 +29,7 @@ import { type ObservationLimits, PLAN_LIMITS, RECHECK_LIMITS, UNBATCHED_CLIENTS 
 import { observeFrontDoors } from './observe-fronts.ts';
 import {
   markIdleHomeFenced,
-  probeHome,
+  probeHomeDoorAndDatabase,
   type ServiceReadResult,
   toServiceProbes,
   toServiceReadResult,
@@ -55,7 +55,7 @@ export async function sampleHome(
     getClientOptions(app, bestEffortRetry(limits.home_ms)),
   );
   const [probes, services] = await Promise.all([
-    probeHome(app, limits),
+    probeHomeDoorAndDatabase(app, limits),
     Promise.all(app.services.map(async (service) => toServiceReadResult(await tryCall(homeClient.observe(service))))),
   ]);
   return evaluateHomeSamples([
@@ -101,7 +101,6 @@ export async function* resampleHome(
   }
 }
 
-/** Observes everything that a plan relies on. */
 type ObserveTopology = (name: string, app: ApplicationConfig, limits?: ObservationLimits) => Promise<Topology>;
 
 const mergeHomeSamples = (earlier: Topology, { samples }: HomeObservation): HomeObservation =>
@@ -165,7 +164,7 @@ export async function observeTopology(
     );
   const [probes, database, stores, standbyServices, homeServices, routing, fronts, schedules, recordSets] =
     await Promise.all([
-      probeHome(app, limits),
+      probeHomeDoorAndDatabase(app, limits),
       beforeDeadline(observeAppDatabase(app, now_ms, limits), unknown(`RDS in ${app.standby} gave ${timeoutText}`)),
       observeStores(listStores(app), app, { from: app.home, to: app.standby }, now_ms, {
         sourceTimeout_ms: limits.home_ms,

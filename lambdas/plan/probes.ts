@@ -81,10 +81,10 @@ function toCapacityProbe(app: ApplicationConfig, { name, running, desired, healt
 }
 
 /** Home's database control plane and the application itself, behind home's own load balancer. */
-export async function probeHome(app: ApplicationConfig, limits: ObservationLimits): Promise<Probe[]> {
+export async function probeHomeDoorAndDatabase(app: ApplicationConfig, limits: ObservationLimits): Promise<Probe[]> {
   const parts = getDatabaseRules(app).parts.filter(({ side }) => side === 'home');
   const probes = await Promise.all([
-    probeApplication(app, limits.home_ms),
+    probeHomeFrontDoor(app, limits.home_ms),
     ...parts.map((part) => probeDatabase(app, part, limits)),
   ]);
   return probes.flat();
@@ -138,7 +138,7 @@ async function probeDatabase(app: ApplicationConfig, part: DatabasePart, limits:
     : [apiProbe, { ...databaseProbe, result: 'untold', detail: 'only RDS there knows its status, and did not say' }];
 }
 
-export async function probeApplication(app: ApplicationConfig, home_ms: number): Promise<Probe> {
+export async function probeHomeFrontDoor(app: ApplicationConfig, home_ms: number): Promise<Probe> {
   const part = 'frontDoor';
   const what = `application at ${app.traffic.home.target}`;
   const stopwatch = startStopwatch();

@@ -45,12 +45,12 @@ export async function addInstanceAfterMove(
   )
     return;
   const client = getClient(getApprovedAppOr(history.app, operation));
-  const cluster = client && (await tryCall(client.observeCluster()));
-  if (client === null || cluster?.ok !== true) return;
+  const clusterResult = client && (await tryCall(client.observeCluster()));
+  if (client === null || clusterResult?.ok !== true) return;
   const { id } = plannedInstance;
   const region = operation.plan.to;
   const record = (note: Note): Promise<void> => recordNoteOnce(ledger, operation.id, 'promote-database', note);
-  const observedInstance = findInstance(cluster.value, id);
+  const observedInstance = findInstance(clusterResult.value, id);
   if (observedInstance !== undefined && isInstanceServing(observedInstance)) {
     const commands = observedInstance.isWriter === true ? [] : [formatClusterFailoverCommand(region, plannedInstance)];
     return record({ kind: 'instance-ready', instance: id, commands });
@@ -64,7 +64,7 @@ export async function addInstanceAfterMove(
   }
   if ((await guard.check({ kind: 'keep-capacity', region })) !== undefined) return;
   await record({ kind: 'instance-requested', instance: id, class: plannedInstance.class });
-  const result = await tryCall(client.create(plannedInstance, cluster.value, operation.id));
+  const result = await tryCall(client.create(plannedInstance, clusterResult.value, operation.id));
   if (result.ok && result.value) return;
   const isPermanentRefusal = !result.ok && result.failure.kind === 'refused' && !isRetryableRefusal(result.failure);
   const isOverdue = secondsSince(verifiedAt, now_ms) >= INSTANCE_OVERDUE_S;

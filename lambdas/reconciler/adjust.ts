@@ -6,7 +6,7 @@ import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { type DesiredSetting, isHomeBackToNormal, planHomeRestore, planRollback } from '../../core/engine/undo.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
 import { findDueHomeRestore, findDueRollback, findDueScaleIn } from '../../core/reconciler/due.ts';
-import { planScaleIn } from '../../core/slack/bake.ts';
+import { planIdleCapacity } from '../../core/slack/bake.ts';
 import { isRefusedByGuard } from '../../core/steps/guard.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffortRetry } from '../base/clients.ts';
@@ -67,10 +67,10 @@ export async function restoreHomeAfter(
   const isEarlierWithHomeNormal = (entry: Operation): boolean =>
     entry.request.draftedAt < operation.request.draftedAt && isHomeBackToNormal(entry);
   const { recent } = await loadOperationsBackTo(ledger, history.name, isEarlierWithHomeNormal);
-  const operationsSince = recent.slice(recent.findIndex(({ id }) => id === operation.id));
+  const operationAndEarlier = recent.slice(recent.findIndex(({ id }) => id === operation.id));
   const { restored } = operation.home;
   const { done, left } = await applySettings(
-    listPendingSettings(planHomeRestore(operationsSince, app), restored),
+    listPendingSettings(planHomeRestore(operationAndEarlier, app), restored),
     app,
     guard,
     deps.now_ms,
@@ -98,9 +98,9 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
     getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
   );
   const results = await Promise.all(app.services.map((service) => tryCall(client.observe(service))));
-  const pageSettings = region === app.standby ? await findStandbyPageSetting(history, deps, guard) : [];
+  const staticPageSettings = region === app.standby ? await listStaticPageSettings(history, deps, guard) : [];
   const settings = listPendingSettings(
-    [...pageSettings, ...planScaleIn(operation, app, results.map(toObserved))],
+    [...staticPageSettings, ...planIdleCapacity(operation, app, results.map(toObserved))],
     scaledIn,
   );
   const { done, left } = await applySettings(settings, app, guard, deps.now_ms);
@@ -114,7 +114,7 @@ export async function endBake(history: ApplicationHistory, deps: ReconcilerDepen
 }
 
 /** Returns what the standby's listener showed before a promote opened it, unless people have put something there. */
-async function findStandbyPageSetting(
+async function listStaticPageSettings(
   { app, name }: ApplicationHistory,
   { ledger }: ReconcilerDependencies,
   guard: Guard,

@@ -5,7 +5,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { secondsSince } from '../../core/engine/waiting.ts';
 import type { Placement } from '../../core/plan/placement.ts';
 import { findSignOfReturnHome } from '../../core/reconciler/sign-of-home.ts';
-import { canUndoMoveHome, findInterruption } from '../../core/steps/interruption.ts';
+import { findInterruption, wouldUndoMissedMoveHome } from '../../core/steps/interruption.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import type { Guard } from '../steps/guard.ts';
 import { doBothRegionsClaimWriter } from './disputed-writer.ts';
@@ -24,7 +24,7 @@ export async function checkInterruption(
   const now = new Date(now_ms).toISOString();
   const candidates = new Set([history.recent[0], findIntentHolder(history.recent)]);
   for (const operation of candidates) {
-    if (operation === undefined || !canUndoMoveHome(operation, now)) continue;
+    if (operation === undefined || !wouldUndoMissedMoveHome(operation, now)) continue;
     const interruption = findInterruption(operation, now);
     if (interruption?.sign !== undefined) continue;
     const checkEvent = interruption && (await observeAfterInterruption(operation, history, guard));

@@ -3,7 +3,7 @@ import { isSuccessfulMove, mayHaveMovedApplication } from '../../core/engine/int
 import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
-import { removeDrillResources } from '../steps/clean-drill.ts';
+import { rollBackDrill } from '../steps/clean-drill.ts';
 import type { Guard } from '../steps/guard.ts';
 import { recordRollback } from './rollback-log.ts';
 
@@ -26,7 +26,7 @@ export async function cleanUpDrills(
     const app = newerOperations.some((operation) => isSuccessfulMove(operation) || mayHaveMovedApplication(operation))
       ? { ...getApprovedAppOr(history.app, drill), services: [] }
       : getApprovedAppOr(history.app, drill);
-    const data = await removeDrillResources(drill, app, findBlockingOperationId(newerOperations), guard, deps.now_ms);
+    const data = await rollBackDrill(drill, app, findBlockingOperationId(newerOperations), guard, deps.now_ms);
     if (data !== undefined) await recordRollback(deps.ledger, drill.id, data);
   }
 }

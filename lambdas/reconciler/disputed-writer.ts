@@ -9,7 +9,7 @@ import { getDatabaseClient } from '../data/kinds.ts';
 const CALL_TIMEOUT_MS = 3_000;
 
 /** Returns whether users are home, and each region names itself as the writer. */
-export const isWriterDisputed = async (app: ApplicationConfig, placement: Placement): Promise<boolean> =>
+export const isWriterDisputedWithUsersHome = async (app: ApplicationConfig, placement: Placement): Promise<boolean> =>
   listUserRegions(placement).join() === app.home && doBothRegionsClaimWriter(app, placement);
 
 /**

@@ -30,7 +30,7 @@ import {
 import { applyFenceAction, observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
 import { restoreHome, restoreHomeAfter } from './adjust.ts';
-import { isWriterDisputed } from './disputed-writer.ts';
+import { isWriterDisputedWithUsersHome } from './disputed-writer.ts';
 
 /** Time limit for each check and each change at home. */
 const HOME_TIMEOUT_MS = 3_000;
@@ -62,7 +62,12 @@ export async function enforceFence(
   // An operation holds a fence only while its call that moves the application stands.
   if (operation !== fenceHolder) return;
   const mayBeMovedBack = canLiftFence || !isReplacingOldWriter(operation, new Date(deps.now_ms).toISOString());
-  if (mayBeMovedBack && decision.changes.length > 0 && (await isWriterDisputed(app, await guard.observe()))) return;
+  if (
+    mayBeMovedBack &&
+    decision.changes.length > 0 &&
+    (await isWriterDisputedWithUsersHome(app, await guard.observe()))
+  )
+    return;
   const checkGuard = () => guard.check({ kind: 'fence', region: operation.plan.from, holder: fenceHolder });
   const refusal = await applyFenceChanges(decision.changes, operation, scope, checkGuard, deps);
   if (refusal === undefined) await recordFenceState(operation, decision, deps);

@@ -17,7 +17,7 @@ import { readCurrentPlacement } from '../engine/placement-history.ts';
 import type { ApplicationHistory, ReconcilerDependencies } from '../engine/recent-operations.ts';
 import { observeFence } from '../steps/fence/fence-home.ts';
 import type { Guard } from '../steps/guard.ts';
-import { isWriterDisputed } from './disputed-writer.ts';
+import { isWriterDisputedWithUsersHome } from './disputed-writer.ts';
 import { applyFenceChanges } from './keep-fence.ts';
 
 const CALL_TIMEOUT_MS = 3_000;
@@ -55,13 +55,13 @@ export async function reconcileIntent(
     findEventToRecord(name, toGuardFacts(lastPlacement)) !== undefined
   ) {
     const facts = toGuardFacts(await guard.observeAgain());
-    if (await isWriterDisputed(app, facts.placement)) return;
-    const stoppedWorkers = await stopWorkers(facts, operationToNotify, history, deps, guard);
+    if (await isWriterDisputedWithUsersHome(app, facts.placement)) return;
+    const stopOutcome = await stopMisplacedWorkers(facts, operationToNotify, history, deps, guard);
     if (
-      stoppedWorkers !== 'stopping' &&
+      stopOutcome !== 'stopping' &&
       !mayExternalMoveContinue(facts, await readCurrentPlacement(ledger, name), deps.now_ms)
     )
-      await record(operationToNotify, findEventToRecord(name, facts, stoppedWorkers));
+      await record(operationToNotify, findEventToRecord(name, facts, stopOutcome));
   }
   // Only a duty that has just tried again knows that the guard still refuses.
   const describeRefusal = (candidate: Operation) =>
@@ -91,7 +91,7 @@ function findEventToRecord(name: string, facts: GuardFacts, stoppedWorkers?: Wor
 type WorkersToStop = ReturnType<typeof findWorkersToStop>;
 
 /** Returns the workers that are off now, or `stopping` if the next run has to tell. */
-async function stopWorkers(
+async function stopMisplacedWorkers(
   facts: GuardFacts,
   operation: Operation,
   history: ApplicationHistory,

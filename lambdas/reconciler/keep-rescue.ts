@@ -27,7 +27,7 @@ export async function preserveRescueSnapshot(
   { app, recent }: ApplicationHistory,
   deps: ReconcilerDependencies,
 ): Promise<void> {
-  const operation = findOperationAwaitingRescue(recent);
+  const operation = findOperationToCheckForRescue(recent);
   if (operation === undefined || !isPollDue(deps.now_ms)) return;
   const { from } = operation.plan;
   const client = getRebuildClient(app, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)))?.getRescueClient?.(
@@ -35,16 +35,16 @@ export async function preserveRescueSnapshot(
   );
   if (client === undefined) return;
   const { cluster, within_days } = client;
-  const snapshots = await tryCall(client.list());
-  if (!snapshots.ok) return;
+  const listResult = await tryCall(client.list());
+  if (!listResult.ok) return;
   const { state, snapshot = null } = operation.home.rescue ?? {};
   if (state === 'kept') {
     const says = `the snapshot ${snapshot} in ${from} is gone`;
-    if (snapshots.value.every(({ id }) => id !== snapshot))
+    if (listResult.value.every(({ id }) => id !== snapshot))
       await recordRescue(deps, operation.id, { state: 'deleted', snapshot, says });
     return;
   }
-  const rescue = getRescueState(cluster, snapshots.value, digest);
+  const rescue = getRescueState(cluster, listResult.value, digest);
   // The next check shows the result. Muster starts the copy again until it exists.
   const copyResult =
     rescue.state === 'to-copy'
@@ -76,7 +76,7 @@ const findPermanentRefusal = (failure: AwsCallFailure): string | undefined =>
 const isPollDue = (now_ms: number): boolean => Math.floor(now_ms / 60_000) % POLL_INTERVAL_MINUTES === 0;
 
 /** Returns the newest operation whose old writer may have unreplicated writes, until their copy is deleted or cannot come. Pure. */
-function findOperationAwaitingRescue(newestFirst: readonly Operation[]): Operation | undefined {
+function findOperationToCheckForRescue(newestFirst: readonly Operation[]): Operation | undefined {
   const operation = newestFirst.find(({ ended, plan, steps }) => {
     const promoteOutcome = steps.get('promote-database')?.outcome;
     return ended !== undefined && plan.forced && (promoteOutcome === 'done' || promoteOutcome === 'adopted');

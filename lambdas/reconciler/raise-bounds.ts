@@ -2,7 +2,7 @@ import { planCapacityRaise } from '../../core/aws/capacity.ts';
 import { isSameIgnoringSays } from '../../core/base/same.ts';
 import { getSide } from '../../core/base/side.ts';
 import { getComputeRules } from '../../core/compute/kinds.ts';
-import { type HeldMinimum, listHeldMinimums } from '../../core/engine/held-minimums.ts';
+import { type HeldMinimum, listMinimumsToRelease } from '../../core/engine/held-minimums.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
 import type { Note } from '../../core/engine/notes.ts';
 import type { Operation } from '../../core/engine/operation.ts';
@@ -37,8 +37,8 @@ export async function retryScalingBounds(
   const operation = findIntentHolder(history.recent);
   if (operation?.ended === undefined || !lacksScalingBounds(operation)) return;
   const { plan } = operation;
-  const configuredApp = getApprovedAppOr(history.app, operation);
-  const app = applyPlanToApp(plan, configuredApp);
+  const approvedApp = getApprovedAppOr(history.app, operation);
+  const app = applyPlanToApp(plan, approvedApp);
   const client = createCapacityClient(plan.to, 'standby', getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)));
   const services = app.services.filter(
     (service) => getComputeRules(service).hasSeparateBoundsApi && plan.without?.includes(service.name) !== true,
@@ -48,7 +48,7 @@ export async function retryScalingBounds(
   );
   const raises = observations.flatMap(({ service, seen }) => {
     // Not the plan's minimum: the time to give that back may be over.
-    const { min } = (configuredApp.services.find(({ name }) => name === service.name) ?? service).active;
+    const { min } = (approvedApp.services.find(({ name }) => name === service.name) ?? service).active;
     // The count as well: the old bounds may have held it down.
     const capacity = seen.ok ? planCapacityRaise(seen.value, { ...service.active, min }) : undefined;
     return capacity === undefined ? [] : [{ service, capacity }];
@@ -80,7 +80,7 @@ export async function releaseHeldMinimums(
   guard: Guard,
 ): Promise<void> {
   const operation = findIntentHolder(history.recent);
-  const heldMinimums = operation === undefined ? [] : listHeldMinimums(operation, history.recent, deps.now_ms);
+  const heldMinimums = operation === undefined ? [] : listMinimumsToRelease(operation, history.recent, deps.now_ms);
   if (operation === undefined || heldMinimums.length === 0) return;
   const { app } = history;
   // The rollback of a later operation would bring back the minimum that it found.

@@ -60,10 +60,10 @@ export function listPlacementEvents(
   const verdict =
     operation.plan.forced && probes.length > 0 ? evaluateHomeProbes(probes) : getLastHomeVerdict(operation);
   const summary = probes.map(({ what, result, detail }) => `${what}: ${result} (${detail})`).join('; ');
-  const home = { region: app.home, isLost: isRegionLost(placement, app.home) };
-  const isRegionLossUpToDate = operation.plan.forced || home.isLost === (operation.lostRegion !== undefined);
+  const homeLoss = { region: app.home, isLost: isRegionLost(placement, app.home) };
+  const isRegionLossUpToDate = operation.plan.forced || homeLoss.isLost === (operation.lostRegion !== undefined);
   return [
-    ...(isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: home } as const]),
+    ...(isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: homeLoss } as const]),
     ...(verdict === getLastHomeVerdict(operation)
       ? []
       : [{ type: 'home-observed', by, data: { verdict, says: summary } } as const]),

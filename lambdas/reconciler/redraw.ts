@@ -32,7 +32,6 @@ export async function redrawStaleMessages(history: RecentOperations, deps: Recon
   }
 }
 
-/** Returns whether an operation ended so long ago that its message no longer matters. Pure. */
 function isTooOldToRedraw({ ended, home: { intentBlocked, fence }, undone }: Operation, now_ms: number): boolean {
   if (ended === undefined) return false;
   const lastNewsAt_ms = Math.max(

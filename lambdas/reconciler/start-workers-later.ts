@@ -53,11 +53,11 @@ export async function retryWorkerStart(
   for (const service of unstartedServices) {
     const observation = await tryCall(createCapacityClient(...clientArguments).observeCount(service));
     // The count may have followed the load. No one would give back a minimum that is raised now.
-    const desired =
+    const intendedCount =
       getIntent(operation).capacity.services.find((entry) => entry.service === service.name)?.desired ?? 0;
     const targetCapacity = {
       ...service.active,
-      desired: Math.min(service.active.max, Math.max(service.active.desired, desired)),
+      desired: Math.min(service.active.max, Math.max(service.active.desired, intendedCount)),
     };
     const capacity = observation.ok ? planCapacityRaise(observation.value, targetCapacity) : undefined;
     if (capacity !== undefined && (await canStart('services', service.name)))

@@ -1,5 +1,5 @@
 import { isStepId, type StepId } from '../../core/engine/steps.ts';
-import { isOperationId } from '../../core/slack/command-arguments.ts';
+import { canBeOperationId } from '../../core/slack/command-arguments.ts';
 import { PICKER_MODAL, type ReminderIds } from '../../core/slack/inbound.ts';
 import { parseOrigin, type RequestOrigin } from '../../core/slack/slack-origin.ts';
 
@@ -162,18 +162,18 @@ const NONCE_PATTERN = /^[a-f0-9-]{36}$/;
 export function parsePayloadIds(json: string): PayloadIds | undefined {
   const data = parseJsonObject(json);
   const operation = asString(data?.['operation']);
-  if (data === undefined || !isOperationId(operation)) return undefined;
-  const { round, rounds, shown } = data;
+  if (data === undefined || !canBeOperationId(operation)) return undefined;
+  const { round, rounds, shown: planRevision } = data;
   const kind = VOTE_KINDS.find((voteKind) => voteKind === data['kind']);
   const rawStep = asString(data['step']);
   const step = isStepId(rawStep) ? rawStep : undefined;
   const rawNonce = asString(data['nonce']);
   const nonce = NONCE_PATTERN.test(rawNonce) ? rawNonce : undefined;
   const finding = asString(data['finding']);
-  if (data['finding'] !== undefined && !isOperationId(finding)) return undefined;
+  if (data['finding'] !== undefined && !canBeOperationId(finding)) return undefined;
   const isCountOrAbsent = (value: unknown): boolean =>
     value === undefined || (Number.isSafeInteger(value) && Number(value) >= 0);
-  if (!isCountOrAbsent(round) || !isCountOrAbsent(shown)) return undefined;
+  if (!isCountOrAbsent(round) || !isCountOrAbsent(planRevision)) return undefined;
   if (rounds !== undefined && !(Array.isArray(rounds) && rounds.every(isCountOrAbsent))) return undefined;
   if (data['nonce'] !== undefined && nonce === undefined) return undefined;
   if ((data['kind'] !== undefined && kind === undefined) || (data['step'] !== undefined && step === undefined)) {
@@ -187,7 +187,7 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
     ...(step === undefined ? {} : { step }),
     ...(nonce === undefined ? {} : { nonce }),
     ...(finding === '' ? {} : { finding }),
-    ...(shown === undefined ? {} : { shown: Number(shown) }),
+    ...(planRevision === undefined ? {} : { shown: Number(planRevision) }),
     ...(data['isChecking'] === true ? { isChecking: true } : {}),
   };
 }
@@ -195,16 +195,17 @@ export function parsePayloadIds(json: string): PayloadIds | undefined {
 /** A button that is about an application and no operation. */
 function parseApplication(json: string): string | undefined {
   const application = asString(parseJsonObject(json)?.['application']);
-  return isOperationId(application) ? application : undefined;
+  return canBeOperationId(application) ? application : undefined;
 }
 
 /** Reads the ids of an application's reminder, and of the last rehearsal that had passed when it was sent. */
 function parseReminderIds(json: string): ReminderIds | undefined {
   const data = parseJsonObject(json);
-  const reminder = asString(data?.['reminder']);
-  const after = data?.['after'] ?? null;
-  if (!isOperationId(reminder) || !(after === null || isOperationId(asString(after)))) return undefined;
-  return { reminder, after: after === null ? null : asString(after) };
+  const application = asString(data?.['reminder']);
+  const lastPassedDrillId = data?.['after'] ?? null;
+  if (!canBeOperationId(application) || !(lastPassedDrillId === null || canBeOperationId(asString(lastPassedDrillId))))
+    return undefined;
+  return { reminder: application, after: lastPassedDrillId === null ? null : asString(lastPassedDrillId) };
 }
 
 /**

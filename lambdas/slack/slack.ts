@@ -10,7 +10,6 @@ import type { SignedRequest } from '../../core/slack/inbound.ts';
 import { isTransientSlackError } from '../../core/slack/platform-errors.ts';
 import { fetchAndClose } from '../base/connections.ts';
 
-/** Why a call to Slack failed. A closed list. */
 export type SlackFailure =
   /**
    * No answer came in time, or Slack reported its own failure. The call may have had its effect, unless `hadNoEffect`
@@ -23,13 +22,11 @@ export type SlackFailure =
 
 export type SlackResult<T> = Result<T, SlackFailure>;
 
-/** The place of a message. */
 export interface MessageRef {
   readonly channel: string;
   readonly ts: string;
 }
 
-/** How a message is posted. */
 export interface PostOptions {
   /** The message above: this one is a reply to it. */
   readonly thread?: string | undefined;
@@ -39,7 +36,6 @@ export interface PostOptions {
   readonly dedupeKey?: string;
 }
 
-/** A text file. */
 interface TextFile {
   readonly name: string;
   readonly title: string;
@@ -156,7 +152,6 @@ export function createSlack(
   };
 }
 
-/** A UUID that is always the same for the same words. */
 function createStableUuid(seed: string): string {
   const hex = createHash('sha256').update(seed).digest('hex');
   return [hex.slice(0, 8), hex.slice(8, 12), `8${hex.slice(13, 16)}`, `8${hex.slice(17, 20)}`, hex.slice(20, 32)].join(

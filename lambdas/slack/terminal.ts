@@ -65,12 +65,12 @@ export class CliResponder implements Responder {
       (this.#person?.slack ?? []).map((user) => withSlackTimeout(this.#slack.usersInfo(user))),
     );
     const accounts = asked.flatMap((result) => (result.ok ? [result.value] : []));
-    const isAllowed =
+    const mayBeAllowed =
       accounts.length < asked.length || accounts.some((account) => !checkSlackAccount(this.#config, account));
     const [first] = accounts;
     const teams = [this.#config.slack.team_id];
     const assumedAccount = { user: principal, teams, deleted: false, bot: false, guest: false };
-    return { ok: true, value: isAllowed || first === undefined ? assumedAccount : first };
+    return { ok: true, value: mayBeAllowed || first === undefined ? assumedAccount : first };
   }
 
   /** Posts to the channel, because everyone must see the message, even if the request came from the command line. */

@@ -36,7 +36,7 @@ export async function findPlannedMoveBlocker(context: StepContext): Promise<Move
   const isPreflightSkipped = steps.get('preflight')?.outcome === 'skipped';
   if (plan.forced || !isMove(plan) || noReturn !== undefined || isPreflightSkipped) return undefined;
   const blockers = await Promise.all([
-    findTrafficBlocker(context),
+    findRecordSetBlocker(context),
     findTableBlocker(context),
     ...(isInPreflight(context)
       ? [
@@ -75,10 +75,7 @@ async function findDatabaseCopyBlocker({
 }
 
 /** Route 53 refuses to write a set whose health check is gone, and does not define where an existing one leads users. */
-async function findDeletedHealthCheckProblem(
-  { app }: StepContext,
-  sets: readonly RecordSet[],
-): Promise<string | undefined> {
+async function findMissingHealthCheck({ app }: StepContext, sets: readonly RecordSet[]): Promise<string | undefined> {
   for (const id of listHealthCheckIds(sets.map(summarizeRecordSet))) {
     const check = await tryCall(readHealthCheck(createRoute53Client(app, CALL_TIMEOUT_MS), id));
     if (!check.ok && check.failure.kind === 'refused' && check.failure.code === 'NoSuchHealthCheck')
@@ -95,7 +92,7 @@ export const decideBlocked = (
 ): Decision<never, never> =>
   isTransient === true && elapsed_s < TRANSIENT_WAIT_S ? { do: 'wait', why } : { do: 'pause', why, options };
 
-async function findTrafficBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
+async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { app, operation } = context;
   const { from, oneRegion } = operation.plan;
   const sets = await tryCall(readRecordSets(app, getRoute53Retry(from)));
@@ -125,7 +122,7 @@ async function findTrafficBlocker(context: StepContext): Promise<MoveBlocker | u
       return { why: `Users would be sent to ${target}, which does not exist. Correct Route 53 or muster.yaml` };
     }
   }
-  return isInPreflight(context) ? toBlocker(await findDeletedHealthCheckProblem(context, candidateSets)) : undefined;
+  return isInPreflight(context) ? toBlocker(await findMissingHealthCheck(context, candidateSets)) : undefined;
 }
 
 /** Without a switchover, users are served while `stop-writes` waits for the tables. */

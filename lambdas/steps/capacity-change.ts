@@ -35,13 +35,13 @@ export function findCapacityGap(
   observation: ServiceObserved,
   required: CapacityConfig,
   state: StepState | undefined,
-  revertedBy?: string,
+  scaleInCause?: string,
 ): CapacityGap {
   const raisedCapacity = planCapacityRaise(observation, withMinimumAtDesired(required));
   const boundsProblem = observation.unreadParts?.bounds;
   if (raisedCapacity === undefined)
     return boundsProblem === undefined ? {} : { boundsProblem: `${service.name} (${boundsProblem})` };
-  const change = createCapacityChange(service, observation, raisedCapacity, revertedBy);
+  const change = createCapacityChange(service, observation, raisedCapacity, scaleInCause);
   if (state?.acts.some(({ act }) => isSameAct(act, change.act)) !== true) return { change };
   const areBoundsPending =
     raisedCapacity.min !== observation.min ||
@@ -70,10 +70,10 @@ export function createCapacityChange(
   /**
    * The activity that took away the capacity that was set before, in words. Left out if it is set for the first time.
    */
-  revertedBy?: string,
+  scaleInCause?: string,
 ): StepChange<CapacityAction> {
   const { region } = observation;
-  const repeatFields = revertedBy === undefined ? {} : ({ again: true, says: revertedBy } as const);
+  const repeatFields = scaleInCause === undefined ? {} : ({ again: true, says: scaleInCause } as const);
   const resource = { kind: service.kind, name: service.name };
   return {
     action: { service: service.name, capacity },

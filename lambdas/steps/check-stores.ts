@@ -53,7 +53,6 @@ export function createStoreCheckStep<Id extends 'check-tables' | 'check-buckets'
   };
 }
 
-/** Pure. */
 export function checkStore(
   store: StoreConfig,
   observation: Observed<StoreObserved> | undefined,

@@ -9,30 +9,30 @@ import { applySettings } from './rollback.ts';
  * Removes the resources that a rehearsal created, and checks that they are gone. `findBlockingOperationId` is another operation that
  * works in the standby. While there is one, the rehearsal's capacity stays as it is.
  */
-export async function removeDrillResources(
+export async function rollBackDrill(
   drill: Operation,
   app: ApplicationConfig,
-  blockingOperation: string | undefined,
+  blockingOperationId: string | undefined,
   guard: Guard,
   now_ms: number,
 ): Promise<Adjustments | undefined> {
   const settings = planRollback(drill, app);
   if (settings.length === 0) return undefined;
-  const canRollBack = (kind: string): boolean => kind === 'record' || blockingOperation === undefined;
+  const canRollBack = (kind: string): boolean => kind === 'record' || blockingOperationId === undefined;
   const adjustments = await applySettings(
     settings.filter(({ kind }) => canRollBack(kind)),
     app,
     guard,
     now_ms,
   );
-  if (blockingOperation === undefined) return adjustments;
+  if (blockingOperationId === undefined) return adjustments;
   const deferred = settings
     .filter(({ kind }) => !canRollBack(kind))
     .map(({ change: { resource, region, before } }) => ({
       resource,
       region,
       value: before,
-      why: { code: 'in-use', operation: blockingOperation } as const,
+      why: { code: 'in-use', operation: blockingOperationId } as const,
     }));
   return { done: adjustments.done, left: [...adjustments.left, ...deferred] };
 }

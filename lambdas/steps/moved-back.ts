@@ -12,7 +12,6 @@ const WRITER_BACK_CERTAIN_AFTER_S = 30;
 type Context = Pick<StepContext, 'operation' | 'now_ms'>;
 type Goal = Pick<GoalObservation, 'database'>;
 
-/** Returns whether the region that was left has the writer again. */
 function isWriterBack({ database }: Goal, { operation: { plan } }: Pick<Context, 'operation'>): boolean {
   return database?.known === true && findWriterRegion(database.value, plan.to) === plan.from;
 }

@@ -3,7 +3,7 @@ import { formatRefusal } from '../../core/base/refusals.ts';
 import type { ApprovalRound } from '../../core/engine/folds/rounds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { findApprovalInvalidation } from '../../core/plan/approval.ts';
-import { getTargetDatabase } from '../../core/plan/direction.ts';
+import { getDatabaseSeenFromTarget } from '../../core/plan/direction.ts';
 import { describeHomePartChange } from '../../core/plan/home.ts';
 import { asLiveDrill, getRunMode } from '../../core/plan/live-drill.ts';
 import { NO_GROWTH } from '../../core/plan/load.ts';
@@ -85,7 +85,7 @@ function describeChangeSince(
   const homeResponse: HomeResponse = home.verdict === 'lost' ? 'silent' : 'answered';
   const relevantResponse = facts.verdict === 'lost' ? homeResponse : 'not-asked';
   const invalidation = findApprovalInvalidation(plan, facts, {
-    database: getTargetDatabase(topology, app, plan),
+    database: getDatabaseSeenFromTarget(topology, app, plan),
     at,
     home: relevantResponse,
   });

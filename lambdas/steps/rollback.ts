@@ -75,7 +75,7 @@ async function applyGuardedSetting(
       ...setting,
       change: {
         ...setting.change,
-        before: withMinimumDesired(getPreviousCapacity(setting.change), observedCount?.value.desired ?? 0),
+        before: withDesiredAtLeast(getPreviousCapacity(setting.change), observedCount?.value.desired ?? 0),
       },
     };
   }
@@ -83,7 +83,7 @@ async function applyGuardedSetting(
   return result.ok ? undefined : toFailureCause(result.failure);
 }
 
-const withMinimumDesired = (capacity: Capacity, desired: number): Capacity => ({
+const withDesiredAtLeast = (capacity: Capacity, desired: number): Capacity => ({
   ...capacity,
   desired: Math.max(capacity.desired, desired),
   max: capacity.max === undefined ? undefined : Math.max(capacity.max, desired),

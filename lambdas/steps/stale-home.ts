@@ -41,7 +41,6 @@ export const findRebuildBlocker = (context: StepContext, home: ClusterDetails, e
     context.config.applications[context.operation.application]?.database,
   );
 
-/** The records of earlier operations about home's old database. */
 export interface StaleHomeHistory {
   /** Until when the writer has everything that home had. UTC, ISO 8601. */
   readonly copiedUntil: string | null;

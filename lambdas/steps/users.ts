@@ -6,7 +6,7 @@ import { observeTraffic } from '../aws/traffic.ts';
 import { resolveAddresses, sendHttpsRequest } from '../aws/web.ts';
 import { tryCall } from '../base/errors.ts';
 import type { StepContext } from '../engine/runner/step.ts';
-import { probeApplication } from '../plan/probes.ts';
+import { probeHomeFrontDoor } from '../plan/probes.ts';
 
 type Context = Pick<StepContext, 'app' | 'operation'>;
 
@@ -25,12 +25,11 @@ export async function observeUserRouting(context: Context): Promise<Observed<Tra
   return isSilent && isServed ? known({ ...observation.value, answer: 'standby' }) : observation;
 }
 
-/** Returns whether only the application's answers tell where users of this move are. */
 export const needsResponseToLocateUsers = ({ app, operation }: Context): boolean =>
   operation.plan.forced && app.verify.regionHeader === undefined && hasSharedAddresses(app.traffic.standby.target);
 
 export const isHomeSilent = async (app: ApplicationConfig): Promise<boolean> =>
-  (await probeApplication(app, TIMEOUT_MS)).result === 'silent';
+  (await probeHomeFrontDoor(app, TIMEOUT_MS)).result === 'silent';
 
 /** Asks for the health page under each name, at the address that each resolver gives. One resolver must answer. */
 async function areUsersServed(app: ApplicationConfig): Promise<boolean> {

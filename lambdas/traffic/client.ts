@@ -23,7 +23,7 @@ export interface SwitchProgress {
   /** Seconds since Route 53 accepted a change. Undefined if it has accepted none. */
   readonly acceptedAgo_s: number | undefined;
   /** Returns the seconds since the step last changed something that had this value, or undefined if it has not. */
-  changedAgo_s(before: string): number | undefined;
+  changedAgo_s(previousValue: string): number | undefined;
   haveUsersArrived(): Promise<boolean>;
   recordChangeAccepted(changeId: string): Promise<void>;
 }

@@ -1,5 +1,5 @@
 import { groupBy } from '../../core/base/group-by.ts';
-import { SLASH_COMMAND } from '../../core/base/slash-command.ts';
+import { DEFAULT_SLASH_COMMAND } from '../../core/base/slash-command.ts';
 import type { Scenario } from '../rehearsal/scenario.ts';
 import { briefingOf } from './briefings.ts';
 import { disastersOf } from './disasters.ts';
@@ -81,7 +81,7 @@ function guide({ config }: Play['world']): Html {
   const [name, app] = Object.entries(config.applications)[0] ?? [];
   return html`<ol>
     <li>Press <b>Lose ${app?.home}</b>.</li>
-    <li>Type <code>${config.slack.command ?? SLASH_COMMAND} promote ${name}</code> in the channel, and fill in the dialog.</li>
+    <li>Type <code>${config.slack.command ?? DEFAULT_SLASH_COMMAND} promote ${name}</code> in the channel, and fill in the dialog.</li>
     <li>Choose another approver under <b>You are</b>, and approve.</li>
   </ol>`;
 }

@@ -1,5 +1,5 @@
 import type { Config } from '../../core/base/config/schema.ts';
-import { SLASH_COMMAND } from '../../core/base/slash-command.ts';
+import { DEFAULT_SLASH_COMMAND } from '../../core/base/slash-command.ts';
 import type { Identities } from '../../simulator/aws/identities.ts';
 import { identityOf } from '../../simulator/aws/services/sts.ts';
 import { type KnownIdentities, SAYS_STALE, signerOf } from '../../simulator/aws/signer.ts';
@@ -45,7 +45,7 @@ export function workspaceOf(config: Config, inOrganisation = false): WorkspaceSp
   return {
     ...sample,
     // Scripted people type `/dr`.
-    commands: [...new Set([SLASH_COMMAND, config.slack.command ?? SLASH_COMMAND])],
+    commands: [...new Set([DEFAULT_SLASH_COMMAND, config.slack.command ?? DEFAULT_SLASH_COMMAND])],
     ...(userGroups.length === 0 ? {} : { userGroups }),
     ...(inOrganisation ? { organisation: { id: 'E0HARBOUR', name: 'Harbour' } } : {}),
     teamId: config.slack.team_id,

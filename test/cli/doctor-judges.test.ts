@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkApproversWithoutSlack } from '../../cli/doctor/doctor.ts';
+import { checkCommandLineQuorum } from '../../cli/doctor/doctor.ts';
 import { evaluateFenceRules } from '../../cli/doctor/fence.ts';
 import type { DoctorFinding } from '../../cli/doctor/finding.ts';
 import { createDoctorReport, formatDoctorReport } from '../../cli/doctor/report.ts';
@@ -77,11 +77,11 @@ test('the next step is a command as it is typed, with no capital letter', () => 
 });
 
 test('approvers without an AWS identity are warned of: they cannot approve while Slack is down', () => {
-  expect(checkApproversWithoutSlack(config())).toEqual([]);
+  expect(checkCommandLineQuorum(config())).toEqual([]);
   const { bo, ...others } = config().people;
   if (bo === undefined) throw new Error('the example has bo');
   const { aws: _, ...unknown } = bo;
-  expect(checkApproversWithoutSlack({ ...config(), people: { ...others, bo: unknown } })).toMatchObject([
+  expect(checkCommandLineQuorum({ ...config(), people: { ...others, bo: unknown } })).toMatchObject([
     { status: 'warn', what: '1 of 3 approvers can approve without Slack, and a promote needs 2' },
   ]);
 });

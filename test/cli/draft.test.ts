@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type ApplicationDraft, draftApplications } from '../../cli/discover/draft.ts';
 import {
-  type AliasRecord,
+  type AliasOrCname,
   createEmptyRegion,
   type EcsService,
   type GlobalCluster,
@@ -121,7 +121,7 @@ describe('several names', () => {
     { ...record, setIdentifier: 'home', failover: 'PRIMARY', healthCheckId: 'hc' },
     { ...record, setIdentifier: 'standby', failover: 'SECONDARY', target: 'shop.us-west-2.elb.amazonaws.com' },
   ];
-  const draftOf = (records: readonly AliasRecord[], more: Partial<Inventory> = {}): ApplicationDraft =>
+  const draftOf = (records: readonly AliasOrCname[], more: Partial<Inventory> = {}): ApplicationDraft =>
     only(draftApplications(inventory(['shop'], { records: completeListing(records), ...more })));
 
   test('that lead to one load balancer are one application, the shortest first', () => {
@@ -146,7 +146,7 @@ describe('several names', () => {
   });
 
   test('with several record sets are noted: promote changes those that lead home', () => {
-    const notes = (found: readonly AliasRecord[]) => draftOf(found).notes.join();
+    const notes = (found: readonly AliasOrCname[]) => draftOf(found).notes.join();
     expect(notes(pair.map((each) => ({ ...each, healthCheckId: undefined })))).toContain(
       'shop.example.com has several record sets: a promote changes those that lead to us-east-1',
     );

@@ -1,7 +1,7 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { RUNBOOK_HEADINGS } from '../../infra/constructs/alarms.ts';
+import { ALARM_DOC_HEADINGS } from '../../infra/constructs/alarms.ts';
 import { anchorsOf, headingsOf } from './markdown.ts';
 import { isTest, ROOT } from './sources.ts';
 
@@ -78,5 +78,5 @@ test('a file that a comment names stands beside it, or is named from the root', 
 
 test('every kind of alarm has its section in the runbook', () => {
   const headings = headingsOf(readFileSync(join(ROOT, 'docs/operate.md'), 'utf8'));
-  expect(Object.values(RUNBOOK_HEADINGS).filter((heading) => !headings.includes(heading))).toEqual([]);
+  expect(Object.values(ALARM_DOC_HEADINGS).filter((heading) => !headings.includes(heading))).toEqual([]);
 });

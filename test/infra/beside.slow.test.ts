@@ -8,7 +8,7 @@ import { AwsSolutionsChecks } from 'cdk-nag';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
-import { RUNBOOK_HEADINGS, toHeadingAnchor } from '../../infra/constructs/alarms.ts';
+import { ALARM_DOC_HEADINGS, toHeadingAnchor } from '../../infra/constructs/alarms.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { createMusterApp } from '../../infra/muster-app.ts';
 import { ROOT } from '../contract/sources.ts';
@@ -162,7 +162,7 @@ describe('alarms', () => {
 
   test('there is one of every kind', () => {
     const names = everywhere('AWS::CloudWatch::Alarm').map(({ Properties }) => Properties.AlarmName as string);
-    for (const kind of Object.keys(RUNBOOK_HEADINGS)) {
+    for (const kind of Object.keys(ALARM_DOC_HEADINGS)) {
       expect(names.filter((name) => name.startsWith(`muster-${kind}`)).length, kind).toBeGreaterThan(0);
     }
   });

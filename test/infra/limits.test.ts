@@ -10,7 +10,7 @@ import {
   findTemplateLimitProblem,
   NO_CDK_RESOURCE_LIMIT,
   requireWithinTemplateLimits,
-  shortenTemplate,
+  shortenTemplateIfTooLong,
 } from '../../infra/limits.ts';
 
 describe('synth refuses templates that CloudFormation would refuse', () => {
@@ -96,8 +96,8 @@ test('only a template that is too long gets the shorter form of its ARNs', () =>
   const join = (last: unknown) => ({ 'Fn::Join': ['', ['arn:', { Ref: 'AWS::Partition' }, ':s3:::', last]] });
   const kept = [join({ Ref: 'Bucket' }), join('$' + '{aws:username}'), { 'Fn::Join': [',', ['a', 'b']] }, null];
   const values = [join('flags'), ...kept];
-  expect(shortenTemplate({ values })).toEqual({ values });
-  expect(shortenTemplate({ values, padding: 'x'.repeat(1_000_000) })).toHaveProperty('values', [
+  expect(shortenTemplateIfTooLong({ values })).toEqual({ values });
+  expect(shortenTemplateIfTooLong({ values, padding: 'x'.repeat(1_000_000) })).toHaveProperty('values', [
     { 'Fn::Sub': 'arn:$' + '{AWS::Partition}:s3:::flags' },
     ...kept,
   ]);

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
 import { MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
-import { STREAM_READERS } from '../../infra/grants.ts';
+import { TABLE_STREAM_READERS } from '../../infra/grants.ts';
 import { listIsolationScenarios } from '../../sandbox/rehearsal/scenarios/isolation.ts';
 import { DRILL_SCENARIOS, FAILBACK_SCENARIOS, PROMOTE_SCENARIOS } from '../../sandbox/rehearsal/scenarios.ts';
 import { ACCOUNT } from '../../sandbox/world/world.ts';
@@ -166,7 +166,7 @@ function heldRoles(): ReadonlyMap<string, readonly Held[]> {
  * not documented.
  */
 const ofLambda = (name: string): readonly Asked[] =>
-  STREAM_READERS.some((reader) => reader === name)
+  TABLE_STREAM_READERS.some((reader) => reader === name)
     ? [{ action: 'kms:Decrypt', resource: STAND_INS.dataKeyArn, context: {} }]
     : [];
 
@@ -196,7 +196,7 @@ describe('no unneeded right is granted', () => {
     ...['step-close SeeServices', 'step-close SetScalingNeeds', 'step-clean-up SetScalingNeeds'],
   ].map((statement) => `${statement} is removed`);
   /** The stream's key is the table's. */
-  const SAME_KEY = STREAM_READERS.map((name) => `${name} LedgerKey loses kms:Decrypt`);
+  const SAME_KEY = TABLE_STREAM_READERS.map((name) => `${name} LedgerKey loses kms:Decrypt`);
 
   test.each(functions)('and every change of a statement of %s is noticed', (name) => {
     const roles = rolesNow(name);

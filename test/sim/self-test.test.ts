@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { parseOperationKind } from '../../core/base/kinds.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { SELF_TEST_USER } from '../../core/engine/self-test.ts';
-import { SELF_TEST_RUNBOOK } from '../../core/features/self-test/self-test-message.ts';
+import { SELF_TEST_DOCS_SECTION } from '../../core/features/self-test/self-test-message.ts';
 import { ANA, CHEN, HOME, STANDBY } from '../../sandbox/rehearsal/actions.ts';
 import { refusalOf } from '../../sandbox/rehearsal/refused.ts';
 import { TerminalUser } from '../../sandbox/world/terminal.ts';
@@ -145,7 +145,7 @@ describe('after a part has failed', () => {
     expect(channelTexts(stage)).toEqual([]);
     await store(stage, 'muster/slack-bot-token', stage.world.slack.workspace.spec.botToken);
     const { ephemeral } = await typed(stage, ANA, '/dr status');
-    expect(ephemeral.join('\n')).toContain(SELF_TEST_RUNBOOK.split(',')[0]);
+    expect(ephemeral.join('\n')).toContain(SELF_TEST_DOCS_SECTION.split(',')[0]);
   });
 
   test('a new key is used by every function', async () => {

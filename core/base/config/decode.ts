@@ -12,18 +12,18 @@ export const CONFIG_TOO_LARGE_PROBLEM: ConfigProblem = {
 /** The text of a file that editors, Windows and PowerShell save in different encodings. Line ends become `\n`. */
 export function decodeConfigFile(file: string | Uint8Array): Result<string, ConfigProblem> {
   if (file.length > FILE_LIMITS.config_bytes) return { ok: false, failure: CONFIG_TOO_LARGE_PROBLEM };
-  if (typeof file === 'string') return checkDecodedText(file, 'type it again: it was lost when the file was saved');
+  if (typeof file === 'string') return toReadableText(file, 'type it again: it was lost when the file was saved');
   const encoding = detectEncoding(file);
   try {
     const text = new TextDecoder(encoding, { fatal: true }).decode(file);
-    return checkDecodedText(text, 'type it again: it was lost when the file was saved');
+    return toReadableText(text, 'type it again: it was lost when the file was saved');
   } catch {
-    return checkDecodedText(new TextDecoder(encoding).decode(file), 'save the file as UTF-8');
+    return toReadableText(new TextDecoder(encoding).decode(file), 'save the file as UTF-8');
   }
 }
 
 /** `fix`: what to do about a character that cannot be read. */
-function checkDecodedText(text: string, fix: string): Result<string, ConfigProblem> {
+function toReadableText(text: string, fix: string): Result<string, ConfigProblem> {
   const normalized = text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n');
   const badIndex = normalized.search(/[\ufffd\0]/);
   if (badIndex < 0) return { ok: true, value: normalized };

@@ -274,7 +274,7 @@ export type ServiceConfig = ApplicationConfig['services'][number];
 export type TrafficConfig = ApplicationConfig['traffic'];
 export type DatabaseConfig = ApplicationConfig['database'];
 export type WorkerConfig = ApplicationConfig['workers'][number];
-export type DrillsConfig = Config['drills'];
+export type DrillRemindersConfig = Config['drills'];
 export type ListenerConfig = NonNullable<ApplicationConfig['listener']>;
 export type CapacityConfig = ServiceConfig['active'];
 

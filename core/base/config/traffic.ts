@@ -3,7 +3,7 @@ import { awsNameSchema } from './aws-names.ts';
 import { booleanSchema, Hostname, integerSchema, patternSchema, perSide, textSchema } from './values.ts';
 
 /** Route 53's console puts `dualstack.` before the name, which leads to the same load balancer. */
-const LoadBalancer = v.pipe(
+const TargetHostname = v.pipe(
   Hostname,
   v.transform((name) => name.replace(/^dualstack\.(?=.+\.elb\.)/i, '')),
 );
@@ -34,8 +34,8 @@ const trafficBase = {
   hostedZoneId: awsNameSchema('hostedZone'),
   ttl_s: integerSchema(1, 300),
   /** The target of the record in each region: the load balancer's own host name. */
-  home: v.strictObject({ target: LoadBalancer, zoneId: awsNameSchema('balancerZone') }),
-  standby: v.strictObject({ target: LoadBalancer, zoneId: awsNameSchema('balancerZone') }),
+  home: v.strictObject({ target: TargetHostname, zoneId: awsNameSchema('balancerZone') }),
+  standby: v.strictObject({ target: TargetHostname, zoneId: awsNameSchema('balancerZone') }),
   /**
    * Moves users to the standby while Aurora still works, and back if it gives up. This applies to a forced move of a
    * silent home, and to a planned move. It hides the time that DNS needs (docs/architecture.md, "Planning and

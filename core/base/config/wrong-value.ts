@@ -1,6 +1,5 @@
 import type { BaseIssue } from 'valibot';
 
-/** Returns what to write instead of a value that the schema refuses. */
 export function suggestValueFix(issue: BaseIssue<unknown>): string {
   const { type, expected, input, message } = issue;
   if (type === 'strict_object' && expected?.startsWith('"')) return 'add this key';

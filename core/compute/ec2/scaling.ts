@@ -20,7 +20,6 @@ export const listSuspendedProcesses = (
 ): readonly string[] =>
   AUTO_SCALING_PROCESSES.filter((name) => processes?.some((suspended) => suspended.ProcessName === name) === true);
 
-/** A scheduled action of a group, as EC2 Auto Scaling answers it. */
 export const parseGroupScheduledAction = (
   service: string,
   action: {

@@ -11,7 +11,6 @@ export const listSuspendedFlags = (
   state: { readonly [Name in (typeof ECS_SUSPEND_FLAGS)[number]]?: unknown } | undefined,
 ): readonly string[] => ECS_SUSPEND_FLAGS.filter((name) => state?.[name] === true);
 
-/** A scheduled action of an ECS service, as Application Auto Scaling answers it. */
 export const parseEcsScheduledAction = (
   service: string,
   action: {

@@ -54,7 +54,7 @@ has_moved() { read_cluster && read_global_cluster && { [ "$WRITER" = "$TO_ARN" ]
 `;
 
 /** Checks whether home can take over again, by the rules of home-state.ts and rules.ts. */
-export const renderAwaitSyncBash = (): string => bash`
+export const renderFailbackBash = (): string => bash`
 # ---- Home's database ----
 ADVICE_IF_REFUSED="Users are still served in $FROM. Look at both clusters in the RDS console, then run this script again."
 ADVICE_IF_CANCELLED="Users are still served in $FROM. Run this script again."

@@ -22,13 +22,13 @@ const globalClusterCheck: ReadinessCheck = {
   run: async ({ app, read }) => {
     const { database, standby: region } = app;
     if (database.kind !== 'aurora-global') return [];
-    const name = `global cluster ${database.globalCluster}`;
+    const label = `global cluster ${database.globalCluster}`;
     const { Status, GlobalClusterMembers: members } = await read({
       action: 'rds:DescribeGlobalClusters',
       region,
       input: { GlobalClusterIdentifier: database.globalCluster },
       answer: firstItemSchema('GlobalClusters', GlobalCluster),
-      missing: { what: `there is no ${name} in ${region}`, fix: 'fix database.globalCluster in muster.yaml' },
+      missing: { what: `there is no ${label} in ${region}`, fix: 'fix database.globalCluster in muster.yaml' },
     });
     const missingMembers = SIDES.filter(
       (side) =>
@@ -38,16 +38,16 @@ const globalClusterCheck: ReadinessCheck = {
       return [
         fail(
           'no-member',
-          `${name} has no member ${missingMembers.join(' and ')}`,
+          `${label} has no member ${missingMembers.join(' and ')}`,
           'fix database in muster.yaml, or add the cluster',
         ),
       ];
     const writerRegion = members.find(({ IsWriter }) => IsWriter)?.DBClusterArn.split(':')[3];
     const passOutcome = pass(
-      `${name}: ${Status}, ${writerRegion === undefined ? 'no writer' : `writer in ${writerRegion}`}, ${formatCount(members.length, 'member')}`,
+      `${label}: ${Status}, ${writerRegion === undefined ? 'no writer' : `writer in ${writerRegion}`}, ${formatCount(members.length, 'member')}`,
     );
     const writerWarning =
-      writerRegion === undefined ? `${name} has no writer` : `the writer of ${name} is in ${writerRegion}`;
+      writerRegion === undefined ? `${label} has no writer` : `the writer of ${label} is in ${writerRegion}`;
     return writerRegion === app.home
       ? [passOutcome]
       : [passOutcome, warn('away', writerWarning, 'nothing, if it was moved on purpose')];
@@ -63,11 +63,11 @@ const clustersCheck: ReadinessCheck = {
       const cluster = await readAuroraCluster(read, app, side);
       if (cluster === undefined) return [];
       const { DBClusterIdentifier: id, DBClusterMembers: instances, Status, EngineVersion } = cluster;
-      const name = `database cluster ${id} in ${app[side]}`;
+      const label = `database cluster ${id} in ${app[side]}`;
       if (instances.length > 0)
-        return pass(`${name}: ${Status}, ${EngineVersion}, ${formatCount(instances.length, 'instance')}`);
+        return pass(`${label}: ${Status}, ${EngineVersion}, ${formatCount(instances.length, 'instance')}`);
       // The check instance-class reports the standby's.
-      return side === 'home' ? fail(`none ${id}`, `${name} has no instance`, `add an instance to ${id}`) : [];
+      return side === 'home' ? fail(`none ${id}`, `${label} has no instance`, `add an instance to ${id}`) : [];
     }),
 };
 

@@ -8,9 +8,9 @@ import type { AuroraApp } from './config.ts';
 import { evaluateHomeDatabase, type HomeDatabaseState } from './home-state.ts';
 import { checkMoveTarget } from './plan.ts';
 
-export function planAuroraFailback(app: AuroraApp, topology: FailbackFacts): Result<FailbackDecision, Refusal> {
-  const homeState = evaluateHomeDatabase(app, topology);
-  const plan = planFromState(app, topology, homeState);
+export function planAuroraFailback(app: AuroraApp, facts: FailbackFacts): Result<FailbackDecision, Refusal> {
+  const homeState = evaluateHomeDatabase(app, facts);
+  const plan = planFromState(app, facts, homeState);
   if (!plan.ok) return plan;
   return ok({
     plan: plan.value,
@@ -20,7 +20,7 @@ export function planAuroraFailback(app: AuroraApp, topology: FailbackFacts): Res
       ...(homeState.state === 'stale'
         ? ['Only the snapshot keeps the writes that home’s old database alone has. Muster does not merge them.']
         : []),
-      ...(topology.database?.known === true && isStandalone(topology.database.value)
+      ...(facts.database?.known === true && isStandalone(facts.database.value)
         ? [
             'The application must use the global writer endpoint before the switchover. It writes to the standby cluster’s own endpoint now, and users could not write until they are moved home.',
           ]
@@ -34,10 +34,10 @@ export function planAuroraFailback(app: AuroraApp, topology: FailbackFacts): Res
 
 function planFromState(
   app: AuroraApp,
-  topology: FailbackFacts,
+  facts: FailbackFacts,
   homeState: HomeDatabaseState,
 ): Result<DatabasePlan, Refusal> {
-  const { application: name } = topology;
+  const { application: name } = facts;
   const region = app.home;
   switch (homeState.state) {
     case 'unreachable':
@@ -45,16 +45,16 @@ function planFromState(
     case 'two-writers':
       return err(refuse('two-writers', { application: name, region, why: homeState.why }));
     case 'stale':
-      return planRebuild(app, topology, { stale: { arn: homeState.home.arn, id: homeState.home.id ?? '' } });
+      return planRebuild(app, facts, { stale: { arn: homeState.home.arn, id: homeState.home.id ?? '' } });
     case 'gone':
     case 'unfinished':
-      return planRebuild(app, topology, { stale: null });
+      return planRebuild(app, facts, { stale: null });
     case 'elsewhere':
       return err(refuse('writer-elsewhere', { application: name, why: homeState.why }));
     case 'rejoined':
     case 'resynchronising':
     case 'home-writes': {
-      const observed = topology.database?.known === true ? topology.database.value : undefined;
+      const observed = facts.database?.known === true ? facts.database.value : undefined;
       if (observed === undefined)
         return err(refuse('database-unobservable', { region: app.standby, why: 'it was not seen' }));
       const targetRefusal = checkMoveTarget(name, observed, homeState.home.arn);
@@ -79,10 +79,10 @@ function planFromState(
 /** Home follows again once its cluster was made from the writer, under the name that it has in muster.yaml. */
 function planRebuild(
   { database, home, standby }: AuroraApp,
-  topology: FailbackFacts,
+  facts: FailbackFacts,
   rebuild: Rebuild,
 ): Result<DatabasePlan, Refusal> {
-  const observed = topology.database?.known === true ? topology.database.value.standbyCluster : undefined;
+  const observed = facts.database?.known === true ? facts.database.value.standbyCluster : undefined;
   const activeCluster = observed ?? unknown('it was not seen');
   if (!activeCluster.known) return err(refuse('database-unobservable', { region: standby, why: activeCluster.why }));
   const writerArn = activeCluster.value.arn;

@@ -22,11 +22,10 @@ export type HomeDatabaseState =
     }
   | { readonly state: 'unreachable' | 'two-writers' | 'gone' | 'elsewhere'; readonly why: string };
 
-/** Returns how home's database relates to the active writer. Pure. */
-export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): HomeDatabaseState {
+export function evaluateHomeDatabase(app: AuroraApp, facts: FailbackFacts): HomeDatabaseState {
   const { database } = app;
-  const activeDatabase = topology.database?.known === true ? topology.database.value : undefined;
-  const { homeDatabase } = topology;
+  const activeDatabase = facts.database?.known === true ? facts.database.value : undefined;
+  const { homeDatabase } = facts;
   if (homeDatabase?.known !== true) {
     return { state: 'unreachable', why: homeDatabase?.why ?? `RDS in ${app.home} was not asked` };
   }
@@ -38,7 +37,7 @@ export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): H
     return { state: 'unreachable', why: `the database cannot be seen from ${app.standby}` };
   }
   // The old global cluster names home as its writer then, and that is not the one that counts.
-  if (isStandalone(activeDatabase)) return home === undefined ? goneState : evaluateDetachedHome(app, topology, home);
+  if (isStandalone(activeDatabase)) return home === undefined ? goneState : evaluateDetachedHome(app, facts, home);
   // Both regions' control planes must say so, because one alone may show an old state.
   if (
     home !== undefined &&
@@ -54,7 +53,7 @@ export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): H
   }
   if (home === undefined) return goneState;
   const member = findMember(activeDatabase, home.arn);
-  if (member === undefined) return evaluateDetachedHome(app, topology, home);
+  if (member === undefined) return evaluateDetachedHome(app, facts, home);
   if (isHeadless(home)) {
     return {
       state: 'unfinished',
@@ -66,12 +65,12 @@ export function evaluateHomeDatabase(app: AuroraApp, topology: FailbackFacts): H
 }
 
 /** Judges a home cluster that does not follow the active writer. The data of the two has diverged. */
-function evaluateDetachedHome(app: AuroraApp, topology: FailbackFacts, home: ClusterObserved): HomeDatabaseState {
+function evaluateDetachedHome(app: AuroraApp, facts: FailbackFacts, home: ClusterObserved): HomeDatabaseState {
   const homeRole = home.memberOf === undefined ? 'a cluster of its own' : 'the writer of the old global cluster';
   const staleReason = `${home.arn} is ${homeRole}, and does not follow the active writer in ${app.standby}`;
-  const usageText = describeHomeWriteRisk(topology);
-  if (usageText === undefined) return { state: 'stale', home, why: staleReason };
-  return { state: 'two-writers', why: `${staleReason}; ${usageText}, so that both may be taking writes` };
+  const writeRisk = describeHomeWriteRisk(facts);
+  if (writeRisk === undefined) return { state: 'stale', home, why: staleReason };
+  return { state: 'two-writers', why: `${staleReason}; ${writeRisk}, so that both may be taking writes` };
 }
 
 function evaluateReplication(

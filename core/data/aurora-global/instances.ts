@@ -82,9 +82,9 @@ export function planAddedInstance(
       notices: [...(isPresent ? [] : [notice]), ...listUndersizeNotices(addedSize, homeSize)],
     };
   }
-  const isTeamSizeEnough =
+  const isTeamSizeEnoughOrUnknown =
     largestTeamSize === undefined || (homeSize !== undefined && hasLessMemory(largestTeamSize, homeSize) === false);
-  if (isTeamSizeEnough || hasLessMemory(largestTeamSize, addedSize) === false)
+  if (isTeamSizeEnoughOrUnknown || hasLessMemory(largestTeamSize, addedSize) === false)
     return { plan: {}, notices: listUndersizeNotices(largestTeamSize, homeSize) };
   const notice = `Users move onto a small database first, with ${formatInstanceSize(largestTeamSize)}. Then Muster adds ${addedInstance.id} (${addedInstance.class}) as a reader, and you choose when it becomes the writer.`;
   const unknownSizeNote = homeSize === undefined ? ' Home’s size is not known.' : '';

@@ -25,7 +25,7 @@ export function chooseAuroraMethod(
   input: MethodInput,
   choice: 'proposed' | ChosenMethod['method'],
 ): Result<ChosenMethod, Refusal> {
-  const mismatch = findVersionMismatch(input);
+  const mismatch = assessVersionMismatch(input);
   if (mismatch.isCertain) return chooseForVersionMismatch(input, choice, mismatch.description);
   // Home did not report its version. A guess may change the proposal, but never forbid a method. It never leads to a
   // detach if no data need be lost.
@@ -50,7 +50,7 @@ interface VersionMismatch {
   readonly description: string;
 }
 
-function findVersionMismatch({ observed, target }: MethodInput): VersionMismatch {
+function assessVersionMismatch({ observed, target }: MethodInput): VersionMismatch {
   const { homeVersion, globalVersion } = observed;
   const standbyVersion = target.engineVersion;
   if (homeVersion.known) {
@@ -132,11 +132,11 @@ function chooseRequestedMethod(input: MethodInput, choice: ChosenMethod['method'
 /** A switchover waits until all data has arrived. It needs a primary that answers and a standby that follows. */
 function chooseSwitchover(input: MethodInput, why: string): Result<ChosenMethod, Refusal> {
   const writer = findWriter(input.observed);
-  const reason = findSwitchoverBlocker(input);
-  if (writer === undefined || reason !== undefined) {
+  const blocker = findSwitchoverBlocker(input);
+  if (writer === undefined || blocker !== undefined) {
     return err(
       refuse('database-not-ready', {
-        why: `a switchover is not possible: ${reason}`,
+        why: `a switchover is not possible: ${blocker}`,
         next: `Wait until that has changed (/dr status ${input.application} shows it). Must home be left now? See docs/steps.md, section "promote-database".`,
       }),
     );

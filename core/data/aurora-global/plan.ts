@@ -68,12 +68,17 @@ export function planAuroraPromote(
 function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusal> | undefined {
   const { app, observed, target, basePlan } = context;
   const { standby } = app;
-  const adopt = (forced: boolean, why: string, loss: string, notices: readonly string[] = []): DatabaseDecision => ({
+  const adopt = (
+    forced: boolean,
+    why: string,
+    unknownLossReason: string,
+    notices: readonly string[] = [],
+  ): DatabaseDecision => ({
     plan: { ...basePlan, method: 'adopt', fallback: null, callRegion: standby },
     why,
     // An unhealthy home is fenced, whatever moved the writer.
     forced: forced || context.topology.home.verdict !== 'healthy',
-    loss: { unknown: loss },
+    loss: { unknown: unknownLossReason },
     notices: [...notices, ...listDatabaseNotices(context)],
   });
   const alreadyMovedReason = 'the database was moved before this operation';
@@ -81,7 +86,7 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     case 'global-writer':
       return ok(
         adopt(
-          wasWriterMovedByForce(context),
+          mayHaveMovedByForce(context),
           `The database’s writer is already in ${standby}: only what remains is done.`,
           alreadyMovedReason,
         ),
@@ -145,7 +150,7 @@ export function checkMoveTarget(
  * rejoins as `connected` at once. After a failover, it does so only when it has copied everything again. In doubt, the
  * move was forced.
  */
-function wasWriterMovedByForce({ app, observed, target }: PlanningContext): boolean {
+function mayHaveMovedByForce({ app, observed, target }: PlanningContext): boolean {
   const homeMembers = observed.members.filter(
     (member) => member.clusterArn !== target.arn && member.region === app.home,
   );

@@ -44,9 +44,13 @@ export function createAuroraRules(database: AuroraConfig, { home, standby }: App
     describeTask: (task) => describeTasks(database)[task],
     // In a planned move of tasks that write to the writer in any region, it gains nothing (`npm run -s bench -- orders`).
     findEarlyTrafficObstacle: (isForced) => (!isForced && hasGlobalEndpoint ? SERVED_ANYWHERE_REASON : undefined),
-    findEarlyTrafficRemedy: (pageRemedy, hasListener) => {
+    findEarlyTrafficRemedy: (staticPageAdvice, hasListener) => {
       const ownClusterRemedy = 'let each region’s tasks write to their own cluster (database.writesThrough: cluster)';
-      return hasListener ? pageRemedy : hasGlobalEndpoint ? `${pageRemedy}, or ${ownClusterRemedy}` : undefined;
+      return hasListener
+        ? staticPageAdvice
+        : hasGlobalEndpoint
+          ? `${staticPageAdvice}, or ${ownClusterRemedy}`
+          : undefined;
     },
     checkStandby: (observed) => checkAuroraStandby(database, observed),
   };

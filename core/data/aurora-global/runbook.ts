@@ -1,7 +1,7 @@
 import { formatShellAssignments, shellQuote } from '../../base/shell.ts';
 import type { AppRegions, DatabaseRunbook } from '../database-rules.ts';
 import { renderDatabaseCallsBash } from './bash.ts';
-import { renderAwaitSyncBash, renderChooseMethodBash, renderForceHomeBash } from './bash-choice.ts';
+import { renderChooseMethodBash, renderFailbackBash, renderForceHomeBash } from './bash-choice.ts';
 import type { AuroraConfig } from './config.ts';
 
 export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): DatabaseRunbook => ({
@@ -21,7 +21,7 @@ export const createAuroraRunbook = (database: AuroraConfig, app: AppRegions): Da
       : []),
   ],
   promoteBash: [renderDatabaseCallsBash(), renderChooseMethodBash()],
-  failbackBash: [renderDatabaseCallsBash(), renderAwaitSyncBash()],
+  failbackBash: [renderDatabaseCallsBash(), renderFailbackBash()],
   forceHomeBash: [renderDatabaseCallsBash(), renderForceHomeBash()],
   extraMethods: [['detach', 'where AWS refuses a failover or it hangs: the database endpoint changes']],
   manualFailbackSection: null,
@@ -58,13 +58,17 @@ const formatArnQuery = (region: string, cluster: string): string =>
  * They are in AWS's order, like the steps `snapshot-stale`, `delete-stale` and `recreate-home`. Only people know the
  * subnets and keys, so there is no script for them.
  */
-function formatRebuildSection(name: string, database: AuroraConfig, { home, standby }: AppRegions): readonly string[] {
-  const [globalArgument, homeCluster] = [database.globalCluster, database.home].map(shellQuote);
-  const snapshotName = shellQuote(`${name}-home-diverged`);
+function formatRebuildSection(
+  application: string,
+  database: AuroraConfig,
+  { home, standby }: AppRegions,
+): readonly string[] {
+  const [globalCluster, homeCluster] = [database.globalCluster, database.home].map(shellQuote);
+  const snapshotName = shellQuote(`${application}-home-diverged`);
   return [
     "## Home's database is stale or gone",
     `After a detach ${home} keeps its own database, which is out of date. **This can wait for daylight, and for Muster:**
-\`/dr failback ${name}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${standby}: **never delete that.**`,
+\`/dr failback ${application}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${standby}: **never delete that.**`,
     [
       '```sh',
       '# 1. Keep what only home has. Go on only when it says: available',
@@ -73,9 +77,9 @@ function formatRebuildSection(name: string, database: AuroraConfig, { home, stan
       '# 2. How it was set up: write it down, step 4 needs it',
       `aws rds describe-db-clusters --region ${home} --db-cluster-identifier ${homeCluster} --query 'DBClusters[0].[Engine,DBSubnetGroup,VpcSecurityGroups[].VpcSecurityGroupId,KmsKeyId,DBClusterMembers[].DBInstanceIdentifier]'`,
       '# 3. Take it out, then delete it in the RDS console: its instances, then the cluster, then the empty global cluster',
-      `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${globalArgument} --db-cluster-identifier ${formatArnQuery(home, database.home)}`,
+      `aws rds remove-from-global-cluster --region ${home} --global-cluster-identifier ${globalCluster} --db-cluster-identifier ${formatArnQuery(home, database.home)}`,
       '# 4. Make the global cluster again from the database that users write to, and in the console add a region to it, with the old name',
-      `aws rds create-global-cluster --region ${standby} --global-cluster-identifier ${globalArgument} --source-db-cluster-identifier ${formatArnQuery(standby, database.standby)}`,
+      `aws rds create-global-cluster --region ${standby} --global-cluster-identifier ${globalCluster} --source-db-cluster-identifier ${formatArnQuery(standby, database.standby)}`,
       '```',
     ].join('\n'),
     'Then `bash failback.sh`: it waits until home has everything.',

@@ -32,8 +32,8 @@ export const getReplicationDrainTime_s = (table: Observed<StoreObserved>): numbe
  */
 export function findTableStopBlocker(table: StoreObserved, direction: ReplicationDirection): string | undefined {
   if (table.kind !== 'dynamodb-table') return undefined;
-  const { follows: answer, says } = evaluateTableReplication(table, direction);
-  if (answer !== 'yes') return `${table.name}: ${says}`;
+  const { follows, says } = evaluateTableReplication(table, direction);
+  if (follows !== 'yes') return `${table.name}: ${says}`;
   const max_ms = getMaxLatency_ms({ known: true, value: table });
   return max_ms < MAX_TABLE_LAG_MS ? undefined : `${table.name} was up to ${formatMilliseconds(max_ms)} behind lately`;
 }

@@ -33,12 +33,12 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
     const why = `${database.home} ${homeSourceArn === undefined ? 'should be the writer, and is gone' : `follows ${homeSourceArn}`}`;
     return err(refuse('writer-elsewhere', { application, why }));
   }
-  const homeUsageText = describeHomeWriteRisk(facts);
-  if (!isWriterHome && home !== undefined && homeSourceArn === undefined && homeUsageText !== undefined) {
-    const why = `${database.home} does not follow ${database.standby}; ${homeUsageText}, so that both may be taking writes`;
+  const homeWriteRisk = describeHomeWriteRisk(facts);
+  if (!isWriterHome && home !== undefined && homeSourceArn === undefined && homeWriteRisk !== undefined) {
+    const why = `${database.home} does not follow ${database.standby}; ${homeWriteRisk}, so that both may be taking writes`;
     return err(refuse('two-writers', { application, region, why }));
   }
-  const rebuild = isWriterHome ? undefined : findRebuild(home);
+  const rebuild = isWriterHome ? undefined : decideRebuild(home);
   const plan: DatabasePlan = {
     kind: database.kind,
     method: isWriterHome ? 'adopt' : 'switchover',
@@ -58,12 +58,12 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
       ? []
       : [`Afterwards there is no standby until you replace ${database.standby}. Muster prints the commands.`]),
   ];
-  const why = isWriterHome ? 'The writer is home already: only what remains is done.' : explainRebuild(rebuild);
+  const why = isWriterHome ? 'The writer is home already: only what remains is done.' : explainFailback(rebuild);
   return ok({ plan, why, notices: [], warnings, isWriterHome, loss_s: known(0) });
 }
 
 /** Returns undefined if home has a replica that works. */
-function findRebuild(home: RdsInstance | undefined): Rebuild | undefined {
+function decideRebuild(home: RdsInstance | undefined): Rebuild | undefined {
   const status = home?.DBInstanceStatus ?? '';
   if (home === undefined) return { stale: null };
   if (findSourceArn(home) === undefined)
@@ -71,7 +71,7 @@ function findRebuild(home: RdsInstance | undefined): Rebuild | undefined {
   return status === 'creating' || status === 'deleting' || isFailedStatus(status) ? { stale: null } : undefined;
 }
 
-function explainRebuild(rebuild: Rebuild | undefined): string {
+function explainFailback(rebuild: Rebuild | undefined): string {
   if (rebuild === undefined) return `Home has a replica of the writer: Muster ${THEN_PROMOTE}`;
   const staleDatabaseClause =
     rebuild.stale === null ? '' : 'keeps home’s stale database in a snapshot, asks before it deletes it, ';

@@ -48,11 +48,11 @@ export function findReplicationProblem(
   [newest, previousPoint]: readonly MetricPoint[],
   acceptedLag_s: number,
 ): { readonly cause: string; readonly says: string } | undefined {
-  const status = getReplicationStatus(instance);
+  const replicationStatus = getReplicationStatus(instance);
   const toProblem = (cause: string, says = cause) => ({ cause, says });
   if (findSourceArn(instance) === undefined) return toProblem('it is no read replica');
   if (instance.DBInstanceStatus === 'creating') return toProblem('RDS is still creating it');
-  if (status !== 'replicating') return toProblem(`RDS reports its replication as "${status}"`);
+  if (replicationStatus !== 'replicating') return toProblem(`RDS reports its replication as "${replicationStatus}"`);
   if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) return toProblem('ReplicaLag has no recent data point');
   if (newest.value < 0) return toProblem('ReplicaLag is -1, so its replication is broken');
   // One high data point is a peak.

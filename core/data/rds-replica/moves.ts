@@ -32,7 +32,7 @@ export const createReplicaMoveRules = (plan: DatabasePlan): MoveRules => ({
   standbyCommands: plan.standbyCommands ?? [],
   fallback: plan.fallback && describeFallback(plan),
   findCallObstacle: (observed, fencedAt) =>
-    plan.method === 'switchover' ? findCopyObstacle(observed, fencedAt) : undefined,
+    plan.method === 'switchover' ? findPromotionObstacle(observed, fencedAt) : undefined,
   // A failback tags the standby before it promotes home's replica. If home is lost meanwhile, the standby is still the writer.
   findAdoptionAct: ({ replica }) =>
     plan.method === 'adopt' && replica?.instance.TagList?.some(({ Key }) => Key === SUCCESSOR_TAG)
@@ -66,15 +66,15 @@ const describeFallback = ({ writerArn }: DatabasePlan): DatabaseFallback => ({
   formatQuestion: (cause) => `${cause}. The move is not planned any more: a promotion by force may lose data`,
 });
 
-function findCopyObstacle(
+function findPromotionObstacle(
   { replica, status: instanceStatus }: DatabaseObserved,
   fencedAt: string | undefined,
 ): CallObstacle | undefined {
   if (fencedAt === undefined) return { why: 'Muster did not see every task stop', isLasting: true };
   if (replica === undefined) return { why: 'the replica is gone', isLasting: false, isKnownBeforeStop: true };
-  const status = getReplicationStatus(replica.instance);
-  if (status !== 'replicating')
-    return { why: `RDS reports the replication as "${status}"`, isLasting: false, isKnownBeforeStop: true };
+  const replicationStatus = getReplicationStatus(replica.instance);
+  if (replicationStatus !== 'replicating')
+    return { why: `RDS reports the replication as "${replicationStatus}"`, isLasting: false, isKnownBeforeStop: true };
   // AWS refuses to promote it then.
   if (instanceStatus === 'backing-up')
     return { why: 'RDS is backing up the replica', isLasting: false, isKnownBeforeStop: true };

@@ -37,7 +37,7 @@ export function createReplicaRules(database: ReplicaConfig, { home, standby }: A
     planFailback: (facts) => planReplicaFailback(app, facts),
     describeTask: (task) => describeTasks(database)[task],
     findEarlyTrafficObstacle: () => 'RDS reboots the replica, and does not fence the old database',
-    findEarlyTrafficRemedy: (pageRemedy) => pageRemedy,
+    findEarlyTrafficRemedy: (staticPageAdvice) => staticPageAdvice,
     checkStandby: (observed) => checkStandby(app, observed),
   };
 }

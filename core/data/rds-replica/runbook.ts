@@ -37,7 +37,7 @@ export function createReplicaRunbook(database: ReplicaConfig, { home, standby }:
       callRegion: standby,
     }),
     listCommands: (isForced) => ({
-      lines: [...(isForced ? [] : listLastWritesCommands(app, 'standby')), ...listPromoteCommands(app, 'standby')],
+      lines: [...(isForced ? [] : listLagCheckCommands(app, 'standby')), ...listPromoteCommands(app, 'standby')],
       expectedResult: 'after some minutes `available`, and no source. Call it once; then only look.',
       troubleshooting: 'AWS refuses a replica that is `backing-up`: wait, and call it again.',
     }),
@@ -56,7 +56,7 @@ const formatInstanceArguments = (app: ReplicaApp, side: Side): string =>
 const formatDescribeCommand = (app: ReplicaApp, side: Side, query: string): string =>
   `aws rds describe-db-instances ${formatInstanceArguments(app, side)} --query 'DBInstances[0].${query}' --output text`;
 
-const listLastWritesCommands = (app: ReplicaApp, to: Side): readonly string[] => [
+const listLagCheckCommands = (app: ReplicaApp, to: Side): readonly string[] => [
   '# Go on only when a point from after the last task stopped is 0. PostgreSQL: when its time minus its value is after the stop.',
   `aws cloudwatch get-metric-statistics --region ${app[to]} --namespace AWS/RDS --metric-name ReplicaLag --dimensions ${shellQuote(`Name=DBInstanceIdentifier,Value=${app.database[to]}`)} --period 60 --statistics Maximum --start-time "$(($(date +%s) - 600))" --end-time "$(date +%s)"`,
 ];
@@ -67,7 +67,7 @@ const listPromoteCommands = (app: ReplicaApp, to: Side): readonly string[] => [
 ];
 
 /** In the order of Muster's own failback. Only people know the subnets and keys, so there is no script for it. */
-function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
+function formatWayHome(application: string, app: ReplicaApp): readonly string[] {
   const [homeArguments, snapshotArgument] = [
     formatInstanceArguments(app, 'home'),
     '--db-snapshot-identifier "$SNAPSHOT"',
@@ -75,7 +75,7 @@ function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
   const formatArnQuery = (side: Side): string => `$(${formatDescribeCommand(app, side, 'DBInstanceArn')})`;
   const commands = [
     '# 1. Keep what only home has, and write down how it was set up',
-    `SNAPSHOT=${shellQuote(`${name}-home-diverged`)}-$(date -u +%Y%m%d%H%M%S)`,
+    `SNAPSHOT=${shellQuote(`${application}-home-diverged`)}-$(date -u +%Y%m%d%H%M%S)`,
     `aws rds create-db-snapshot ${homeArguments} ${snapshotArgument}`,
     formatDescribeCommand(app, 'home', '[DBInstanceClass,DBSubnetGroup.DBSubnetGroupName,KmsKeyId,VpcSecurityGroups]'),
     '# 2. Delete it when its snapshot is available, and create it as a replica. The copy can take hours',
@@ -83,7 +83,7 @@ function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
     `aws rds wait db-snapshot-available --region ${app.home} ${snapshotArgument} &&\n  aws rds delete-db-instance ${homeArguments} --skip-final-snapshot --no-delete-automated-backups`,
     `aws rds wait db-instance-deleted ${homeArguments} &&\n  aws rds create-db-instance-read-replica ${homeArguments} --source-db-instance-identifier "${formatArnQuery('standby')}" --db-subnet-group-name SUBNETS --vpc-security-group-ids GROUPS --kms-key-id KEY`,
     `# 3. Follow "By hand, planned" with the regions exchanged, and these commands for the database`,
-    ...listLastWritesCommands(app, 'home'),
+    ...listLagCheckCommands(app, 'home'),
     '# The tag tells Muster which of the two databases is stale. If you give up before the promotion, remove it (aws rds remove-tags-from-resource)',
     `aws rds add-tags-to-resource --region ${app.standby} --resource-name "${formatArnQuery('standby')}" --tags "Key=${SUCCESSOR_TAG},Value=${formatArnQuery('home')}"`,
     ...listPromoteCommands(app, 'home'),
@@ -91,7 +91,7 @@ function formatWayHome(name: string, app: ReplicaApp): readonly string[] {
   return [
     `## ${WAY_HOME_TITLE}`,
     `After a promotion ${app.home} keeps its own database, which is out of date. **This can wait for daylight, and for Muster:**
-\`/dr failback ${name}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${app.standby}: **never delete that.**`,
+\`/dr failback ${application}\` does all of it. By hand, two people: one reads the names aloud, one types. Users write to the database in ${app.standby}: **never delete that.**`,
     ['```sh', ...commands, '```'].join('\n'),
     `Afterwards users write to the database in ${app.home}, and there is no standby. Do 1 and 2 with the regions and the instances exchanged.`,
   ];

@@ -22,11 +22,11 @@ const MAX_METRIC_AGE_S = 420;
 
 const NO_METRICS_REASON = 'S3 publishes no replication metrics for it';
 
-const formatReplicationCommand = ({ source }: BucketObserved, { from }: ReplicationDirection): string =>
+const formatPutReplicationCommand = ({ source }: BucketObserved, { from }: ReplicationDirection): string =>
   `aws s3api put-bucket-replication --region ${from} --bucket ${source} --replication-configuration file://replication.json`;
 
 const formatMetricsFix = (bucket: BucketObserved, direction: ReplicationDirection): string =>
-  `set Metrics: { Status: Enabled } in the replication rule: ${formatReplicationCommand(bucket, direction)}`;
+  `set Metrics: { Status: Enabled } in the replication rule: ${formatPutReplicationCommand(bucket, direction)}`;
 
 /** Returns why Muster cannot tell whether S3 copies all objects, or undefined if it can. */
 function findUnreadSourceReason(bucket: BucketObserved): string | undefined {

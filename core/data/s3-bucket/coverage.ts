@@ -40,13 +40,13 @@ export function listDecidingRules(
 /** Returns what the rules do not copy, or copy so that it cannot be read. Empty if they cover all that matters. */
 export function findReplicationGaps(
   allRules: readonly ReplicationRule[],
-  copy: BucketReplicationPair,
+  pair: BucketReplicationPair,
   usesKms: boolean,
 ): readonly CopyFault[] {
-  const { source, destination, prefix = '' } = copy;
-  const rules = listDecidingRules(allRules, copy);
+  const { source, destination, prefix = '' } = pair;
+  const rules = listDecidingRules(allRules, pair);
   if (rules.length === 0)
-    return [{ kind: 'unselected', says: `no enabled rule copies ${formatSource(copy)} to ${destination}` }];
+    return [{ kind: 'unselected', says: `no enabled rule copies ${formatSource(pair)} to ${destination}` }];
   const gaps: CopyFault[] = [];
   if (!rules.some((rule) => selectsAllUnderPrefix(rule, prefix))) {
     const parts = [...new Set(rules.map(formatSelection))];

@@ -131,15 +131,15 @@ function planWorkerChanges({ workers }: FenceObservation, region: string): reado
 
 /** `changeCount` is the number of changes that are being made now. While there are any, some part still works. */
 function evaluateFence(observation: FenceObservation, scope: FenceScope, changeCount: number): FenceState {
-  const observations: readonly CallResult<unknown>[] = [
+  const results: readonly CallResult<unknown>[] = [
     ...observation.listeners,
     ...observation.services,
     ...observation.workers.map((result) => result.result),
   ];
   // An empty list of checks proves nothing.
   if (
-    !observations.some((result) => result.ok) &&
-    observations.every((result) => !result.ok && result.failure.kind === 'silent')
+    !results.some((result) => result.ok) &&
+    results.every((result) => !result.ok && result.failure.kind === 'silent')
   ) {
     return 'unreachable';
   }
@@ -147,7 +147,7 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
   const areWorkersDisabled = observation.workers.every(
     (result) => result.result.ok && result.result.value.state === 'disabled',
   );
-  const servicesState = evaluateFencedServices(observation.services);
+  const servicesState = evaluateServicesFence(observation.services);
   if (servicesState === 'fenced') {
     if (areWorkersDisabled) return 'fenced';
     return observation.workers.every((result) => result.result.ok) ? 'draining' : 'unknown';
@@ -158,12 +158,12 @@ function evaluateFence(observation: FenceObservation, scope: FenceScope, changeC
 }
 
 /** Judges the services alone. `draining` means that all answered and all were set to 0. */
-export function evaluateFencedServices(observation: FenceObservation['services']): Exclude<FenceState, 'closed'> {
-  if (observation.every((result) => result.ok && result.value.running === 0 && result.value.desired === 0))
+export function evaluateServicesFence(services: FenceObservation['services']): Exclude<FenceState, 'closed'> {
+  if (services.every((result) => result.ok && result.value.running === 0 && result.value.desired === 0))
     return 'fenced';
-  if (observation.every((result) => !result.ok && result.failure.kind === 'silent')) return 'unreachable';
+  if (services.every((result) => !result.ok && result.failure.kind === 'silent')) return 'unreachable';
   // A daemon runs until people stop it.
-  return observation.every((result) => result.ok && (result.value.desired === 0 || result.value.isDaemon === true))
+  return services.every((result) => result.ok && (result.value.desired === 0 || result.value.isDaemon === true))
     ? 'draining'
     : 'unknown';
 }

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { ListenerObservation } from '../../aws/block-rules.ts';
+import type { ListenerBlockState } from '../../aws/block-rules.ts';
 import type { ServiceObserved } from '../../aws/topology.ts';
 import type { WorkerConfig } from '../../base/config/schema.ts';
 import type { Result } from '../../base/result.ts';
@@ -41,7 +41,7 @@ export interface FenceWorkerObservation {
 
 /** The observed state of the region that is left, part by part. */
 export interface FenceObservation {
-  readonly listeners: readonly CallResult<ListenerObservation>[];
+  readonly listeners: readonly CallResult<ListenerBlockState>[];
   /** In the order of `listServicesToFence`. */
   readonly services: readonly CallResult<ServiceObserved>[];
   readonly workers: readonly { readonly worker: WorkerConfig; readonly result: CallResult<FenceWorkerObservation> }[];

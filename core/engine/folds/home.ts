@@ -55,8 +55,8 @@ export const EMPTY_HOME_HISTORY: HomeHistory = {
 
 export function foldHome(event: LedgerEvent, home: HomeHistory): HomeHistory {
   const { at } = event;
-  const appendState = (condition: HomeState['state']): Pick<HomeHistory, 'states'> => ({
-    states: [...home.states, { at, state: condition }],
+  const appendState = (state: HomeState['state']): Pick<HomeHistory, 'states'> => ({
+    states: [...home.states, { at, state }],
   });
   switch (event.type) {
     case 'fence-observed':

@@ -32,7 +32,7 @@ export interface OperationRequest {
 }
 
 /** Reads the draft from an operation's own stream. Undefined if there is none. */
-export function readRequest(events: readonly LedgerEvent[]) {
+export function readDraftedRequest(events: readonly LedgerEvent[]) {
   const [first] = events;
   const draft = readDraft(events);
   if (first?.type !== 'operation-drafted' || draft === undefined) return undefined;

@@ -82,10 +82,10 @@ export function foldRounds(
         nonce,
       };
       const facts = event.data.facts ?? currentPlan.facts;
-      const cause = event.data.lostRegion === undefined ? {} : { lostRegion: event.data.lostRegion };
+      const lostRegionField = event.data.lostRegion === undefined ? {} : { lostRegion: event.data.lostRegion };
       return [
         ...rounds,
-        { ...askedRound, ...cause, facts, token: undefined, pagedStage: 0, votes: [], decision: undefined },
+        { ...askedRound, ...lostRegionField, facts, token: undefined, pagedStage: 0, votes: [], decision: undefined },
       ];
     }
     case 'approval-waiting':

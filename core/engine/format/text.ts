@@ -140,7 +140,7 @@ export function shortenToSentences(text: string, limit: number): string {
 export const capitalize = (content: string): string => content.charAt(0).toUpperCase() + content.slice(1);
 
 /** Returns how long an approver can still abort, in one sentence. Undefined if the writer was moved before. */
-export function formatAbortLimit(plan: Plan): string | undefined {
+export function formatNoAbortNotice(plan: Plan): string | undefined {
   const call = getMoveRules(plan).call?.action;
   if (call !== undefined) return `*No abort* after AWS accepts \`${call}\`. You can move back.`;
   return isMove(plan) && getMoveRules(plan).decidingStep === 'switch-traffic'

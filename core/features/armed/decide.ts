@@ -59,7 +59,7 @@ export const decideArmedPromote = (facts: ArmedFacts, planned: Pick<Operation, '
   findHoldBeforePlan(facts) ?? findPlanHold(facts.app, planned) ?? { does: 'move' };
 
 export const findHoldBeforePlan = (facts: ArmedFacts): ArmedHold | undefined =>
-  findUnprovenLossHold(facts) ?? findLedgerHold(facts);
+  findHomeNotLostHold(facts) ?? findLedgerHold(facts);
 
 /** The checks of a run are 10 s apart. The schedule starts the next run at any second of its minute. */
 const MAX_CHECK_GAP_S = 120;
@@ -69,7 +69,7 @@ const isRegionProvenSilent = (placement: Placement, region: string): boolean =>
   isRegionLost(placement, region) && (getRegionPlacement(placement, region).frontDoor.known || placement.dns.known);
 
 /** Returns why the two witnesses, the watch and Route 53's checkers, do not both say that home is lost. */
-export function findUnprovenLossHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
+export function findHomeNotLostHold(facts: Pick<ArmedFacts, 'app' | 'now' | 'placements'>): ArmedHold | undefined {
   const { home, standby } = facts.app;
   const checks = facts.placements.slice(-MAX_WATCH_SAMPLES);
   const [first, newest] = [checks[0], checks.at(-1)];
@@ -138,12 +138,12 @@ function findPlanHold(
   if (armed === undefined) return createArmedHold('needs-people', 'it is not armed');
   if (facts.stay !== undefined || !canRunUnattended(plan))
     return createArmedHold('needs-people', 'the plan is no managed failover of the whole application');
-  const { expectedLoss_s: loss, data = [] } = facts;
+  const { expectedLoss_s, data = [] } = facts;
   const { isLossless } = getMoveRules(plan);
   if (!isLossless && facts.lostSince === undefined)
     return createArmedHold('loss-unknown', `the database in ${home} may still take writes`);
   const losses = [
-    ...(isLossless ? [] : [{ name: 'the database', loss_s: loss.known ? loss.value : null }]),
+    ...(isLossless ? [] : [{ name: 'the database', loss_s: expectedLoss_s.known ? expectedLoss_s.value : null }]),
     ...data.map((store) => ({ name: formatStoreName(store), loss_s: store.rpo_s })),
   ];
   const unmeasuredLoss = losses.find(({ loss_s }) => loss_s === null);

@@ -6,7 +6,7 @@ import {
   type ArmedFacts,
   createArmedHold,
   decideArmedPromote,
-  findUnprovenLossHold,
+  findHomeNotLostHold,
 } from './decide.ts';
 
 /** The time for Slack or the paging topic to accept the announcement. */
@@ -46,8 +46,8 @@ export function decideVetoWindow(
       : createArmedHold('not-announced', 'neither Slack nor the paging topic took the announcement');
   }
   if (now < endsAt) return { does: 'wait' };
-  const unprovenLossHold = findUnprovenLossHold(facts);
+  const homeNotLostHold = findHomeNotLostHold(facts);
   if (getElapsed_s(endsAt, now) > MAX_DELAY_AFTER_WINDOW_S)
-    return unprovenLossHold ?? createArmedHold('not-announced', 'the time that it announced has passed');
-  return unprovenLossHold === undefined ? decideArmedPromote(facts, round) : { does: 'wait' };
+    return homeNotLostHold ?? createArmedHold('not-announced', 'the time that it announced has passed');
+  return homeNotLostHold === undefined ? decideArmedPromote(facts, round) : { does: 'wait' };
 }

@@ -3,7 +3,6 @@ import type { PersonLock } from '../../engine/ledger.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatRunningOperation } from './deploys.ts';
 
-/** The ledger's records of one application. */
 export interface DeployState {
   readonly application: string;
   /** The newest operation. Undefined if there never was one. */

@@ -19,7 +19,7 @@ export function deriveDrillFindings(
   const descriptions =
     mode === 'rehearsal'
       ? listFailedChecks(operation)
-      : [...listMissedTargets(operation, app), ...listSkippedSteps(operation)];
+      : [...listMissedTargets(operation, app), ...listSkippedOrFailedSteps(operation)];
   return descriptions.map((what, index) => ({
     finding: `${operation.id}-${index + 1}`,
     operation: operation.id,
@@ -35,7 +35,7 @@ const listMissedTargets = (operation: Operation, app: ApplicationConfig | undefi
     verdict === 'missed' ? [`${name} missed: ${measured}, wanted ${target}`] : [],
   );
 
-const listSkippedSteps = (operation: Operation): readonly string[] =>
+const listSkippedOrFailedSteps = (operation: Operation): readonly string[] =>
   [...operation.steps.values()].flatMap(({ step, outcome, detail }) =>
     outcome === 'skipped' || outcome === 'failed' ? [`${getStepTitle(step, operation)}: ${outcome} (${detail})`] : [],
   );

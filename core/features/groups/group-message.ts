@@ -8,7 +8,7 @@ import { formatSlackTime, quoteFirstSentence, replaceSlackDates } from '../../en
 import type { GroupRequest } from '../../engine/group-request.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { formatHomeOutage, isSingleApproverRule } from '../../slack/messages/decision.ts';
-import { formatSoloWarning } from '../../slack/messages/root-top.ts';
+import { formatSoloOrArmedWarning } from '../../slack/messages/root-top.ts';
 import {
   findOpenApproval,
   formatMentionPrefix,
@@ -18,7 +18,7 @@ import {
   listPeopleToNotify,
 } from '../../slack/messages/state.ts';
 import { formatGroupSummary, sortByWorstLoss, toMemberPlan } from './lines.ts';
-import { findGroupOutcome, formatMemberStateLines, listAskingMembers, listHeldMembers } from './state.ts';
+import { findGroupOutcome, formatMemberStateLines, listAskingMembers, listMembersPausedForWave } from './state.ts';
 
 export interface GroupView {
   readonly group: GroupRequest;
@@ -27,7 +27,6 @@ export interface GroupView {
   readonly now: string;
 }
 
-/** What the group's message says now. */
 interface GroupStatus {
   readonly headline: string;
   readonly lines: readonly string[];
@@ -53,7 +52,7 @@ export function getGroupStatus(view: GroupView): GroupStatus {
       peopleToNotify: listPeople(askingMembers),
       notificationKeys: roundKeys,
     };
-  const heldMembers = listHeldMembers(members, config);
+  const heldMembers = listMembersPausedForWave(members, config);
   const pause = heldMembers[0]?.steps.get('preflight')?.pause;
   if (pause !== undefined) {
     const lines = [
@@ -73,7 +72,7 @@ export function getGroupStatus(view: GroupView): GroupStatus {
   }
   const leftOut = group.leftOut.map(({ application }) => application);
   const lines = [
-    ...new Set(members.flatMap((member) => formatSoloWarning(member, config))),
+    ...new Set(members.flatMap((member) => formatSoloOrArmedWarning(member, config))),
     ...formatMemberStateLines(members, config, now),
     ...(leftOut.length === 0 ? [] : [`• *Left out: ${leftOut.length}* (${kit.formatList(leftOut, 3)})`]),
   ];
@@ -103,8 +102,8 @@ function describeApproval({ group, members, config, now }: GroupView, askingMemb
   const unstartedApplications = members
     .filter(({ request }) => !request.requestedAt)
     .map(({ application }) => application);
-  const repeatReason = openApprovals[0]?.round.why;
-  const outage = askingMembers.map(formatHomeOutage).find((text) => text !== undefined);
+  const whyAskedAgain = openApprovals[0]?.round.why;
+  const outageText = askingMembers.map(formatHomeOutage).find((text) => text !== undefined);
   const reason = `${kit.quoteText(askingMembers[0]?.request.reason ?? '', 60)}.`;
   const canExtend = openApprovals.some(({ round }) => countExtensions(round) < MAX_EXTENSIONS);
   return {
@@ -113,7 +112,7 @@ function describeApproval({ group, members, config, now }: GroupView, askingMemb
       askingMembers.some(isSingleApproverRule)
         ? `:warning: *ONE PERSON DECIDES ALONE* by ${deadlineText}.`
         : `${neededText} needed by ${deadlineText}.`,
-      `*Why:* ${repeatReason ? `${quoteFirstSentence(repeatReason.replace(/, and .*/, ''), 70)}.` : (outage ?? reason)}`,
+      `*Why:* ${whyAskedAgain ? `${quoteFirstSentence(whyAskedAgain.replace(/, and .*/, ''), 70)}.` : (outageText ?? reason)}`,
       ...formatGroupSummary(group, plans),
       ...(unstartedApplications.length === 0
         ? []

@@ -37,7 +37,7 @@ export function findLeftOutReason({ plan, facts }: Pick<PlanChoice, 'plan' | 'fa
 }
 
 /** An unknown loss of a database is the worst. Where nothing is measured, that ranks just above no loss. */
-function rankLoss_s({ plan, facts }: MemberPlan): number {
+function rankLoss({ plan, facts }: MemberPlan): number {
   const { isLossless, losslessReason } = getMoveRules(plan);
   const loss = getLargestLoss_s(isLossless ? known(0) : facts.expectedLoss_s, facts.data);
   if (loss.known) return losslessReason === null && facts.data === undefined ? 0.5 : loss.value;
@@ -45,7 +45,7 @@ function rankLoss_s({ plan, facts }: MemberPlan): number {
 }
 
 export const sortByWorstLoss = (plans: readonly MemberPlan[]): readonly MemberPlan[] =>
-  plans.toSorted((a, b) => rankLoss_s(b) - rankLoss_s(a));
+  plans.toSorted((a, b) => rankLoss(b) - rankLoss(a));
 
 /** Returns how many applications move, the worst loss, and what else the list below or in the thread has to say. */
 export function formatGroupSummary(

@@ -14,8 +14,7 @@ export const listAskingMembers = (members: readonly Operation[], config: Config,
       isGroupRound(member, getCurrentRound(member)) && findOpenApproval(getPhase(member, config, now)) !== undefined,
   );
 
-/** Returns the members that wait for people because an earlier wave does not serve. */
-export const listHeldMembers = (members: readonly Operation[], config: Config): readonly Operation[] =>
+export const listMembersPausedForWave = (members: readonly Operation[], config: Config): readonly Operation[] =>
   members.filter((member) => {
     const state = member.steps.get('preflight');
     return (

@@ -46,7 +46,6 @@ export function findReadinessChanges(
   };
 }
 
-/** Returns how often the finding came or went within so many hours. */
 function countFlips(key: string, states: readonly ReadinessSnapshot[], now: string, hours: number): number {
   let count = 0;
   let wasPresent: boolean | undefined;
@@ -62,7 +61,6 @@ function countFlips(key: string, states: readonly ReadinessSnapshot[], now: stri
 export const hasReadinessChanges = ({ added, resolved }: ReadinessChanges): boolean =>
   added.length + resolved.length > 0;
 
-/** Returns the state after people have been told. */
 export function markChangesNotified(state: Readiness, { added, resolved }: ReadinessChanges): Readiness {
   const remaining = state.told.filter((finding) => !resolved.includes(finding));
   return { ...state, told: [...remaining, ...added.map(({ verdict, id, what }) => ({ verdict, id, what }))] };

@@ -47,8 +47,12 @@ export async function sampleFleetLoad(
   return Promise.all(loads.map((load) => addQuotaShares(load, fleet, loads, getReader)));
 }
 
-const findServiceLoad = (loads: readonly ApplicationLoad[], name: string, service: string): ServiceLoad | undefined =>
-  loads.find(({ application }) => application === name)?.services.find((load) => load.service === service);
+const findServiceLoad = (
+  loads: readonly ApplicationLoad[],
+  applicationName: string,
+  service: string,
+): ServiceLoad | undefined =>
+  loads.find(({ application }) => application === applicationName)?.services.find((load) => load.service === service);
 
 /** All services that leave one home and use one quota get the same share, so that the growth of one cannot starve another. */
 async function addQuotaShares(

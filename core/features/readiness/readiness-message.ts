@@ -12,7 +12,6 @@ import { isFindingFlapping, type ReadinessChanges } from './changes.ts';
 import { getReadinessCheck } from './checks.ts';
 import { compareWorstFirst, getFindingKey } from './ready.ts';
 
-/** The data for one application's answer. */
 export interface ApplicationReadiness {
   readonly name: string;
   readonly app: ApplicationConfig;
@@ -149,15 +148,16 @@ export function renderReadinessChanges(changes: ReadonlyMap<string, ReadinessCha
     ...(resolvedLines.length === 0 ? [] : [`${resolvedLines.length} solved`]),
   ].join(', ')}.`;
   const allLines = [...addedLines, ...resolvedLines];
-  const overflowText = allLines.length <= MAX_LINES ? '' : `${allLines.length - MAX_LINES} more, and all details`;
+  const overflowText =
+    allLines.length <= MAX_CHANGE_LINES ? '' : `${allLines.length - MAX_CHANGE_LINES} more, and all details`;
   const footer = `${overflowText || 'Details'}: \`/dr readiness\`. To ignore a finding, add it to \`readiness.leaveOut\` in muster.yaml.`;
   return {
     text: `${title} See /dr readiness.`,
-    blocks: packSections(`*${title}*`, [...allLines.slice(0, MAX_LINES), footer], 10),
+    blocks: packSections(`*${title}*`, [...allLines.slice(0, MAX_CHANGE_LINES), footer], 10),
   };
 }
 
 /** Each may take two lines on the screen. The worst come first. */
-const MAX_LINES = 5;
+const MAX_CHANGE_LINES = 5;
 
 const formatPlural = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;

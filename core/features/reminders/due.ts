@@ -8,7 +8,7 @@ export interface ReminderTopic {
   readonly days: readonly [Day, ...Day[]];
 }
 
-export interface DueRehearsal extends ReminderTopic {
+export interface NextRehearsal extends ReminderTopic {
   readonly after: string | null;
   readonly due: Day;
 }
@@ -39,7 +39,7 @@ export function getNextRehearsal(
   lastPassedDrill: PassedDrill | undefined,
   reminders: ReminderState,
   today: Day,
-): DueRehearsal {
+): NextRehearsal {
   const lastPassedDrillId = lastPassedDrill?.id ?? null;
   const id = getRehearsalTopicId(lastPassedDrillId);
   const firstReminderDay = reminders.sent.find(({ about }) => about.includes(id))?.on ?? today;
@@ -79,7 +79,6 @@ export function getNextReminderDay(topic: ReminderTopic, { sent, postponement }:
 const isTopicPostponedBy = (postponement: Postponement, topic: ReminderTopic): boolean =>
   postponement.kind === 'snoozed' || topic.id === getRehearsalTopicId(postponement.after);
 
-/** Returns the matters of which people are reminded today. */
 export const filterDueTopics = <M extends ReminderTopic>(
   topics: readonly M[],
   reminders: ReminderState,
@@ -88,7 +87,7 @@ export const filterDueTopics = <M extends ReminderTopic>(
 
 /** The date that was set for this rehearsal, if it still holds. */
 export const findPlannedDate = (
-  { after }: Pick<DueRehearsal, 'after'>,
+  { after }: Pick<NextRehearsal, 'after'>,
   { postponement }: ReminderState,
   today: Day,
 ): Postponement | undefined =>

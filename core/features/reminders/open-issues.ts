@@ -65,7 +65,7 @@ export function formatLastRecovery(
  * Returns a reminder if the application runs in its standby region, or has left a stale database there. It begins on the
  * day after the move.
  */
-export function findAwayFromHomeIssue(
+export function findLastMoveIssue(
   application: string,
   { home, standby }: ApplicationConfig,
   recentOperations: readonly Operation[],

@@ -19,7 +19,6 @@ import type { PassedOverPerson } from './events.ts';
 import type { ReminderAction } from './ids.ts';
 import type { AssignedReminder } from './round.ts';
 
-/** The content of a reminder in addition to the due matters. */
 export interface ReminderContent extends AssignedReminder {
   readonly lastPassedDrill: PassedDrill | undefined;
   /** The last measured duration, in words. Undefined if there is none. */

@@ -4,13 +4,13 @@ import { type ModalView, type Option, plainText, quoteText, section } from '../.
 import type { ReminderIds } from '../../slack/inbound.ts';
 import { reasonInput } from '../../slack/messages/inputs.ts';
 import { modalView } from '../../slack/messages/view.ts';
-import type { DueRehearsal } from './due.ts';
+import type { NextRehearsal } from './due.ts';
 import type { Postponement } from './fold.ts';
 
 /** The present state of the application for a dialog, whatever the reminder said. */
 export interface ReminderModalState {
   readonly ids: ReminderIds;
-  readonly rehearsal: DueRehearsal;
+  readonly rehearsal: NextRehearsal;
   readonly postponement: Postponement | undefined;
   readonly person: string | null;
   readonly nextPerson: string | undefined;
@@ -30,10 +30,10 @@ function formatCurrentSchedule(config: Config, { ids, rehearsal, postponement, t
 /**
  * Returns the days for which people can plan a rehearsal: from today until a month after its due date, or after today.
  */
-export const getPlannableRange = ({ due }: Pick<DueRehearsal, 'due'>, today: Day): readonly [first: Day, last: Day] => [
-  today,
-  addDays(due > today ? due : today, 30),
-];
+export const getPlannableRange = (
+  { due }: Pick<NextRehearsal, 'due'>,
+  today: Day,
+): readonly [first: Day, last: Day] => [today, addDays(due > today ? due : today, 30)];
 
 export const renderScheduleModal = (config: Config, state: ReminderModalState): ModalView =>
   modalView(

@@ -2,10 +2,10 @@ import type { Day } from '../../base/calendar.ts';
 import type { Config } from '../../base/config/schema.ts';
 import { compareStrings } from '../../base/order.ts';
 import {
-  type DueRehearsal,
   filterDueTopics,
   getNextRehearsal,
   getNextReminderDay,
+  type NextRehearsal,
   type PassedDrill,
   type RehearsalInterval,
   type ReminderTopic,
@@ -34,7 +34,7 @@ export interface ApplicationReminders {
 
 export interface DueReminder {
   readonly application: string;
-  readonly rehearsal: DueRehearsal;
+  readonly rehearsal: NextRehearsal;
   /** True if the rehearsal is due. False if only other matters are. */
   readonly isRehearsalDue: boolean;
   readonly openIssues: readonly OpenIssue[];
@@ -68,7 +68,6 @@ export function findDueReminder(config: Config, state: ApplicationReminders, tod
     : undefined;
 }
 
-/** Ids of all that an entry speaks of. */
 export const listTopicIds = ({ rehearsal, isRehearsalDue, openIssues }: DueReminder): readonly string[] => [
   ...(isRehearsalDue ? [rehearsal.id] : []),
   ...openIssues.map(({ id }) => id),

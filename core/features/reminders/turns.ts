@@ -7,15 +7,15 @@ export interface TurnWithStatus extends RotaTurn {
   readonly isOpen: boolean;
 }
 
-export const findTurn = ({ turns }: ReminderState, lastPassedDrill: string | null): RotaTurn | undefined =>
-  turns.findLast((turn) => turn.after === lastPassedDrill);
+export const findTurn = ({ turns }: ReminderState, lastPassedDrillId: string | null): RotaTurn | undefined =>
+  turns.findLast((turn) => turn.after === lastPassedDrillId);
 
 /**
- * Returns the turns of an application that count for the choice of the next person. `lastPassedDrill` is the last rehearsal that
+ * Returns the turns of an application that count for the choice of the next person. `lastPassedDrillId` is the last rehearsal that
  * passed.
  */
-export const listTurns = ({ turns }: ReminderState, lastPassedDrill: string | null): readonly TurnWithStatus[] =>
-  turns.map((turn) => ({ ...turn, isOpen: turn.after === lastPassedDrill }));
+export const listTurns = ({ turns }: ReminderState, lastPassedDrillId: string | null): readonly TurnWithStatus[] =>
+  turns.map((turn) => ({ ...turn, isOpen: turn.after === lastPassedDrillId }));
 
 /**
  * Returns the person whose turn is next: first by fewest open turns, then by longest wait, then by the order of the

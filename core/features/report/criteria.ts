@@ -79,8 +79,8 @@ function listIsolationCriteria(operation: Operation): readonly Criterion[] {
     { measured: 'yes', verdict: 'met' },
     { measured: `no (${how})`, verdict: 'missed' },
   ] as const;
-  const outcomes = { passed, stopped, 'not-measured': NOT_MEASURED };
-  return result === undefined ? [] : [{ name: 'Served without home', target: 'yes', how, ...outcomes[result] }];
+  const verdictByResult = { passed, stopped, 'not-measured': NOT_MEASURED };
+  return result === undefined ? [] : [{ name: 'Served without home', target: 'yes', how, ...verdictByResult[result] }];
 }
 
 /** A store that was not measured may have lost more than the target allows. */

@@ -13,7 +13,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-const toHtml = (value: TemplateValue): string => {
+const toEscapedHtml = (value: TemplateValue): string => {
   if (typeof value === 'string')
     return value.replace(/[^\P{Cc}\n\t]/gu, ' ').replace(/[&<>"']/g, (character) => ENTITIES[character] ?? '');
   if (typeof value === 'number') return String(value);
@@ -22,7 +22,9 @@ const toHtml = (value: TemplateValue): string => {
 
 /** Makes HTML or SVG from a template. It escapes every value, so that no text of others becomes markup. */
 export const html = (parts: TemplateStringsArray, ...values: readonly TemplateValue[]): Markup => ({
-  markup: parts.map((part, index) => `${part}${index < values.length ? toHtml(values[index] ?? '') : ''}`).join(''),
+  markup: parts
+    .map((part, index) => `${part}${index < values.length ? toEscapedHtml(values[index] ?? '') : ''}`)
+    .join(''),
 });
 
 export const EMPTY_MARKUP: Markup = { markup: '' };

@@ -50,7 +50,6 @@ export const listVotes = (votes: readonly LedgerEvent[], config: Config): readon
     return [{ at: event.at, who, choice, step, refusal: accepted ? null : refusal, reason: reason || null }];
   });
 
-/** Returns each participant once, with what they did. */
 export function listParticipants(
   operation: Operation,
   votes: readonly LedgerEvent[],

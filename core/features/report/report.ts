@@ -107,7 +107,6 @@ export interface OperationReport {
   readonly contentHash: string;
 }
 
-/** Pure: (the ledger, the configuration) -> the report. */
 export function buildReport(
   operation: Operation,
   history: OperationHistory,
@@ -139,7 +138,7 @@ export function buildReport(
     result: ended === undefined ? null : buildResult(operation, ended),
     ...(ended?.report?.data === undefined ? {} : { data: ended.report.data }),
     checks: listReportChecks(operation),
-    drift: formatDrift(ended),
+    drift: listDriftRows(ended),
     ...(ended?.hint === undefined ? {} : { hint: ended.hint }),
     deviations: listDeviations(operation),
     failback: listFailbackNotes(operation),
@@ -206,7 +205,7 @@ function listReportChecks(operation: Operation): OperationReport['checks'] {
   return outcome === undefined ? [] : [{ what: getStepTitle('verify'), outcome, detail }];
 }
 
-function formatDrift(ended: OperationEnd | undefined): OperationReport['drift'] {
+function listDriftRows(ended: OperationEnd | undefined): OperationReport['drift'] {
   if (ended?.report === undefined) return null;
   return ended.report.drift.map(({ before, after, now, ...place }) => ({
     resource: formatResourceInRegion(place),

@@ -30,7 +30,7 @@ export function formatReportSummary(
   return [
     `*Report: ${quoteText(title)}:* ${outcomeText}.`,
     ...(result === null || result.outcome === 'succeeded' ? [] : [`*Why:* ${quoteShortened(result.why)}.`]),
-    formatPeople(report),
+    formatRequestAndApprovers(report),
     ...(report.nature === 'rehearsal' ? formatChecks(report) : formatDowntimeAndLoss(report, operation)),
     ...(deviation === undefined ? [] : [`*Not as planned:* ${quoteShortened(deviation)}${overflowNote}.`]),
     ...(findings.length === 0 ? [] : [`*Findings:* ${openFindingCount} of ${findings.length} open.`]),
@@ -41,7 +41,7 @@ export function formatReportSummary(
 
 const quoteShortened = (text: string): string => quoteText(shortenToSentences(text, 120));
 
-function formatPeople({ participants, scenario }: OperationReport): string {
+function formatRequestAndApprovers({ participants, scenario }: OperationReport): string {
   const formatPeopleInRole = (role: string): string =>
     quoteText(
       formatList(

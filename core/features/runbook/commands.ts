@@ -7,7 +7,7 @@ import { getDatabaseRules, getDatabaseRunbook } from '../../data/kinds.ts';
 import { listOneRegionTables } from '../../data/stores.ts';
 import type { StepId } from '../../engine/steps.ts';
 import { isWorkerService, listServicesToFence } from '../../plan/capacity-calls.ts';
-import { hasStoppableWriters } from '../../plan/one-region.ts';
+import { hasServicesOrWorkers } from '../../plan/one-region.ts';
 import { listListenersToClose } from '../../steps/fence/definition.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 
@@ -49,7 +49,7 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
   'scale-out': (app, mode) => ({
     plannedOrder: 1,
     lines: listStartCommands('scale-out', app, mode),
-    expectedResult: `running: ${listServicesToStart('scale-out', app, mode)
+    expectedResult: `running: ${listServicesStartedByStep('scale-out', app, mode)
       .map((service) => `${service.name} ${getMinimumHealthy(service.active.desired, app.enough_percent)} or more`)
       .join(', ')}.`,
     troubleshooting:
@@ -60,13 +60,13 @@ const MANUAL_STEPS: Partial<Record<StepId, BuildManualStep>> = {
     lines: [
       ...app.services.flatMap((service) => listStopCommands(service, app)),
       ...app.workers.map((worker) => formatWorkerCommand(worker, 'home', app.home, false)),
-      ...(hasStoppableWriters(app)
+      ...(hasServicesOrWorkers(app)
         ? []
         : [
             `# Stop everything that writes to ${listOneRegionTables(app).join(', ')} in ${app.home}. muster.yaml does not name it.`,
           ]),
     ],
-    expectedResult: hasStoppableWriters(app)
+    expectedResult: hasServicesOrWorkers(app)
       ? 'a running count of 0 when you type it again after a minute. Then wait 5 minutes, until DynamoDB has copied the last writes.'
       : 'no writes there. Then wait 5 minutes, until DynamoDB has copied the last ones.',
     troubleshooting: 'stop here: two regions would write to the same items.',
@@ -125,13 +125,17 @@ export const getManualStep = (id: StepId, app: ApplicationConfig, mode: MoveMode
   MANUAL_STEPS[id]?.(app, mode);
 
 /** A planned move by hand scales out before its fence, so its workers start later. A forced one fences first. */
-export const listServicesToStart = (id: StepId, app: ApplicationConfig, mode: MoveMode): readonly ServiceConfig[] =>
+export const listServicesStartedByStep = (
+  id: StepId,
+  app: ApplicationConfig,
+  mode: MoveMode,
+): readonly ServiceConfig[] =>
   app.services.filter(
     (service) => id === (mode === 'planned' && isWorkerService(service) ? 'switch-workers' : 'scale-out'),
   );
 
 const listStartCommands = (id: StepId, app: ApplicationConfig, mode: MoveMode): readonly string[] =>
-  listServicesToStart(id, app, mode).flatMap((service) =>
+  listServicesStartedByStep(id, app, mode).flatMap((service) =>
     getComputeRules(service).listScaleCommands('standby', app.standby, service.active),
   );
 

@@ -27,12 +27,14 @@ export function renderOwnStepsBash(application: string, app: ApplicationConfig, 
       ? ({ application, kind: 'promote', from: app.home, to: app.standby } as const)
       : ({ application, kind: 'failback', from: app.standby, to: app.home } as const);
   return OWN_STEP_POINTS.flatMap((point) => {
-    const [plannedStep, forced] = [false, true].map((forced) => buildManualOwnStep(point, app, { ...move, forced }));
-    if (plannedStep === undefined || forced === undefined) return [`run_own_${point}() { :; }`];
+    const [plannedStep, forcedStep] = [false, true].map((forced) =>
+      buildManualOwnStep(point, app, { ...move, forced }),
+    );
+    if (plannedStep === undefined || forcedStep === undefined) return [`run_own_${point}() { :; }`];
     return [
       `run_own_${point}() {`,
       `  local line=${shellQuote(plannedStep.line)}`,
-      `  [ "$METHOD" = switchover ] || line=${shellQuote(forced.line)}`,
+      `  [ "$METHOD" = switchover ] || line=${shellQuote(forcedStep.line)}`,
       `  print_heading ${shellQuote(plannedStep.title)}`,
       `  printf '%s\\n' "$line"`,
       `  confirm ${shellQuote(`This step is yours. Expect: ${plannedStep.expect}`)} yes`,

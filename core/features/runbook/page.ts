@@ -4,7 +4,7 @@ import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listOneRegionTables } from '../../data/stores.ts';
 import { listSteps } from '../../operations/registry.ts';
 import type { Plan } from '../../plan/plan.ts';
-import { getManualStep, listServicesToStart, type ManualStep, type MoveMode } from './commands.ts';
+import { getManualStep, listServicesStartedByStep, type ManualStep, type MoveMode } from './commands.ts';
 import { buildManualOwnStep } from './own-steps.ts';
 import { FAILBACK_SCRIPT, FORCE_HOME_SCRIPT, PROMOTE_SCRIPT } from './scripts.ts';
 
@@ -79,9 +79,11 @@ function renderManualSteps(name: string, app: ApplicationConfig, mode: MoveMode)
   const plan = buildRunbookPlan(name, app, mode);
   const steps = listSteps('promote').flatMap((step) => {
     if (step.point !== undefined) return listManualOwnSteps(step.point, app, plan);
-    const applies = step.describe(plan, app).applies || listServicesToStart(step.id, app, mode).length > 0;
-    const command = applies ? getManualStep(step.id, app, mode) : undefined;
-    return command === undefined || command.lines.length === 0 ? [] : [{ title: step.title, command }];
+    const applies = step.describe(plan, app).applies || listServicesStartedByStep(step.id, app, mode).length > 0;
+    const manualStep = applies ? getManualStep(step.id, app, mode) : undefined;
+    return manualStep === undefined || manualStep.lines.length === 0
+      ? []
+      : [{ title: step.title, command: manualStep }];
   });
   // A switchover waits until the standby can carry the load. A forced move does not wait.
   const orderedSteps =
@@ -89,7 +91,7 @@ function renderManualSteps(name: string, app: ApplicationConfig, mode: MoveMode)
   return [
     `## By hand, ${MODE_TEXTS[mode].title}`,
     MODE_TEXTS[mode].says,
-    ...orderedSteps.map(({ title, command }, index) => formatStep(`${index + 1}. ${title}`, command)),
+    ...orderedSteps.map(({ title, command: manualStep }, index) => formatStep(`${index + 1}. ${title}`, manualStep)),
   ];
 }
 

@@ -4,7 +4,7 @@ import { getOtherSide, type Side } from '../../base/side.ts';
 import { getComputeRules } from '../../compute/kinds.ts';
 import { getDatabaseRunbook } from '../../data/kinds.ts';
 import { listOneRegionTables } from '../../data/stores.ts';
-import { hasStoppableWriters } from '../../plan/one-region.ts';
+import { hasServicesOrWorkers } from '../../plan/one-region.ts';
 import { getTrafficRunbook } from '../../traffic/kinds.ts';
 import { CAPACITY_BASH } from './bash/capacity.ts';
 import { FAILBACK_MAIN_BASH } from './bash/failback.ts';
@@ -26,7 +26,6 @@ type Usage = readonly (readonly [argument: string, help: string])[];
 const FENCE_ARGUMENT = ['fence', 'stops what runs in the region that was left, when it wakes up'] as const;
 const IDLE_ARGUMENT = ['idle', 'later: gives the region that was left its idle capacity'] as const;
 
-/** Returns the three scripts of an application by their names. */
 export function renderRunbookScripts(config: Config, name: string, app: ApplicationConfig) {
   const { home, standby } = app;
   const databaseRunbook = getDatabaseRunbook(app);
@@ -48,7 +47,7 @@ export function renderRunbookScripts(config: Config, name: string, app: Applicat
     text: `${[
       renderHeader(file, purpose, usage),
       renderScriptSettings({ config, name, app, from: getOtherSide(to), to }),
-      ...listSharedFunctions(app, to),
+      ...listSharedBashParts(app, to),
       renderOwnStepsBash(name, app, to),
       ...scriptSpecificParts,
     ].join('\n\n')}\n`,
@@ -85,7 +84,7 @@ export function renderRunbookScripts(config: Config, name: string, app: Applicat
   ];
 }
 
-function listSharedFunctions(app: ApplicationConfig, to: Side): readonly string[] {
+function listSharedBashParts(app: ApplicationConfig, to: Side): readonly string[] {
   const { listener, restartTasks, caches = [] } = app;
   const finishMoveLines = [
     ...(restartTasks ? getDatabaseRunbook(app).reconnectBash : []),
@@ -103,7 +102,7 @@ function listSharedFunctions(app: ApplicationConfig, to: Side): readonly string[
     VERIFY_TRAFFIC_BASH,
     ...(listOneRegionTables(app).length === 0
       ? ['stop_writes() { :; }']
-      : [AWAIT_LAST_WRITES_BASH, hasStoppableWriters(app) ? STOP_WRITES_BASH : MANUAL_STOP_WRITES_BASH]),
+      : [AWAIT_LAST_WRITES_BASH, hasServicesOrWorkers(app) ? STOP_WRITES_BASH : MANUAL_STOP_WRITES_BASH]),
     getTrafficRunbook(app, to).script,
     ...(listener === undefined ? [] : [SWITCH_LISTENER_BASH]),
     ...(caches.length === 0 ? [] : [CACHES_BASH]),

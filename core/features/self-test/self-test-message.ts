@@ -4,7 +4,7 @@ import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/
 import type { Operation } from '../../engine/operation.ts';
 import type { SelfTestStatus } from '../status/data.ts';
 
-export const SELF_TEST_RUNBOOK = 'docs/operate.md, section "Alarm: no self-test has passed"';
+export const SELF_TEST_DOCS_SECTION = 'docs/operate.md, section "Alarm: no self-test has passed"';
 
 /** If two apps have the same command, Slack gives it to the one that was installed last, and tells neither. */
 const SLASH_COMMAND_CAVEAT =
@@ -26,7 +26,7 @@ function formatResult({ ended, request: { draftedAt } }: Operation): string {
   if (ended === undefined) return 'running. It changes nothing. No action needed.';
   const durationText = formatDuration(getElapsed_s(draftedAt, ended.at));
   if (ended.outcome === 'succeeded') return `passed in ${durationText}. Nothing was changed. No action needed.`;
-  return `*FAILED* after ${durationText}: ${quoteText(ended.why, 300)}. Muster may not work when it is needed: ${SELF_TEST_RUNBOOK}.`;
+  return `*FAILED* after ${durationText}: ${quoteText(ended.why, 300)}. Muster may not work when it is needed: ${SELF_TEST_DOCS_SECTION}.`;
 }
 
 /** One line of `/dr status`. */
@@ -46,13 +46,13 @@ function formatState({ state, at, passedAt, why }: SelfTestStatus): string {
     case 'passed':
       return `• *Self-test:* passed ${formatSlackDateTime(at ?? '')}.`;
     case 'overdue':
-      return `• *NO SELF-TEST since* ${formatSlackDateTime(at ?? '')}: it should run every day. See ${SELF_TEST_RUNBOOK}.`;
+      return `• *NO SELF-TEST since* ${formatSlackDateTime(at ?? '')}: it should run every day. See ${SELF_TEST_DOCS_SECTION}.`;
     case 'failed': {
       const lastPassText =
         passedAt === null
           ? 'none of the last few passed'
           : `the last that passed ended ${formatSlackDateTime(passedAt)}`;
-      return `• *SELF-TEST FAILED* ${formatSlackDateTime(at ?? '')}: ${quoteText(why ?? '', 300)}; ${lastPassText}. See ${SELF_TEST_RUNBOOK}.`;
+      return `• *SELF-TEST FAILED* ${formatSlackDateTime(at ?? '')}: ${quoteText(why ?? '', 300)}; ${lastPassText}. See ${SELF_TEST_DOCS_SECTION}.`;
     }
     default:
       return assertNever(state);

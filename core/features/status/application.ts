@@ -63,7 +63,6 @@ export interface DetailedObservation {
   readonly homeSchedules: Observed<readonly ScheduledActionObserved[]>;
 }
 
-/** Returns the status of one application from what was observed. Pure. */
 export function buildApplicationStatus(app: ApplicationConfig, config: Config, input: StatusInput): ApplicationStatus {
   const { recentOperations, details, records } = input;
   const topology: Topology = {

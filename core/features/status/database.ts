@@ -19,7 +19,7 @@ export function buildDatabaseStatus({ database }: Topology, app: ApplicationConf
   return {
     globalCluster: getDatabaseRules(app).name,
     writer: state === undefined ? null : findWriterRegion(state, app.standby),
-    status: state === undefined ? null : formatGlobalStatus(state),
+    status: state === undefined ? null : formatGlobalClusterStatus(state),
     standby: state?.standbyCluster.known === true ? formatStandbyCluster(state, state.standbyCluster.value) : null,
     why: findWhyUnknown(database) ?? findWhyUnknown(state?.standbyCluster) ?? null,
     resynchronising: (state?.members ?? []).flatMap(({ region, synchronization }) =>
@@ -32,7 +32,7 @@ export function buildDatabaseStatus({ database }: Topology, app: ApplicationConf
 const findWhyUnknown = (observed: Observed<unknown> | undefined): string | undefined =>
   observed === undefined || observed.known ? undefined : observed.why;
 
-const formatGlobalStatus = ({ status, failover }: DatabaseObserved): string =>
+const formatGlobalClusterStatus = ({ status, failover }: DatabaseObserved): string =>
   failover === undefined ? status : `${status} (${failover.status})`;
 
 function formatStandbyCluster(

@@ -4,7 +4,6 @@ import { formatDuration, getElapsed_s, getStepTitle } from '../../engine/format/
 import type { Operation } from '../../engine/operation.ts';
 import type { Phase } from '../../slack/messages/state.ts';
 
-/** Returns whether the operation waits for a decision by people. */
 export const isAwaitingDecision = ({ phase }: Phase): boolean => phase === 'asking' || phase === 'paused';
 
 /** Returns what an operation does or waits for now, in a few words that follow its name. Pure. */

@@ -16,20 +16,20 @@ export interface PlanData {
   /** The kind of operation that is planned. Null if there is no plan, because another operation is under way. */
   readonly kind: OperationKind | null;
   /** Muster's proposal first, then the alternatives. Empty if the request would be refused. */
-  readonly choices: readonly PlannedChoice[];
+  readonly choices: readonly PlanChoiceData[];
   /** Null if the request would be accepted. */
   readonly refusal: RefusalData | null;
 }
 
-interface PlannedChoice {
+interface PlanChoiceData {
   /** SHA-256 of `plan` as canonical JSON. Approvals are bound to it. */
   readonly planHash: string;
   readonly plan: Plan;
   readonly cost: MoveEstimate;
-  readonly steps: readonly PlannedStep[];
+  readonly steps: readonly PlanStepData[];
 }
 
-interface PlannedStep {
+interface PlanStepData {
   readonly step: string;
   readonly title: string;
   readonly region: string;
@@ -40,23 +40,22 @@ interface PlannedStep {
   readonly isNoReturn: boolean;
 }
 
-/** Pure. */
 export function buildPlanData(
   application: string,
   app: ApplicationConfig,
   { at, kind, choices }: Pick<PlanData, 'at' | 'kind'> & { readonly choices: Result<readonly PlanChoice[], Refusal> },
 ): PlanData {
   if (!choices.ok) return { application, at, kind, choices: [], refusal: toRefusalData(choices.failure) };
-  const plannedChoices = choices.value.map(({ plan, planHash, facts }) => ({
+  const choicesData = choices.value.map(({ plan, planHash, facts }) => ({
     planHash,
     plan,
     cost: toMoveEstimate(plan, facts),
-    steps: listPlannedSteps(plan, app, facts),
+    steps: listPlanStepData(plan, app, facts),
   }));
-  return { application, at, kind, choices: plannedChoices, refusal: null };
+  return { application, at, kind, choices: choicesData, refusal: null };
 }
 
-const listPlannedSteps = (plan: Plan, app: ApplicationConfig, facts: PlanChoice['facts']): readonly PlannedStep[] =>
+const listPlanStepData = (plan: Plan, app: ApplicationConfig, facts: PlanChoice['facts']): readonly PlanStepData[] =>
   describeSteps(plan, app, [facts]).flatMap(({ step, description }) =>
     description.applies
       ? [

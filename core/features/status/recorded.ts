@@ -52,11 +52,12 @@ export function buildDrillsStatus(
 
 export function buildReadinessStatus(
   { readiness, readinessCheckedAt }: ApplicationRecords,
-  movedAt?: string,
+  lastApprovedEndedAt?: string,
 ): ReadinessStatus {
   const [worstFinding] = readiness.findings;
   return {
-    isOutdated: readinessCheckedAt !== undefined && movedAt !== undefined && readinessCheckedAt < movedAt,
+    isOutdated:
+      readinessCheckedAt !== undefined && lastApprovedEndedAt !== undefined && readinessCheckedAt < lastApprovedEndedAt,
     lookedAt: readinessCheckedAt ?? null,
     passed: readiness.passed.length,
     findings: readiness.findings.length,

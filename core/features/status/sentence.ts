@@ -24,12 +24,12 @@ export function formatStatusSentence(status: StatusFacts, formatters: TextFormat
   const isHomeFailing =
     !isAwayFromHome(status) && fence === null && (home.verdict === 'lost' || home.verdict === 'impaired');
   const checkedOnceNote = home.lookedAt.length === 1 ? ' (checked once)' : '';
-  const verdict = home.isUnconfirmed
+  const homeVerdictText = home.isUnconfirmed
     ? formatNoAnswerYet(`home ${home.region}`)
     : `home ${home.region} is ${home.verdict?.toUpperCase()}${checkedOnceNote}`;
-  const homeWarning = isHomeFailing ? verdict : undefined;
+  const homeWarning = isHomeFailing ? homeVerdictText : undefined;
   const mainClause =
-    operation === null ? formatPlacement(status, formatters) : formatOperation(status, operation, formatters);
+    operation === null ? formatReadyOrAway(status, formatters) : formatOperation(status, operation, formatters);
   const stayAdvice =
     promote.ready && promote.stay !== null && operation === null && !home.isUnconfirmed
       ? 'users are served, so do not move'
@@ -75,7 +75,7 @@ const formatOperation = (
   { escapeText }: TextFormatters,
 ): string => `${kind} asked by ${escapeText(requester)} ${formatDuration(getElapsed_s(requestedAt, at))} ago, ${now}`;
 
-function formatPlacement(
+function formatReadyOrAway(
   { awaySince, home, promote, standby, application }: StatusFacts,
   { formatTime, escapeText }: TextFormatters,
 ): string {

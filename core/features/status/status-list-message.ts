@@ -32,13 +32,13 @@ function formatSummary(statuses: readonly ApplicationStatus[]): string {
   const attentionCount = statuses.length - countInStates(NO_ACTION_STATES);
   const readyCount = countInStates(['ready']);
   const movedCount = countInStates(['moving', 'away']);
-  const healthyParts = [
+  const noActionParts = [
     ...(readyCount === 0 ? [] : [`${readyCount} ready to promote`]),
     ...(movedCount === 0 ? [] : [`${movedCount} moved or moving`]),
   ];
   const attentionText =
     attentionCount === 0 ? 'no action needed' : `${attentionCount} need${attentionCount === 1 ? 's' : ''} attention`;
-  return `${formatCount(statuses.length, 'application')}: ${[attentionText, ...healthyParts].join(', ')}`;
+  return `${formatCount(statuses.length, 'application')}: ${[attentionText, ...noActionParts].join(', ')}`;
 }
 
 function formatLine({ application, armed, operation, says, state, users }: ApplicationStatus): string {

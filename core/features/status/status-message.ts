@@ -64,15 +64,16 @@ function formatSummaryLines(status: ApplicationStatus): readonly string[] {
 /** A region that may start again and work beside the active one; a quiet one is said too. */
 function formatFence(fence: FenceStatus, { application, home }: ApplicationStatus): string {
   const { region, seen, seenAt, canEnd, detail, isConfirmed } = fence;
-  const state = isConfirmed ? 'checked' : `${seen}, checked`;
-  const lastCheck = seen === null || seenAt === null ? 'not checked yet' : `${state} ${formatSlackDateTime(seenAt)}`;
+  const checkedLabel = isConfirmed ? 'checked' : `${seen}, checked`;
+  const lastCheck =
+    seen === null || seenAt === null ? 'not checked yet' : `${checkedLabel} ${formatSlackDateTime(seenAt)}`;
   const checkText = `${lastCheck}${detail === '' ? '' : `: ${quoteText(detail)}`}`;
   const homeHint = canEnd ? ` Is home yours again? \`/dr unfence ${application} <reason>\`` : '';
-  const [side, unfenceHint] =
+  const [side, fenceEndHint] =
     region === home.region ? ['Home', homeHint] : ['Standby', ' The fence ends when its database follows again.'];
   return isConfirmed
-    ? `• *${side} ${region} is fenced:* ${checkText}. Muster checks it every minute.${unfenceHint}`
-    : `• *${side} ${region} is not fenced:* ${checkText}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${unfenceHint}`;
+    ? `• *${side} ${region} is fenced:* ${checkText}. Muster checks it every minute.${fenceEndHint}`
+    : `• *${side} ${region} is not fenced:* ${checkText}. Its tasks, crons and consumers may start again when the region comes back. Muster tries every minute to stop them.${fenceEndHint}`;
 }
 
 function formatPromote({ home, measured, operation, promote }: ApplicationStatus): readonly string[] {
@@ -129,7 +130,7 @@ function formatRegionServices(
       const bounds = [min === null ? [] : `min ${min}`, max === null ? [] : `max ${max}`].flat().join(', ');
       return `${quoteText(name, 60)} sets ${service} to ${bounds || 'nothing'} (${quoteText(scheduleExpression, 60)})`;
     });
-  const suspended = regionServices
+  const suspensionNotes = regionServices
     .filter((status) => status.suspended.length > 0)
     .map(
       ({ name, suspended: suspendedProcesses }) =>
@@ -140,7 +141,7 @@ function formatRegionServices(
     (entry) => entry.region === region && regionServices.some(({ why }) => why === null),
   );
   const scalingNotes = [
-    ...suspended,
+    ...suspensionNotes,
     ...(scheduleTexts.length === 0 ? [] : [`scheduled: ${formatList(scheduleTexts, 4)}`]),
     ...unobservedSchedules.map(({ why }) => `scheduled actions unknown (${quoteText(why, 100)})`),
   ];

@@ -13,7 +13,7 @@ import {
 import { formatNoAnswerYet } from '../../plan/home.ts';
 import { formatFollowUp } from '../../slack/messages/follow-ups.ts';
 import { formatPersonName } from '../../slack/messages/state.ts';
-import { SELF_TEST_RUNBOOK } from '../self-test/self-test-message.ts';
+import { SELF_TEST_DOCS_SECTION } from '../self-test/self-test-message.ts';
 import type { ApplicationStatus, OperationStatus, SelfTestStatus } from './data.ts';
 import { formatArmedStatus, formatOutage, formatStatusSentence, isAwayFromHome } from './sentence.ts';
 
@@ -172,7 +172,7 @@ function listToDos(status: ApplicationStatus, config: Config, selfTest: SelfTest
     // The details contain a self-test that passed.
     ...(selfTest.state === 'failed' || selfTest.state === 'overdue'
       ? [
-          `Muster may not work: its daily self-test ${selfTest.state === 'failed' ? 'failed' : 'did not run'}. See ${SELF_TEST_RUNBOOK}`,
+          `Muster may not work: its daily self-test ${selfTest.state === 'failed' ? 'failed' : 'did not run'}. See ${SELF_TEST_DOCS_SECTION}`,
         ]
       : []),
     ...leftovers.map(

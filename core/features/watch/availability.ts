@@ -32,7 +32,7 @@ export function evaluateAvailability(
   const access = getUserAccess(placement);
   if (!access.known) return undefined;
   if (access.value.canWrite !== 'all') return 'not-served';
-  const probes = listEvidence(placement, app, region);
+  const probes = listAvailabilityProbes(placement, app, region);
   const partVerdicts = (['frontDoor', 'database', 'controlPlane'] as const).map((part) =>
     evaluateHomePart(part, probes),
   );
@@ -40,16 +40,16 @@ export function evaluateAvailability(
 }
 
 /** Returns the probes of the users' own path, of `region`, and of every other region that users are routed to. */
-function listEvidence(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
+function listAvailabilityProbes(placement: Placement, app: ApplicationConfig, region: string): readonly Probe[] {
   const { routedTo, writer } = summarizeUsers(placement);
-  const regionsWithoutWriter = routedTo.filter((entry) => {
+  const regionsUnableToWrite = routedTo.filter((entry) => {
     const reachesWriter = canReachWriter(placement, entry);
     return reachesWriter.known && !reachesWriter.value && entry !== writer;
   });
   const detail = writer === null ? 'the database has no writer' : `the database’s writer is in ${writer}`;
   const regions = [...new Set([region, ...routedTo])];
   return [
-    ...regionsWithoutWriter.map(
+    ...regionsUnableToWrite.map(
       (entry): Probe => ({ part: 'database', what: `writes in ${entry}`, result: 'failing', detail }),
     ),
     toFrontDoorProbe(`users at ${new URL(app.verify.healthUrl).hostname}`, placement.users),
@@ -89,7 +89,7 @@ export function debounceAvailability(reported: Availability, samples: readonly A
 }
 
 /** Returns a change as people are told of it. The evidence comes from the newest sample with the reported state. */
-export function describeAvailabilityChange(
+export function buildAvailabilityChange(
   app: ApplicationConfig,
   region: string,
   { was, service }: { readonly was: Availability; readonly service: Availability },
@@ -124,7 +124,7 @@ export function collectWatchEvidence(
   app: ApplicationConfig,
   region: string,
 ): Omit<WatchEvidence, 'looked'> {
-  const probes = listEvidence(placement, app, region);
+  const probes = listAvailabilityProbes(placement, app, region);
   const format = ({ what, detail }: Probe): string => `${what}: ${detail}`;
   const isOk = ({ result }: Probe): boolean => result === 'ok';
   return {

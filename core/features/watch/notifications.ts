@@ -16,7 +16,7 @@ const RETRY_WINDOW_MS = 600_000;
 const ALERT_COOLDOWN_MS = 3_600_000;
 
 /** Users are not served, or not all of them. */
-export const isUrgentChange = ({ service, isPartial }: AvailabilityChange): boolean =>
+export const areUsersAffected = ({ service, isPartial }: AvailabilityChange): boolean =>
   service === 'not-served' || isPartial === true;
 
 /** Returns the state that people know, from the newest events of watch#. Pure. */
@@ -25,13 +25,13 @@ export function getReportedAvailability(history: readonly LedgerEvent[]): Availa
 }
 
 /** Returns the event that Slack has not taken yet. Undefined if people know everything, or if it is too old. */
-export function findUnnotifiedEvent(
+export function findUnpostedEvent(
   history: readonly LedgerEvent[],
   now_ms: number,
 ): AvailabilityChange | ReceivedAlert | undefined {
   const last = history.at(-1);
   if (last?.type !== 'service-changed' && last?.type !== 'alert-heard') return undefined;
-  const isOngoingOutage = last.type === 'service-changed' && isUrgentChange(last.data);
+  const isOngoingOutage = last.type === 'service-changed' && areUsersAffected(last.data);
   return isOngoingOutage || now_ms - Date.parse(last.at) < RETRY_WINDOW_MS ? last.data : undefined;
 }
 

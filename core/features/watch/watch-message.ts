@@ -19,7 +19,12 @@ import { formatSlackTime, formatUtcTime } from '../../engine/format/text.ts';
 import { formatOnCallMention } from '../../slack/messages/state.ts';
 import { formatMention } from '../reminders/reminder-message.ts';
 import { AVAILABILITIES, type WatchEvidence } from './availability.ts';
-import { type AvailabilityChange, GROUP_PAGE_WINDOW_MS, isUrgentChange, type ReceivedAlert } from './notifications.ts';
+import {
+  type AvailabilityChange,
+  areUsersAffected,
+  GROUP_PAGE_WINDOW_MS,
+  type ReceivedAlert,
+} from './notifications.ts';
 
 const listApproverMentions = (config: Config): readonly string[] =>
   Object.entries(config.people).flatMap(([id, { approver }]) => (approver ? [formatMention(config, id)] : []));
@@ -42,11 +47,11 @@ export function renderWatchMessage(
     : `*${name}:* ${quoteText(event.by, 100)} reports since ${formatSlackTime(event.sentAt)}: ${quoteText(event.says)}`;
   // The tool that sent an alert pages people by itself.
   const mentions =
-    isAvailabilityChange && isUrgentChange(event)
+    isAvailabilityChange && areUsersAffected(event)
       ? `${formatOnCallMention(config)}${listApproverMentions(config).join(' ')} `
       : '';
   const isRecovered = isAvailabilityChange && event.service === 'served';
-  const group = isAvailabilityChange && isUrgentChange(event) ? findLargestGroup(config, name) : undefined;
+  const group = isAvailabilityChange && areUsersAffected(event) ? findLargestGroup(config, name) : undefined;
   const nextAction = event.isAway
     ? `\`/dr status ${name}\` shows both regions. \`/dr failback ${name}\` moves it to ${app.home}.`
     : `To move ${name} to ${app.standby}, open the plan. ${formatWhoDecides(app)}`;
@@ -54,7 +59,7 @@ export function renderWatchMessage(
     isAvailabilityChange &&
     worstChange !== undefined &&
     AVAILABILITIES.indexOf(event.service) < AVAILABILITIES.indexOf(worstChange.service);
-  const showsRegions = hasOtherRegion(event, app);
+  const showsRegions = hasProbeOfOtherRegion(event, app);
   const lines = [
     `${mentions}${headline}`,
     ...(event.fails.length === 0
@@ -62,7 +67,7 @@ export function renderWatchMessage(
       : [`*Failed:* ${formatProbes(event.fails, formatFailuresByReason, showsRegions)}`]),
     ...(event.works.length === 0 ? [] : [`*Works:* ${formatProbes(event.works, formatProbeNames, showsRegions)}`]),
     ...(isBetterThanWorst
-      ? [formatEarlierOutage(name, worstChange, showsRegions || hasOtherRegion(worstChange, app))]
+      ? [formatEarlierOutage(name, worstChange, showsRegions || hasProbeOfOtherRegion(worstChange, app))]
       : []),
     ...(isRecovered ? [] : [nextAction]),
     ...(armedLine === undefined ? [] : [armedLine]),
@@ -89,8 +94,10 @@ const findProbeRegion = (description: string): string | undefined =>
   / in (\S+)$/.exec(description.replace(/: .*$/s, ''))?.[1];
 
 /** Returns whether a check is of another region than the one where the application should run. */
-const hasOtherRegion = ({ fails, works, isAway }: WatchEvidence, { home, standby }: ApplicationConfig): boolean =>
-  [...fails, ...works].some((description) => findProbeRegion(description) === (isAway ? home : standby));
+const hasProbeOfOtherRegion = (
+  { fails, works, isAway }: WatchEvidence,
+  { home, standby }: ApplicationConfig,
+): boolean => [...fails, ...works].some((description) => findProbeRegion(description) === (isAway ? home : standby));
 
 /** Returns checks as one list, or as one for each region: `users; in us-east-1: application, RDS`. */
 function formatProbes(

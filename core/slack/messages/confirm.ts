@@ -3,8 +3,8 @@ import { createBallot, evaluateQuorum } from '../../engine/approvals.ts';
 import { getRetryLabel, type StepState } from '../../engine/folds/steps.ts';
 import { type Block, context, type ModalView, quoteText, section } from '../../engine/format/block-kit.ts';
 import {
-  formatAbortLimit,
   formatMethodClause,
+  formatNoAbortNotice,
   formatSlackDateTime,
   getOperationKindTitle,
   prefixIfDrill,
@@ -39,7 +39,7 @@ export function renderApprovalModal(
   const confirmation = getRequiredConfirmation(choice, plan);
   const round = getCurrentRound(operation);
   const ids = { operation: operation.id, kind: choice, round: round?.round ?? 0, nonce: round?.nonce ?? '' };
-  const decisionLines = [...formatDecisionLines(pendingOperation, config), formatAbortLimit(plan)].filter(
+  const decisionLines = [...formatDecisionLines(pendingOperation, config), formatNoAbortNotice(plan)].filter(
     (line) => line !== undefined,
   );
   const topLines = [

@@ -22,7 +22,7 @@ import { hasDrillBecomeReal } from '../../plan/live-drill.ts';
 import { formatSourceDependencies, isMove, type Plan, type PlanFacts } from '../../plan/plan.ts';
 import { isSafeUnfence } from '../../plan/two-writers.ts';
 import { formatIsolationPlan } from '../../steps/isolate/definition.ts';
-import { getCurrentHomeVerdict } from './progress.ts';
+import { getHomeVerdictSincePlan } from './progress.ts';
 import { countRows } from './rows.ts';
 import { getApprovalStage } from './stage.ts';
 import { formatPersonName } from './state.ts';
@@ -91,7 +91,7 @@ export function formatDecisionWarnings(operation: Operation, config: Config, sho
     ...formatLockWarning(config, override?.locks ?? [], override?.reason),
     ...formatLockWarning(config, locksSinceRequest),
     ...(facts.stay === undefined ? [] : [':octagonal_sign: *Muster proposes not to move.*']),
-    ...(plan.forced && facts.verdict !== 'healthy' && getCurrentHomeVerdict(operation) === 'healthy'
+    ...(plan.forced && facts.verdict !== 'healthy' && getHomeVerdictSincePlan(operation) === 'healthy'
       ? [`:warning: *${plan.from} is healthy again.* Abort if it stays healthy.`]
       : []),
     ...formatDeletionWarning(plan),
@@ -135,7 +135,7 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
   const stage = getApprovalStage(operation);
   const planChange =
     getDeletion(plan) === undefined && stage?.isLast !== true ? describePlanChange(operation) : undefined;
-  const costLines = [
+  const lossAndDowntimeLines = [
     ...(planChange?.isLoss === true
       ? []
       : [
@@ -144,11 +144,11 @@ function formatLossAndDowntimeLines(operation: Operation, isShort: boolean, show
     `*Downtime${stage?.isLast === false ? ' later' : ''}:* ${downtime}.`,
   ];
   // Beside warnings every line counts. An approval that moves no users costs nothing yet, and the last one has the figures.
-  const laterCostLines = isShort ? [] : [costLines.join(' ')];
+  const laterLossLines = isShort ? [] : [lossAndDowntimeLines.join(' ')];
   return [
     ...(stage === undefined ? [] : [isShort ? stage.shortLine : stage.line]),
     ...(planChange === undefined ? [] : [`*What changed:* ${planChange.says}.`]),
-    ...(stage?.isLast === false ? laterCostLines : isShort ? [costLines.join(' ')] : costLines),
+    ...(stage?.isLast === false ? laterLossLines : isShort ? [lossAndDowntimeLines.join(' ')] : lossAndDowntimeLines),
   ];
 }
 
@@ -190,13 +190,13 @@ function describePlanChange(operation: Operation): { says: string; isLoss: boole
         isLoss: hasLossGrown,
       }
     : {
-        says: `${quoteFirstSentence(round.why, 140)}${formatFallbackChoice(operation, previousRound?.plan)}`,
+        says: `${quoteFirstSentence(round.why, 140)}${formatFallbackEffects(operation, previousRound?.plan)}`,
         isLoss: hasLossGrown,
       };
 }
 
 /** Returns what each answer does if Muster asks about another call in place of one that is stuck. */
-function formatFallbackChoice(operation: Operation, previousPlan: Plan | undefined): string {
+function formatFallbackEffects(operation: Operation, previousPlan: Plan | undefined): string {
   const { method } = operation.plan.database;
   const effectByMethod = { failover: 'forces a failover', detach: 'detaches the standby' } as const;
   if (
@@ -260,7 +260,7 @@ export function formatHomeOutage(operation: Pick<Operation, 'plan' | 'facts' | '
   const watchedSince = facts.verdict === 'lost' ? facts.lostSince : facts.outageSince;
   const since = watchedSince ?? failedParts.flatMap((observation) => observation.since ?? []).toSorted()[0];
   if (facts.verdict === 'lost') {
-    const currentVerdict = getCurrentHomeVerdict(operation);
+    const currentVerdict = getHomeVerdictSincePlan(operation);
     return currentVerdict === undefined || currentVerdict === 'lost'
       ? `${region} has not answered${since === undefined ? '' : ` since ${formatSlackTime(since)}`}.`
       : `${region} did not answer${since === undefined ? '' : ` at ${formatSlackTime(since)}`}.`;

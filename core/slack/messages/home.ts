@@ -3,7 +3,6 @@ import { formatDuration, formatSlackDateTime, getElapsed_s } from '../../engine/
 import type { HomePart, PartObservation } from '../../plan/home.ts';
 import type { PlanFacts } from '../../plan/plan.ts';
 
-/** For people: what each part of home means to them. */
 const PART_LABELS = {
   frontDoor: 'users',
   database: 'database',
@@ -74,6 +73,5 @@ function formatCheckTimes(lookedAt: readonly string[]): string {
   return `${countText}, first ${formatSlackDateTime(first)}, over ${formatDuration(getElapsed_s(first, last))}`;
 }
 
-/** That Muster would not move, whatever people chose. */
 export const formatStayAdvice = (reasonToStay: string | null | undefined): readonly string[] =>
   reasonToStay == null ? [] : [`• :octagonal_sign: *Muster proposes not to move.* ${quoteText(reasonToStay)}.`];

@@ -10,7 +10,6 @@ import { formatPersonName } from './state.ts';
 export const formatLock = (config: Config, { by, at, reason }: Omit<PersonLock, 'seq'>): string =>
   `${formatPersonName(config, by)} since ${formatSlackDateTime(at)}: ${quoteText(reason) || 'no reason given'}`;
 
-/** Returns one line for each lock, for `/dr status`. */
 export const formatLockLines = (config: Config, locks: readonly PersonLock[]): readonly string[] =>
   locks.map((lock) => `• :lock: *Locked by* ${formatLock(config, lock)}`);
 

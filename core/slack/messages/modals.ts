@@ -133,18 +133,17 @@ function formatMeanwhileNote(operation: Operation, config: Config): string {
 const formatPlanChangedWarning = ({ request: { revision } }: Operation): readonly string[] =>
   revision === 0 ? [] : [':warning: *The plan has changed since you opened this dialog.* Please read it again.'];
 
-/** Returns the alternatives, each with its cost. */
 export function renderAlternatives({ request: { choices }, facts }: Operation, title: string): readonly Block[] {
   const [proposed, ...rest] = choices;
   const alternatives = facts.stay === undefined ? rest : choices;
   if (proposed === undefined || alternatives.length === 0) return [];
   const lines = alternatives
     .slice(0, 4)
-    .map((choice) => `• *${formatMethodTitle(choice.plan)}:* ${formatChoiceCost(choice)}.`);
+    .map((choice) => `• *${formatMethodTitle(choice.plan)}:* ${formatChoiceImpact(choice)}.`);
   return [section([facts.stay === undefined ? title : '*What moving would cost*', ...lines].join('\n'))];
 }
 
-function formatChoiceCost({ plan, facts }: PlanChoice): string {
+function formatChoiceImpact({ plan, facts }: PlanChoice): string {
   const sourceDependencies = formatSourceDependencies(plan);
   const dependencyNote =
     sourceDependencies !== undefined

@@ -34,14 +34,14 @@ export const formatPlanLines = (operation: Operation): readonly string[] => [
 ];
 
 /** Returns what a plan does that moves nothing, and what it risks. */
-const formatEffectLines = ({ why, notices }: PlanFacts): readonly string[] =>
+const formatNonMoveLines = ({ why, notices }: PlanFacts): readonly string[] =>
   [`*${quoteText(why, 600)}*`, ...notices.map((notice) => escapeProse(shorten(notice, 400)))].map(
     (line) => `• ${line}`,
   );
 
 function formatFactLines(operation: Operation): readonly string[] {
   const { plan, facts } = operation;
-  if (!isMove(plan)) return formatEffectLines(facts);
+  if (!isMove(plan)) return formatNonMoveLines(facts);
   const sourceDependencies = formatSourceDependencies(plan);
   const lossLimitNote =
     plan.maxLoss_s === null || plan.maxLoss_s === 0
@@ -81,7 +81,6 @@ function formatTableLags({ facts, request: { readiness } }: Operation): readonly
   return lagTexts.length === 0 ? [] : [`• *Last measured lag of tables:* ${lagTexts.slice(0, 5).join(', ')}.`];
 }
 
-/** Returns how ready the standby was at the last check. */
 function formatReadinessNotice(notice: ReadinessNotice | undefined, application: string): readonly string[] {
   if (notice === undefined) return [];
   const { fails, counts, lookedAt } = notice;

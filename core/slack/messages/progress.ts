@@ -53,7 +53,7 @@ function formatTypicalDuration(operation: Operation, id: StepId): string {
 }
 
 /** Returns how home is now, if the reconciler has checked it since the plan. */
-export const getCurrentHomeVerdict = ({
+export const getHomeVerdictSincePlan = ({
   facts,
   home: { lastObservation },
 }: Pick<Operation, 'facts' | 'home'>): HomeVerdict | undefined =>

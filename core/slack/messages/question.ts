@@ -7,7 +7,7 @@ import { formatShortTitle } from './root-headline.ts';
 import { findOpenApproval, formatPersonNames, getPhase } from './state.ts';
 
 /** Returns the reply that asks for one round's approval: the request while it is open, and afterwards its decision. */
-export function renderApprovalRequest(
+export function renderRoundReply(
   operation: Operation,
   roundNumber: number,
   config: Config,

@@ -46,7 +46,7 @@ export function formatEndedLines(operation: Operation, ended: OperationEnd, conf
     isSuccessfulMove
       ? `*${application} runs in ${plan.to}${formatUsersServedSuffix(operation)}*`
       : `*${withFullStop(capitalize(why))}*`,
-    ...(isSuccessfulMove || !isMove(plan) ? [] : [formatPlacement(operation)]),
+    ...(isSuccessfulMove || !isMove(plan) ? [] : [formatOutageAndLocations(operation)]),
     ...(mayHaveMoved
       ? [
           `*Downtime:* ${formatMeasuredDowntime(operation)}.`,
@@ -77,7 +77,7 @@ function formatUsersServedSuffix(operation: Operation): string {
 }
 
 /** Returns where writer and users are. If Muster moved neither, whether users are served matters more. */
-function formatPlacement(operation: Operation): string {
+function formatOutageAndLocations(operation: Operation): string {
   const { database, plan } = operation;
   const { method } = plan.database;
   const isNothingMoved =
@@ -124,7 +124,7 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
   // What the guard holds back is not for people to do. Muster calls them if it lasts.
   const failedRollbacks = undone?.left.filter((adjustment) => !isRefusedByGuard(adjustment)) ?? [];
   const { fence, fenceLifted } = operation.home;
-  const notes = report?.toDo ?? [];
+  const reportToDos = report?.toDo ?? [];
   const followUps = listFollowUps([operation]);
   const formatFollowUpsOfKind = (...kinds: readonly string[]): readonly string[] =>
     followUps
@@ -148,11 +148,11 @@ function listToDos(operation: Operation, { at, report }: OperationEnd, { deploym
     ...(failedRollbacks.length > 2
       ? [`Restore ${failedRollbacks.length - 2} more resources. The thread names them.`]
       : []),
-    ...notes.slice(0, 2).map((note) => withFullStop(capitalize(quoteFirstSentence(note, 200)))),
+    ...reportToDos.slice(0, 2).map((note) => withFullStop(capitalize(quoteFirstSentence(note, 200)))),
     // Only the event of the end has them. The report's document does not.
-    ...(notes.length > 2
+    ...(reportToDos.length > 2
       ? [
-          `Read ${notes.length - 2} more under \`toDo\` in the output of \`npx muster ledger export --since ${at.slice(0, 10)}\`.`,
+          `Read ${reportToDos.length - 2} more under \`toDo\` in the output of \`npx muster ledger export --since ${at.slice(0, 10)}\`.`,
         ]
       : []),
     ...formatFollowUpsOfKind('code', 'snapshot', 'pin'),

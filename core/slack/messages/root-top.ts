@@ -23,7 +23,10 @@ type ApprovalPhase = NonNullable<ReturnType<typeof findOpenApproval>>;
 /** Returns everything above the buttons: what happened, what it means for users, and what the reader must decide. */
 export function formatTopLines(operation: Operation, config: Config, phase: Phase): readonly string[] {
   const usersSentence = describeUsers(operation)?.sentence;
-  const userLines = [...(usersSentence === undefined ? [] : [usersSentence]), ...formatSoloWarning(operation, config)];
+  const userLines = [
+    ...(usersSentence === undefined ? [] : [usersSentence]),
+    ...formatSoloOrArmedWarning(operation, config),
+  ];
   switch (phase.phase) {
     case 'starting':
       return ['Muster is starting. No action is needed yet.'];
@@ -39,7 +42,7 @@ export function formatTopLines(operation: Operation, config: Config, phase: Phas
     case 'paused':
       return [
         ...phase.steps.slice(0, 1).flatMap((state) => formatPausedLines(operation, state, usersSentence)),
-        ...formatSoloWarning(operation, config),
+        ...formatSoloOrArmedWarning(operation, config),
       ];
     case 'running': {
       const noAbortNote = operation.noReturn === undefined ? '' : ' Abort is no longer possible.';
@@ -110,7 +113,7 @@ function formatDecision(config: Config, phase: Extract<Phase, { phase: 'decided'
 }
 
 /** Every approver must see it while an abort can still stop it. */
-export function formatSoloWarning({ rounds }: Operation, config: Config): readonly string[] {
+export function formatSoloOrArmedWarning({ rounds }: Operation, config: Config): readonly string[] {
   if (isApprovedByMuster({ rounds })) return [':warning: *Muster approved this by itself.* No one declined.'];
   const vote = rounds.map(findSoloVote).findLast((soloVote) => soloVote !== undefined);
   return vote == null

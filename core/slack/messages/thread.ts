@@ -152,7 +152,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'deploy-forced':
       return '*Muster was deployed during this operation* (`deployDuringOperation`). The plan and its approvals stay valid. If a step fails with `AccessDenied` now, deploy the version from before.';
     case 'approval-asked':
-      return [formatApprovalRequested(event.data), ...formatPlanDiff(operation, event.data.round)].join('\n');
+      return [formatApprovalRequested(event.data), ...formatPlanOrDiff(operation, event.data.round)].join('\n');
     case 'approval-decided':
       return event.data.by.length === 0
         ? `Round ${event.data.round}: ${event.data.decision}.`
@@ -202,7 +202,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'operation-revived':
       return `Muster started it again: ${quoteText(event.data.why, 400)}`;
     case 'operation-undone':
-      return formatRollback(event.data);
+      return formatAdjustmentResults(event.data);
     case 'fence-acting':
       if (event.data.runsTwice)
         return `*A worker runs in both regions, or away from the application.* Muster stops it: ${quoteText(formatAct(event.data.act), 300)}`;
@@ -222,7 +222,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'side-scaled-in':
       // A move outside Muster has a message of its own.
       if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'moved')) return undefined;
-      return `*The bake is over*: ${event.data.region} ${event.data.left.some(isRefusedByGuard) ? 'keeps its capacity' : 'scales in to its idle capacity'}. ${formatRollback(event.data)}`;
+      return `*The bake is over*: ${event.data.region} ${event.data.left.some(isRefusedByGuard) ? 'keeps its capacity' : 'scales in to its idle capacity'}. ${formatAdjustmentResults(event.data)}`;
     case 'rescue-observed':
       return `${MANUAL_RESCUE_STATES.includes(event.data.state) ? formatEndMentions(operation, config) : ''}*${RESCUE_TEXTS[event.data.state]}*: ${quoteText(event.data.says, 1_000)}`;
     case 'intent-met':
@@ -230,7 +230,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'home-restored':
       // The move has gone on meanwhile.
       if (event.data.done.length === 0 && event.data.left.some(({ why }) => why.code === 'in-use')) return undefined;
-      return `${operation.plan.from}: ${formatRollback(event.data)}`;
+      return `${operation.plan.from}: ${formatAdjustmentResults(event.data)}`;
     case 'vote':
       return formatUncountedVote(event.data, event.at, operation, config) ?? formatVote(event.data, operation, config);
     default:
@@ -292,8 +292,8 @@ function formatApprovalRequested({ why, deadline, round, planHash }: EventData['
 }
 
 /** Returns the full plan of the first round. For a later one, returns the differences from the round before. */
-function formatPlanDiff(operation: Operation, number: number): readonly string[] {
-  const [previousRound, round] = [number - 1, number].map((roundNumber) =>
+function formatPlanOrDiff(operation: Operation, askedRound: number): readonly string[] {
+  const [previousRound, round] = [askedRound - 1, askedRound].map((roundNumber) =>
     operation.rounds.find(({ round }) => round === roundNumber),
   );
   if (round === undefined) return [];
@@ -302,10 +302,10 @@ function formatPlanDiff(operation: Operation, number: number): readonly string[]
   if (previousRound === undefined) return formatRound(round);
   const previousLines = new Set(formatRound(previousRound));
   const changedLines = formatRound(round).filter((line) => !previousLines.has(line));
-  return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${number - 1}:*`, ...changedLines];
+  return changedLines.length === 0 ? [] : [`*Changed in the plan since round ${askedRound - 1}:*`, ...changedLines];
 }
 
-function formatRollback({ done, left }: Adjustments): string {
+function formatAdjustmentResults({ done, left }: Adjustments): string {
   const restoredText = done.map((adjustment) => quoteText(formatAdjustment(adjustment), 300)).join('; ');
   const formatAdjustments = (adjustments: typeof left): string =>
     adjustments.map((adjustment) => quoteText(formatFailedAdjustment(adjustment), 300)).join('; ');

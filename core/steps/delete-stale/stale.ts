@@ -20,7 +20,7 @@ const METRIC_DELAY_MINUTES = 2;
  * Returns who may still use the cluster, in words. Undefined if no client has been connected for a while. A missing
  * data point does not count as zero. Pure.
  */
-export function describeRecentClients(connectionSamples: ConnectionSamples): string | undefined {
+export function findReasonNotIdle(connectionSamples: ConnectionSamples): string | undefined {
   const recentSamples = connectionSamples.filter(
     ({ age_s }) => age_s <= (IDLE_BEFORE_DELETE_MINUTES + METRIC_DELAY_MINUTES) * 60,
   );
@@ -34,7 +34,6 @@ export function describeRecentClients(connectionSamples: ConnectionSamples): str
     : `CloudWatch has ${recentSamples.length} of the last ${IDLE_BEFORE_DELETE_MINUTES} minutes of its connections, and what is missing is not zero`;
 }
 
-/** Returns the plan with the deletion that people are asked about. */
 export function withDeletion(plan: Plan, deletion: Deletion): Plan {
   const { database } = plan;
   if (database.rebuild === undefined) throw new Error('the plan deletes nothing');

@@ -3,7 +3,6 @@ import { getStepData } from '../../engine/step-result.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { formatIsolationPlan, type IsolateData, isolate } from './definition.ts';
 
-/** Returns the id of the operation's experiment, or undefined if FIS has not named one. */
 export const findExperimentId = ({ notes }: Operation): string | undefined =>
   notes.flatMap(({ note }) => (note.kind === 'experiment-started' ? [note.experiment] : []))[0];
 

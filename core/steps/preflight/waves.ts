@@ -21,7 +21,7 @@ export function decideWave(
   if (awaitedApplications.length === 0) return { do: 'release' };
   const state = operation.steps.get('preflight');
   const stoppedApplications = earlierWaveOperations
-    .filter((other) => !hasTargetServedUsers(other) && hasStopped(other))
+    .filter((other) => !hasTargetServedUsers(other) && hasEndedOrPaused(other))
     .map(({ application }) => application);
   const progressTimes = [
     getLastDecisionTime(operation, state),
@@ -37,7 +37,7 @@ export function decideWave(
 }
 
 /** A pause of `preflight` for a still earlier wave counts too: nothing goes on there without people. */
-const hasStopped = ({ abort, ended, steps }: Operation): boolean =>
+const hasEndedOrPaused = ({ abort, ended, steps }: Operation): boolean =>
   ended !== undefined ||
   abort !== undefined ||
   [...steps.values()].some(({ status, pause }) => status === 'paused' && pause?.isQuestion !== true);

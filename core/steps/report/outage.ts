@@ -97,7 +97,7 @@ export function findOutageStart(
   placements: readonly RecordedPlacement[] = [],
 ): OutageStart | undefined {
   const { plan, request } = operation;
-  const [interruptedAt] = listUserImpactTimes(operation);
+  const [firstImpactAt] = listUserImpactTimes(operation);
   const findNewestIndex = (at: string | undefined): number =>
     userObservations.findLastIndex((observation) => at === undefined || observation.at <= at);
   const draftIndex = findNewestIndex(request.choices[0]?.facts.observedAt);
@@ -109,22 +109,22 @@ export function findOutageStart(
           (observation, index) => index < draftIndex && observation.regions.join() !== plan.to,
         ),
       ]
-    : [draftIndex, findNewestIndex(interruptedAt)];
+    : [draftIndex, findNewestIndex(firstImpactAt)];
   const outageIndex = candidates.find(
     (index) => userObservations[index] !== undefined && isOutage(userObservations[index]),
   );
   if (outageIndex === undefined) {
-    if (wereUsersMovedAlready || interruptedAt === undefined) return undefined;
+    if (wereUsersMovedAlready || firstImpactAt === undefined) return undefined;
     // A region that was lost meanwhile may have failed its users before Muster's first change.
     const wasRegionLostMeanwhile = plan.forced && !request.choices.some((choice) => choice.plan.forced);
-    if (wasRegionLostMeanwhile) return { since: interruptedAt, bound: 'seen' };
+    if (wasRegionLostMeanwhile) return { since: firstImpactAt, bound: 'seen' };
     // An outage between the plan and the first change counts too, from the observation before it.
     const earlierOutage = userObservations.find(
-      (observation, index) => index > draftIndex && observation.at < interruptedAt && isOutage(observation),
+      (observation, index) => index > draftIndex && observation.at < firstImpactAt && isOutage(observation),
     );
-    const failedAt = earlierOutage?.at ?? findUnprovokedFailureTime(operation, placements, interruptedAt);
+    const failedAt = earlierOutage?.at ?? findUnprovokedFailureTime(operation, placements, firstImpactAt);
     const since = failedAt && getEarliestStart(failedAt);
-    return { since: since !== undefined && since < interruptedAt ? since : interruptedAt, bound: 'at-most' };
+    return { since: since !== undefined && since < firstImpactAt ? since : firstImpactAt, bound: 'at-most' };
   }
   const lastServedIndex = userObservations.findLastIndex(
     (observation, index) => index < outageIndex && !isOutage(observation),
@@ -149,9 +149,9 @@ export function findOutageStart(
 function findUnprovokedFailureTime(
   { plan, steps }: Operation,
   placements: readonly RecordedPlacement[],
-  interruptedAt: string,
+  firstImpactAt: string,
 ): string | undefined {
-  const nextPlacement = placements.find(({ placement }) => placement.at >= interruptedAt)?.placement;
+  const nextPlacement = placements.find(({ placement }) => placement.at >= firstImpactAt)?.placement;
   const frontDoor = nextPlacement?.regions[plan.from]?.frontDoor;
   if (nextPlacement === undefined || frontDoor?.known !== true || frontDoor.value.result === 'ok') return undefined;
   const stoppedAt = steps.get(needsWritesStopped(plan) || plan.forced ? 'fence' : 'stop-writes')?.acts[0]?.at;
@@ -210,10 +210,10 @@ function listCertainlyServedSpans(
   operation: Operation,
   userObservations: readonly UsersObserved[],
 ): readonly TimeSpan[] {
-  const [interruptedAt = ''] = listUserImpactTimes(operation);
-  const beforeInterruption = userObservations.filter(({ at }) => at < interruptedAt);
-  const recovery = beforeInterruption[beforeInterruption.findLastIndex(isOutage) + 1];
-  return recovery === undefined ? [] : [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(interruptedAt) }];
+  const [firstImpactAt = ''] = listUserImpactTimes(operation);
+  const beforeImpact = userObservations.filter(({ at }) => at < firstImpactAt);
+  const recovery = beforeImpact[beforeImpact.findLastIndex(isOutage) + 1];
+  return recovery === undefined ? [] : [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(firstImpactAt) }];
 }
 
 /**
@@ -226,14 +226,14 @@ function listServedSpans(
   { since, bound }: OutageStart,
   until: string,
 ): readonly TimeSpan[] {
-  const [interruptedAt = until] = listUserImpactTimes(operation);
+  const [firstImpactAt = until] = listUserImpactTimes(operation);
   const spans: TimeSpan[] = [];
   let lastDownAt_ms = Date.parse(since);
   let servedFrom_ms: number | undefined;
   for (const observation of [...userObservations, { at: until, canWrite: 'none' } as const]) {
     const at_ms = Date.parse(observation.at);
     if (!isOutage(observation)) {
-      const likelyServedFrom_ms = observation.at < interruptedAt ? (lastDownAt_ms + at_ms) / 2 : at_ms;
+      const likelyServedFrom_ms = observation.at < firstImpactAt ? (lastDownAt_ms + at_ms) / 2 : at_ms;
       servedFrom_ms ??=
         bound === 'at-least' ? Math.max(lastDownAt_ms, at_ms - OBSERVATION_INTERVAL_MS) : likelyServedFrom_ms;
       continue;

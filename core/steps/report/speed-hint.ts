@@ -34,6 +34,6 @@ function findEarlyTrafficRemedy(app: ApplicationConfig): string | undefined {
   // Users cannot move early while the API that moves them is lost with home.
   const canMoveEarly = traffic.early && !needsApiIn(home, traffic);
   if (!canMoveEarly || listener?.page === true) return undefined;
-  const pageRemedy = 'let the standby’s listener show a fixed page (listener.page in muster.yaml)';
-  return getDatabaseRules(app).findEarlyTrafficRemedy(pageRemedy, listener !== undefined);
+  const staticPageAdvice = 'let the standby’s listener show a fixed page (listener.page in muster.yaml)';
+  return getDatabaseRules(app).findEarlyTrafficRemedy(staticPageAdvice, listener !== undefined);
 }

@@ -7,7 +7,7 @@ import {
   type StepDefinition,
 } from '../../engine/step-definition.ts';
 import { STEP_RULES } from '../../engine/steps.ts';
-import { listCodeVariables } from '../../plan/infrastructure-code.ts';
+import { listChangingCodeVariables } from '../../plan/infrastructure-code.ts';
 
 export const restoreInfrastructureCode: StepDefinition<'restore-infrastructure-code'> = {
   ...STEP_DEFAULTS,
@@ -17,7 +17,7 @@ export const restoreInfrastructureCode: StepDefinition<'restore-infrastructure-c
   side: 'to',
   permissions: ['plan-infrastructure-code'],
   describe: ({ to }, app) => {
-    const variableCount = listCodeVariables(app, to).length;
+    const variableCount = listChangingCodeVariables(app, to).length;
     const planCount = app.infrastructureCode?.plans.length ?? 0;
     if (planCount > 0) {
       return describeReversibleStep(

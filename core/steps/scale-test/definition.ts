@@ -18,15 +18,15 @@ function listLoadBalancedServices({ services }: Services): Services['services'] 
 }
 
 /** Returns the names of the services behind the load balancer that run no task while the region stands by. */
-export const listEmptyStandbyServices = (app: Services): readonly string[] =>
+export const listEmptyBalancedServices = (app: Services): readonly string[] =>
   listLoadBalancedServices(app)
     .filter(({ idle }) => idle.desired === 0)
     .map(({ name }) => name);
 
 /** Nothing answers in the standby until the scale test has started a share of the active capacity. */
 export const isStandbyEmpty = (app: Services): boolean =>
-  listEmptyStandbyServices(app).length > 0 &&
-  listEmptyStandbyServices(app).length === listLoadBalancedServices(app).length;
+  listEmptyBalancedServices(app).length > 0 &&
+  listEmptyBalancedServices(app).length === listLoadBalancedServices(app).length;
 
 export const scaleTest: StepDefinition<'scale-test', StepCheckData> = {
   ...DRILL_CHECK_DEFAULTS,

@@ -33,7 +33,7 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
       canFailOverWithoutMuster: false,
       failback: { fields: {}, notices: [] },
       routesHome: null,
-      reverse: () => reverseControls(traffic),
+      reverse: () => reverseArcTraffic(traffic),
       findFault: (sets) => findRecordSetBlocker(traffic, sets, listArcRecordSetProblems),
       listForeignSets: () => [],
       listNotices: () => NO_NOTICES,
@@ -41,7 +41,7 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
   },
 };
 
-export const reverseControls = (traffic: ArcTraffic): ArcTraffic => ({
+export const reverseArcTraffic = (traffic: ArcTraffic): ArcTraffic => ({
   ...swapSides(traffic),
   controls: swapSides(traffic.controls),
 });

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { filterRecordSetsByName, isTargetAtHome, type RecordSetSummary } from '../../aws/record-sets.ts';
 import { findRouting } from '../../aws/routing.ts';
 import { type CheckOutcome, fail, PASS, pass, type ReadinessCheck, warn } from '../../checks/check.ts';
-import { formatMissingZone, readTrafficRecords } from '../read-records.ts';
+import { describeMissingZone, readTrafficRecords } from '../read-records.ts';
 import { checkRecordSets, RECORD_SETS_CHECK } from '../record-sets-check.ts';
 import type { RecordTraffic } from './rules.ts';
 import { listForeignSets } from './sets.ts';
@@ -28,7 +28,7 @@ const acceleratedRecoveryCheck: ReadinessCheck = {
       region: 'us-east-1',
       input: { Id },
       answer: ZoneResponse,
-      missing: formatMissingZone(Id),
+      missing: describeMissingZone(Id),
     });
     const status = Features.AcceleratedRecoveryStatus ?? 'DISABLED';
     if (status === 'ENABLED') return [PASS];

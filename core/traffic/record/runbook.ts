@@ -42,7 +42,6 @@ export function createRecordRunbook(traffic: RecordTraffic, _: ApplicationConfig
   };
 }
 
-/** Returns a value as JMESPath writes it. */
 const toJmesPathLiteral = (value: unknown): string => `\`${JSON.stringify(value)}\``;
 
 const TARGET_EXPRESSION = '(AliasTarget.DNSName||ResourceRecords[0].Value)';

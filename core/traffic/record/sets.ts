@@ -16,18 +16,17 @@ export function findUnwritableSetsProblem(
   sets: readonly RecordSetSummary[],
 ): string | undefined {
   const problems = listRecordNames(traffic).flatMap(
-    (name) => findNameProblem(name, filterRecordSetsByName(name, sets), traffic) ?? [],
+    (name) => findPolicyProblem(name, filterRecordSetsByName(name, sets), traffic) ?? [],
   );
   return problems.length === 0 ? undefined : problems.join('; ');
 }
 
-/** Policies whose sets Muster cannot write. */
 const UNSUPPORTED_POLICY_REASONS: Readonly<Record<string, string>> = {
   'multivalue answer': 'they cannot be aliases: use weighted record sets',
   'traffic policy': 'only a new version of that policy changes them',
 };
 
-function findNameProblem(name: string, sets: readonly RecordSetSummary[], traffic: TrafficNames): string | undefined {
+function findPolicyProblem(name: string, sets: readonly RecordSetSummary[], traffic: TrafficNames): string | undefined {
   const policySets = sets.filter(({ routing }) => routing !== undefined);
   if (policySets.length === 0) return undefined;
   const setsText = policySets.map(formatRecordSet).join(', ');

@@ -56,7 +56,7 @@ export const listFailoverPairBlockers = (sets: readonly RecordSet[], traffic: St
   );
 
 /** Returns whether the set leads to home's load balancer, or follows another name of the application. */
-export const routesHome = (set: RecordSet, traffic: StopTraffic): boolean =>
+export const isHomeSet = (set: RecordSet, traffic: StopTraffic): boolean =>
   [traffic.home.target, ...listRecordNames(traffic)].map(normalizeHostName).includes(summarizeRecordSet(set).target);
 
 /** `sets` are of one name and type. */
@@ -69,7 +69,7 @@ function findBlocker(sets: readonly RecordSet[], traffic: StopTraffic): string |
   if (!traffic.ipv6 && sets.some(({ Type }) => Type === 'AAAA')) {
     return 'it has AAAA records, whose users a promote would leave behind. Set traffic.ipv6: true in muster.yaml';
   }
-  const homeSets = sets.filter((set) => routesHome(set, traffic));
+  const homeSets = sets.filter((set) => isHomeSet(set, traffic));
   const nonHomeSets = sets.filter((set) => !homeSets.includes(set));
   const foreignSets = nonHomeSets.filter(
     (set) => summarizeRecordSet(set).target !== normalizeHostName(traffic.standby.target),

@@ -18,13 +18,12 @@ import type { ServiceOfKind } from '../../../core/compute/rules.ts';
 import { listHealthyTargetIds } from '../../aws/targets.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
-import { type ComputeClient, createOptionalReader, observeServiceTargets } from '../client.ts';
+import { type ComputeClient, createPartReader, observeServiceTargets } from '../client.ts';
 
 const getAutoScalingClient = cachePerRegion(
   (region, clientOptions: ClientOptions) => new AutoScalingClient(createClientConfig(region, clientOptions)),
 );
 
-/** A service on an EC2 Auto Scaling group. */
 export function createEc2Client(
   service: ServiceOfKind<'ec2'>,
   region: string,
@@ -35,7 +34,7 @@ export function createEc2Client(
   const { group: AutoScalingGroupName, targetGroupArn } = service[side];
 
   const observe: ComputeClient['observe'] = async (scope) => {
-    const { told: readPart, unreadParts } = createOptionalReader(scope);
+    const { told: readPart, unreadParts } = createPartReader(scope);
     const [answer, targets] = await Promise.all([
       autoScaling.send(new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: [AutoScalingGroupName] })),
       scope === 'left' || targetGroupArn === undefined

@@ -8,7 +8,7 @@ import { countHealthyTargets } from '../../aws/targets.ts';
 import { batchCalls } from '../../base/batch-calls.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig } from '../../base/clients.ts';
 import { createNotFoundError } from '../../base/errors.ts';
-import { type ComputeClient, createOptionalReader, observeServiceTargets } from '../client.ts';
+import { type ComputeClient, createPartReader, observeServiceTargets } from '../client.ts';
 import { createEcsScalingClient, type EcsServiceRef } from './scaling.ts';
 
 export const getEcsClient = cachePerRegion(
@@ -32,7 +32,7 @@ export function createEcsClient(
     [];
 
   const observe: ComputeClient['observe'] = async (scope, previous) => {
-    const { told: readPart, unreadParts } = createOptionalReader(scope);
+    const { told: readPart, unreadParts } = createPartReader(scope);
     const [services, scalableTarget] = await Promise.all([
       describeServices([serviceRef.service]),
       previous === undefined || previous.unreadParts?.bounds !== undefined

@@ -13,7 +13,6 @@ import type { Capacity } from '../../../core/aws/capacity.ts';
 import { ECS_SUSPEND_FLAGS } from '../../../core/compute/ecs/scaling.ts';
 import { type ClientOptions, cachePerRegion, createClientConfig, withShortTimeout } from '../../base/clients.ts';
 
-/** An ECS service, as Application Auto Scaling knows it. */
 export interface EcsServiceRef {
   readonly cluster: string;
   readonly service: string;

@@ -73,7 +73,7 @@ export function createAuroraClient(
         fix: `aws rds describe-global-clusters --region ${standby} --global-cluster-identifier ${globalCluster}`,
       };
     },
-    lagMetrics: [describeLagMetric(database, standby)],
+    lagMetrics: [createLagMetric(database, standby)],
   };
 }
 
@@ -87,7 +87,7 @@ const NOT_OBSERVED_DURING_MOVE = {
 const MAX_METRIC_AGE_S = 420;
 
 /** The documentation does not say whether the metric also has the dimension `SourceRegion`, so both forms are read. */
-function describeLagMetric(
+function createLagMetric(
   { standby, maxLoss_s, addInstance }: AuroraConfig,
   region: string,
 ): DatabaseClient['lagMetrics'][number] {

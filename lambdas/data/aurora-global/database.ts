@@ -162,13 +162,13 @@ export async function readClusterLags(
   return clusterIds.map((_, index) => {
     const [replication, rpo] = [points[2 * index], points[2 * index + 1]];
     if (replication === undefined) return unknown('no data point in the last 30 minutes');
-    const worst = rpo !== undefined && getReplicationGap_s(rpo) > getReplicationGap_s(replication) ? rpo : replication;
+    const worst = rpo !== undefined && getLossBound_s(rpo) > getLossBound_s(replication) ? rpo : replication;
     return known({ lag_ms: worst.value, age_s: worst.age_s });
   });
 }
 
 /** A data point proves only what was copied by its time (core/plan/loss.ts). */
-const getReplicationGap_s = ({ value, age_s }: DataPoint): number => value / 1000 + age_s;
+const getLossBound_s = ({ value, age_s }: DataPoint): number => value / 1000 + age_s;
 
 /**
  * The documentation does not say whether the metrics also have the dimension `SourceRegion`. A query finds a metric
@@ -193,7 +193,7 @@ async function promoteCluster(rds: RDSClient, { method, globalCluster, targetArn
   else throw new Error(`a plan with the method ${method} calls nothing`);
 }
 
-const NOT_OBSERVED = Promise.resolve(unknown('not asked'));
+const LAG_NOT_ASKED = Promise.resolve(unknown('not asked'));
 
 /** `arn:aws:rds:us-west-2:111122223333:cluster:shop` -> `us-west-2`. */
 export const getArnRegion = (arn: string): string => arn.split(':')[3] ?? '';
@@ -229,7 +229,7 @@ export async function observeAuroraDatabase(
     tryCallWithin(
       lagTimeout_ms,
       'CloudWatch',
-      now_ms === undefined ? NOT_OBSERVED : standby.readLag(names.standby, now_ms),
+      now_ms === undefined ? LAG_NOT_ASKED : standby.readLag(names.standby, now_ms),
     ),
     home === undefined ? undefined : tryCall(home.readCluster(names.home)),
     readHomeLag(),

@@ -122,12 +122,12 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
     // Only a replica's own region says whether it replicates.
     const followerResult = await tryCall(describeStandbyInstance(reverseReplicaApp(orientedApp), options));
     // The tag says that the follower's promotion was called. Only that region can show that it came to nothing.
-    const mayBeSucceeded =
+    const mayHaveSuccessor =
       instance !== undefined &&
       findSuccessorArn(orientedApp, instance) !== undefined &&
       !(followerResult.ok && isStillFollowing(followerResult.value));
     return {
-      status: mayBeSucceeded ? 'modifying' : membership.status,
+      status: mayHaveSuccessor ? 'modifying' : membership.status,
       members: followerResult.ok ? [writer, toFollowerMember(followerResult.value)] : membership.members,
     };
   };

@@ -18,7 +18,7 @@ import type { RebuildClient } from '../database-client.ts';
 import { readSnapshotKeyState, toSnapshotObservation } from '../snapshots.ts';
 import { readStandbyMetric } from './client.ts';
 import { describeStandbyInstance } from './instance.ts';
-import { toInstanceShape, toReplicaInput } from './shape.ts';
+import { toReplicaInput, toReplicaShape } from './shape.ts';
 
 export function createReplicaRebuildClient(
   database: ReplicaConfig,
@@ -49,7 +49,7 @@ export function createReplicaRebuildClient(
         encrypted,
         instances,
         otherReplicas,
-        shape: toInstanceShape(instance),
+        shape: toReplicaShape(instance),
       };
     },
     observeWriter: async () => toClusterObserved(app, await describeStandbyInstance(app, options)),

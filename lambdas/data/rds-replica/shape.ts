@@ -4,7 +4,7 @@ import { type DatabaseShape, omitDefaultGroups } from '../../../core/data/shape.
 import { listSecurityGroupIds, type WithUndefinedValues, withoutAwsTags, withoutEmptyValues } from '../shape.ts';
 
 /** Returns the settings of an instance. Its size and its engine's version are left out: they come from the writer. */
-export function toInstanceShape(dbInstance: DBInstance): DatabaseShape {
+export function toReplicaShape(dbInstance: DBInstance): DatabaseShape {
   const { Engine, KmsKeyId, BackupRetentionPeriod, MonitoringRoleArn } = dbInstance;
   const parameterGroup = dbInstance.DBParameterGroups?.[0]?.DBParameterGroupName ?? 'default.';
   const optionGroup = dbInstance.OptionGroupMemberships?.[0]?.OptionGroupName ?? 'default:';

@@ -13,7 +13,7 @@ import type { Series, SeriesSelector } from '../../aws/series.ts';
 import { type ClientOptions, createClientConfig } from '../../base/clients.ts';
 import { toCallFailure, toObserved, tryCall } from '../../base/errors.ts';
 
-export const getBucketCopy = (
+export const getReplicationPair = (
   { home, standby, prefix }: Extract<StoreConfig, { kind: 's3-bucket' }>,
   app: Pick<ApplicationConfig, 'home'>,
   from: string,
@@ -46,7 +46,7 @@ async function readEncryption(Bucket: string, region: string, clientOptions: Cli
 }
 
 /** Returns the ARN of a bucket's KMS key, or of the account's key for S3 if it names none. A rule takes only an ARN. */
-export async function readBucketKey(
+export async function readBucketKmsKeyArn(
   bucket: string,
   region: string,
   account: string,
@@ -71,9 +71,9 @@ export const createRuleSeriesSelector = (
 });
 
 /** These are in the destination's region. */
-export const listBucketSeriesSelectors = (copy: BucketReplicationPair): readonly SeriesSelector[] => [
-  createRuleSeriesSelector(copy, 'ReplicationLatency', 'Maximum'),
-  createRuleSeriesSelector(copy, 'OperationsPendingReplication', 'Maximum'),
+export const listBucketSeriesSelectors = (pair: BucketReplicationPair): readonly SeriesSelector[] => [
+  createRuleSeriesSelector(pair, 'ReplicationLatency', 'Maximum'),
+  createRuleSeriesSelector(pair, 'OperationsPendingReplication', 'Maximum'),
 ];
 
 /** Reads the answers to `listBucketSeriesSelectors`. CloudWatch does not say which rule a series belongs to, and each must be well. */
@@ -88,18 +88,18 @@ export const groupMetricsByRule = ([
 
 /** Observes a bucket in its own region. */
 export async function observeSourceBucket(
-  copy: BucketReplicationPair,
+  pair: BucketReplicationPair,
   region: string,
   clientOptions: ClientOptions,
   failures: Promise<Observed<FailedCopies>>,
 ): Promise<SourceBucketObserved> {
   const [replication, encryption, failedCopies] = await Promise.all([
-    tryCall(readReplication(copy.source, region, clientOptions)),
-    tryCall(readEncryption(copy.source, region, clientOptions)),
+    tryCall(readReplication(pair.source, region, clientOptions)),
+    tryCall(readEncryption(pair.source, region, clientOptions)),
     failures,
   ]);
   return {
-    ...copy,
+    ...pair,
     rules: replication.ok ? known(replication.value?.Rules ?? []) : toObserved(replication),
     role: replication.ok ? replication.value?.Role : undefined,
     usesKms: encryption.ok ? known(isKmsAlgorithm(encryption.value?.SSEAlgorithm)) : toObserved(encryption),

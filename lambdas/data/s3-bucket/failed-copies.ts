@@ -7,7 +7,7 @@ import type { ClientOptions } from '../../base/clients.ts';
 import { readEnvironment } from '../../base/environment.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
 import { createRuleSeriesSelector } from './bucket.ts';
-import { findCompleteJob, getAccountId, listBatchJobs } from './jobs.ts';
+import { findNewestSuccessfulJob, getAccountId, listBatchJobs } from './jobs.ts';
 
 /** A search finds only metrics with data in two weeks (CloudWatch user guide, "Use search expressions in graphs"). */
 const METRIC_SEARCH_WINDOW_MS = 14 * 86_400_000;
@@ -18,11 +18,11 @@ const MINUTE_MS = 60_000;
  * window longer.
  */
 export const createFailedCopiesSelector = (
-  copy: BucketReplicationPair,
+  pair: BucketReplicationPair,
   now_ms: number,
   since_ms = now_ms,
 ): SeriesSelector => ({
-  ...createRuleSeriesSelector(copy, 'OperationsFailedReplication', 'Sum'),
+  ...createRuleSeriesSelector(pair, 'OperationsFailedReplication', 'Sum'),
   since_ms: Math.min(since_ms, now_ms - METRIC_SEARCH_WINDOW_MS),
   period_s: 3_600,
 });
@@ -52,7 +52,7 @@ export async function countFailedCopies(
   const allFailures = known({ count: sum(failures.value[0]), hasJob: false });
   if (sum(failures.value[0]) === 0 && !hadFailedCopies) return allFailures;
   const jobs = await tryCall(listBatchJobs(region, getAccountId(app, readEnvironment()), clientOptions));
-  const job = jobs.ok ? findCompleteJob(jobs.value, source) : undefined;
+  const job = jobs.ok ? findNewestSuccessfulJob(jobs.value, source) : undefined;
   if (job === undefined || job.created_ms < (selector.since_ms ?? 0)) return allFailures;
   // The job had no failure, so the cause was gone in its first minute.
   const since_ms = Math.ceil(job.created_ms / MINUTE_MS) * MINUTE_MS;

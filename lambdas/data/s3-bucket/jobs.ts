@@ -30,7 +30,6 @@ export async function listBatchJobs(
   return jobs;
 }
 
-/** Returns the newest job that copies objects and has one of these descriptions. */
 export function findNewestCopyJob(
   jobs: readonly JobListDescriptor[],
   descriptions: readonly string[],
@@ -46,7 +45,7 @@ export function findNewestCopyJob(
 }
 
 /** Returns the newest job of a bucket that found objects and copied all of them, of any operation or none. */
-export function findCompleteJob(jobs: readonly JobListDescriptor[], source: string): CopyJob | undefined {
+export function findNewestSuccessfulJob(jobs: readonly JobListDescriptor[], source: string): CopyJob | undefined {
   const completeJobs = jobs.filter(
     ({ Description = '', Status, ProgressSummary: { NumberOfTasksSucceeded = 0, NumberOfTasksFailed = 0 } = {} }) =>
       Description.endsWith(formatJobDescription('', source)) &&

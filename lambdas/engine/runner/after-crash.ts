@@ -6,7 +6,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import { getStepRules } from '../../../core/engine/steps.ts';
 import {
   crashBackoff_s,
-  getExecutionHistoryUsage,
+  getAgeAndRetries,
   minInvocationInterval_s,
   scaleWaitByOpenSteps_s,
   secondsSince,
@@ -22,20 +22,20 @@ import { applyPauseVerdict } from './paused.ts';
 export async function handleCrash(input: StepInput, deps: StepDependencies): Promise<StepResult> {
   const operation = await requireOperation(deps, input.operation);
   const now_ms = deps.now_ms();
-  const historyUsage = getExecutionHistoryUsage(operation, now_ms);
-  const result = await decideAfterCrash(
+  const ageAndRetries = getAgeAndRetries(operation, now_ms);
+  const result = await continueAfterCrash(
     input,
     deps,
     operation,
-    scaleWaitByOpenSteps_s(crashBackoff_s(historyUsage), operation),
+    scaleWaitByOpenSteps_s(crashBackoff_s(ageAndRetries), operation),
     now_ms,
   );
   return result.status === 'again'
-    ? repeatIn(Math.max(result.wait_s, scaleWaitByOpenSteps_s(minInvocationInterval_s(historyUsage), operation)))
+    ? repeatIn(Math.max(result.wait_s, scaleWaitByOpenSteps_s(minInvocationInterval_s(ageAndRetries), operation)))
     : result;
 }
 
-async function decideAfterCrash(
+async function continueAfterCrash(
   input: StepInput,
   deps: StepDependencies,
   operation: Operation,

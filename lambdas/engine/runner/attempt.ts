@@ -36,7 +36,7 @@ const isBestEffort = <Observation, Action, Data>({ step, operation }: Attempt<Ob
   step.atLimit === 'go-on' && step.needsDecisionAtLimit?.(operation) !== true;
 
 /** Ends a step that cannot reach its goal by itself: it asks people how to go on, or ends as unconfirmed. */
-export function giveUp<Observation, Action, Data>(
+export function pauseOrEndUnconfirmed<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
   why: string,
   options?: PauseOptions,

@@ -8,7 +8,7 @@ import type { StepResult } from '../../../core/engine/protocol.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import { toCallFailure } from '../../base/errors.ts';
-import { type Attempt, createStepContext, findAccessBlocker, giveUp } from './attempt.ts';
+import { type Attempt, createStepContext, findAccessBlocker, pauseOrEndUnconfirmed } from './attempt.ts';
 import { appendUnlessEnded, finishStep, repeatIn, STOP } from './entries.ts';
 import { findStepInterruption, holdInterruptedStep } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
@@ -21,7 +21,6 @@ import type { Decision, StepContext } from './step.ts';
 /** Seconds until a failed check is repeated. The SDK's own retries have already waited before that. */
 const RETRY_OBSERVATION_S = 2;
 
-/** How a check ended. */
 export type AttemptResult<Observation> = StepResult & {
   /** What it saw. Set only if it made no change and wrote no event. */
   readonly reusable?: { readonly observation: Observation };
@@ -32,7 +31,7 @@ export type AttemptResult<Observation> = StepResult & {
 };
 
 /** Observes, and carries out what the step decides. */
-export async function evaluateStep<Observation, Action, Data>(
+export async function runAttempt<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
 ): Promise<AttemptResult<Observation>> {
   const { step, deps, operation } = attempt;
@@ -64,7 +63,7 @@ export async function evaluateStep<Observation, Action, Data>(
     // Reading the error also counts that AWS throttled the call.
     const { text } = toCallFailure(error);
     const why = findReasonToGiveUp(attempt, context, () => `still not seen after ${formatElapsed(context)}: ${text}`);
-    if (why !== undefined) return giveUp(attempt, why);
+    if (why !== undefined) return pauseOrEndUnconfirmed(attempt, why);
     return repeatIn(nextPoll_s(context));
   }
   return applyDecision(attempt, context, evaluation);
@@ -85,7 +84,7 @@ async function applyDecision<Observation, Action, Data>(
       return applyWait(attempt, context, evaluation, decision);
     case 'pause':
       await recordCancellation(attempt, decision);
-      return giveUp(attempt, decision.why, decision.options);
+      return pauseOrEndUnconfirmed(attempt, decision.why, decision.options);
     case 'cancelled':
       await recordCancellation(attempt, decision);
       return repeatIn(1);
@@ -102,9 +101,11 @@ async function applyDecision<Observation, Action, Data>(
           if (closesAbort === true) await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect');
         }
         const actsText = decision.changes.map(({ act }) => formatAct(act)).join('; ');
-        return giveUp(attempt, `not finished after ${formatElapsed(context)} of trying: ${actsText}`);
+        return pauseOrEndUnconfirmed(attempt, `not finished after ${formatElapsed(context)} of trying: ${actsText}`);
       }
-      return performChanges(step, deps, context, decision.changes, (why, options) => giveUp(attempt, why, options));
+      return performChanges(step, deps, context, decision.changes, (why, options) =>
+        pauseOrEndUnconfirmed(attempt, why, options),
+      );
     }
     default:
       return assertNever(decision);
@@ -117,11 +118,11 @@ async function applyWait<Observation, Action, Data>(
   { wroteEvents, observation }: StepEvaluation<Observation, Action, Data>,
   { why: waitsFor, every_s, isUnobserved, waitsForStep, isEndless }: Extract<Decision<Action, Data>, { do: 'wait' }>,
 ): Promise<AttemptResult<Observation>> {
-  const why =
+  const giveUpReason =
     isEndless === true || (waitsForStep === true && !isPastStepLimit(attempt, context))
       ? findAccessBlocker(attempt, context.app)
       : findReasonToGiveUp(attempt, context, () => `not finished after ${formatElapsed(context)}: ${waitsFor}`);
-  if (why !== undefined) return giveUp(attempt, why);
+  if (giveUpReason !== undefined) return pauseOrEndUnconfirmed(attempt, giveUpReason);
   const wroteProgress = await recordProgress(attempt, context, waitsFor);
   const repeatResult = repeatIn(every_s ?? (isUnobserved === true ? RETRY_OBSERVATION_S : nextPoll_s(context)));
   // The first attempt has written the start of the step, too.

@@ -37,8 +37,8 @@ export async function holdInterruptedStep<Observation, Action, Data>(
     await appendUnlessEnded(deps, operation, { type: 'step-looked', by: `step:${id}`, data });
   }
   if (!shouldAskAboutInterruption(interruption, now_ms)) return repeatIn(5);
-  const finding = sign ?? `cannot see where ${application} is`;
+  const observationText = sign ?? `cannot see where ${application} is`;
   const wayOut = noReturn === undefined ? 'press Abort' : `type ${formatReverseCommand(plan)}`;
-  const why = `${standstillText}, and ${finding}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${wayOut}. If no one has, Retry continues the move to ${plan.to}`;
+  const why = `${standstillText}, and ${observationText}. If people have brought ${application} back to ${plan.from}, such as with force-home.sh, ${wayOut}. If no one has, Retry continues the move to ${plan.to}`;
   return pauseStep(deps, operation, id, why, now_ms, { isAfterInterruption: true });
 }

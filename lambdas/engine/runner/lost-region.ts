@@ -2,11 +2,11 @@ import type { StepResult } from '../../../core/engine/protocol.ts';
 import { secondsSince } from '../../../core/engine/waiting.ts';
 import type { Attempt } from './attempt.ts';
 import { pauseStep } from './entries.ts';
-import { renewApproval } from './round.ts';
+import { replanAndAsk } from './round.ts';
 import type { StepContext } from './step.ts';
 
 /** People who press Retry may know better. The step then tries for so long before it pauses again. */
-const RETRY_FOR_S = 120;
+const GRACE_AFTER_RETRY_S = 120;
 
 /**
  * Asks people if a planned move needs a region that is lost. Every step needs the region that takes over, so it pauses.
@@ -22,10 +22,10 @@ export async function reactToLostRegion<Observation, Action, Data>(
   if (region === plan.from) {
     // While people decide, the step goes on: it may still reach its goal.
     if (step.needsOldRegion?.(operation) !== true || rounds.at(-1)?.decision === undefined) return undefined;
-    return renewApproval(step, deps, context, `${region} does not answer, and the planned move needs it`, region);
+    return replanAndAsk(step, deps, context, `${region} does not answer, and the planned move needs it`, region);
   }
   const { resumedAt = '' } = context.state ?? {};
-  if (resumedAt > since && secondsSince(resumedAt, now_ms) < RETRY_FOR_S) return undefined;
+  if (resumedAt > since && secondsSince(resumedAt, now_ms) < GRACE_AFTER_RETRY_S) return undefined;
   const advice =
     noReturn === undefined
       ? `Abort keeps ${application} in ${plan.from}`

@@ -25,22 +25,23 @@ export async function tryPassNoReturn(
   const { ledger } = deps;
   const { records } = await ledger.append(ledger.abort(operation.id), (abortRecords) => {
     const events = toEvents(abortRecords);
-    const { isOperationEnding: isOperationOver, abort } = foldAbort(events);
+    const { isOperationEnding, abort } = foldAbort(events);
     // A second try takes a place too. The first may still run in another invocation, which must not withdraw both when
     // AWS refuses its own call. A third place would say nothing new.
     const isRecorded =
-      cause === 'ended' ? isOperationOver : countNoReturnEntries(events, act) >= (cause === 'called' ? 2 : 1);
+      cause === 'ended' ? isOperationEnding : countNoReturnEntries(events, act) >= (cause === 'called' ? 2 : 1);
     // A first try always takes a place of its own, even if another invocation's call has one. The invocation that
     // withdraws its call then finds this place.
-    if (abort !== undefined || isBarredByEnd(cause, isOperationOver) || (isRecorded && !isFirstTry)) return undefined;
+    if (abort !== undefined || isBarredByEnd(cause, isOperationEnding) || (isRecorded && !isFirstTry)) return undefined;
     return { type: 'no-return', by: `step:${step}`, data: { step, act, how: cause } };
   });
-  const { abort, isOperationEnding: isOperationOver } = foldAbort(toEvents(records));
-  return abort === undefined && !isBarredByEnd(cause, isOperationOver);
+  const { abort, isOperationEnding } = foldAbort(toEvents(records));
+  return abort === undefined && !isBarredByEnd(cause, isOperationEnding);
 }
 
 /** After the end of the operation, an invocation that still runs calls nothing. */
-const isBarredByEnd = (cause: NoReturnCause, isOperationOver: boolean): boolean => cause !== 'ended' && isOperationOver;
+const isBarredByEnd = (cause: NoReturnCause, isOperationEnding: boolean): boolean =>
+  cause !== 'ended' && isOperationEnding;
 
 /**
  * Withdraws a call that certainly had no effect from the order of abort and point of no return. An abort is possible
@@ -94,35 +95,35 @@ export async function withdrawRefusedCall(
   { isFirstTry }: { readonly isFirstTry: boolean },
 ): Promise<boolean> {
   const { ledger } = deps;
-  let isSoleAttempt = true;
+  let isSoleTry = true;
   await ledger.append(ledger.abort(operation.id), async (abortRecords) => {
     const reloaded = await requireOperation(deps, operation.id);
     const noReturnCount = countNoReturnEntries(toEvents(abortRecords), act);
-    const attemptCount = (reloaded.steps.get(step)?.acts ?? []).filter((entry) => isSameAct(entry.act, act)).length;
-    isSoleAttempt = attemptCount <= 1 && (!isFirstTry || noReturnCount <= 1);
-    return isSoleAttempt && noReturnCount > 0
+    const recordedTryCount = (reloaded.steps.get(step)?.acts ?? []).filter((entry) => isSameAct(entry.act, act)).length;
+    isSoleTry = recordedTryCount <= 1 && (!isFirstTry || noReturnCount <= 1);
+    return isSoleTry && noReturnCount > 0
       ? { type: 'no-return-withdrawn', by: `step:${step}`, data: { step, act, why } }
       : undefined;
   });
-  return isSoleAttempt;
+  return isSoleTry;
 }
 
 /**
  * Treats a writer that another tool moved as a point of no return. It takes its place in the order when a step first
  * relies on it, and loses the place when the writer moves elsewhere. Returns false if an abort came first.
  */
-export async function recordExternalPromotion(
+export async function trySyncSeenNoReturn(
   deps: StepDependencies,
   operation: Operation,
   step: StepId,
 ): Promise<boolean> {
   if (operation.abort !== undefined) return false;
-  const promotion = findObservedNoReturn(operation);
+  const seenNoReturn = findObservedNoReturn(operation);
   const observedEntry = operation.openNoReturns.find(({ how }) => how === 'seen');
-  if (promotion !== undefined && operation.openNoReturns.length === 0) {
-    return tryPassNoReturn(deps, operation, step, promotion.act, 'seen');
+  if (seenNoReturn !== undefined && operation.openNoReturns.length === 0) {
+    return tryPassNoReturn(deps, operation, step, seenNoReturn.act, 'seen');
   }
-  if (promotion === undefined && observedEntry !== undefined) {
+  if (seenNoReturn === undefined && observedEntry !== undefined) {
     await withdrawNoReturn(deps, operation, step, observedEntry.act, 'the writer is not there any more');
   }
   return true;

@@ -5,7 +5,7 @@ import type { LedgerRecord, NewEvent } from '../../../core/engine/ledger.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { getStepRules, type StepId } from '../../../core/engine/steps.ts';
-import { getExecutionHistoryUsage, minInvocationInterval_s, secondsSince } from '../../../core/engine/waiting.ts';
+import { getAgeAndRetries, minInvocationInterval_s, secondsSince } from '../../../core/engine/waiting.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { DONE, finishStep, pauseStep, repeatIn } from './entries.ts';
 
@@ -24,7 +24,7 @@ export async function applyPauseVerdict(
   }
   const { choice, vote } = verdict;
   const { pause } = operation.steps.get(step) ?? {};
-  if (pause?.isAfterInterruption && choice === 'retry' && isVoteOverdue(vote.at, operation, deps.now_ms()))
+  if (pause?.isAfterInterruption && choice === 'retry' && isVoteStale(vote.at, operation, deps.now_ms()))
     return pauseStep(deps, operation, step, pause.why, deps.now_ms(), { isAfterInterruption: true });
   const deciderName = formatNamesById(deps.config, [vote.identity]);
   const completion =
@@ -48,9 +48,8 @@ export async function applyPauseVerdict(
 const VOTE_APPLIED_WITHIN_S = 180;
 
 /** Returns whether Muster may have stood still again since the vote, which then says nothing about where the application is. */
-const isVoteOverdue = (votedAt: string, operation: Operation, now_ms: number): boolean =>
-  secondsSince(votedAt, now_ms) >
-  minInvocationInterval_s(getExecutionHistoryUsage(operation, now_ms)) + VOTE_APPLIED_WITHIN_S;
+const isVoteStale = (votedAt: string, operation: Operation, now_ms: number): boolean =>
+  secondsSince(votedAt, now_ms) > minInvocationInterval_s(getAgeAndRetries(operation, now_ms)) + VOTE_APPLIED_WITHIN_S;
 
 /** Returns whether this pause is still open. If the step runs twice at the same time, one decision ends one pause. */
 function isPauseOpen(records: readonly LedgerRecord[], step: StepId, pause: StepState['pause']): boolean {

@@ -12,7 +12,7 @@ import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { appendUnlessEnded, finishStep, recordStepNote, repeatIn, requireOperation, STOP } from './entries.ts';
 import { tryPassNoReturn, wasAnyCallAccepted, withdrawRefusedCall } from './no-return.ts';
-import { renewStaleApproval, requestNewApproval } from './round.ts';
+import { askAgainIfStale, requestNewApproval } from './round.ts';
 import { isOrderedWithAbort, type PauseOptions, type Step, type StepChange, type StepContext } from './step.ts';
 import { verifyApprovals } from './verify-votes.ts';
 
@@ -41,7 +41,7 @@ export async function performChanges<Observation, Action, Data>(
     return repeatIn(1);
   if (irreversibleActs.length > 0 || changes.some(({ destroys }) => destroys === true)) {
     const blockingResult =
-      (await renewStaleApproval(step, deps, context, irreversibleActs)) ??
+      (await askAgainIfStale(step, deps, context, irreversibleActs)) ??
       (await verifyApprovals(deps, operation, id, context.now_ms));
     if (blockingResult !== undefined) return blockingResult;
   }
@@ -159,9 +159,9 @@ async function claimRightToPerform<Action>(
   const acts = reloaded.steps.get(id)?.acts ?? [];
   for (const stepChange of changes) {
     // If the step ran twice, the other run's change must still be rolled back.
-    const isSoleAttempt =
+    const isSoleTry =
       isOrderedWithAbort(stepChange) || acts.filter(({ act }) => isSameAct(act, stepChange.act)).length <= 1;
-    if (wasChangeTried(stepChange, state) || !isSoleAttempt) continue;
+    if (wasChangeTried(stepChange, state) || !isSoleTry) continue;
     const data = { step: id, act: stepChange.act, error: 'an abort or the end came first', called: false } as const;
     await appendUnlessEnded(deps, operation, { type: 'step-refused', by: `step:${id}`, data });
   }

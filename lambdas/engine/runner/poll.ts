@@ -10,9 +10,9 @@ import type { PreviousObservation, Step } from './step.ts';
 /** One invocation begins no check and no pause after so long. The longest of either still fits into the function's limit. */
 const MAX_POLLING_MS = 50_000;
 /** Slow calls in a row can take longer than the function's 110 s. The rest is for the ledger. */
-const MAX_OBSERVING_MS = 100_000;
+const OBSERVE_DEADLINE_MS = 100_000;
 /** A call with all its tries takes up to 50 s. An invocation's first check may always call, or a slow one never would. */
-const MAX_CHANGING_MS = 55_000;
+const LAST_CHANGE_START_MS = 55_000;
 /** Parts that cannot end the wait are read again after so long. */
 const OBSERVATION_TTL_MS = 10_000;
 /** The longest pause between two checks, unless the step or the pace says otherwise. */
@@ -36,7 +36,7 @@ export async function pollStep<Observation, Action, Data>(
   const deps = {
     ...baseDeps,
     responseCache: new ResponseCache(baseDeps.now_ms),
-    observeUntil_ms: invokedAt_ms + MAX_OBSERVING_MS,
+    observeUntil_ms: invokedAt_ms + OBSERVE_DEADLINE_MS,
   };
   const isOutOfTime = (): boolean => deps.now_ms() - invokedAt_ms >= MAX_POLLING_MS;
   let ledgerReadAt_ms = 0;
@@ -51,7 +51,7 @@ export async function pollStep<Observation, Action, Data>(
       fullObservation !== undefined && pollStart_ms - fullObservation.at_ms < OBSERVATION_TTL_MS
         ? fullObservation
         : undefined;
-    const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + MAX_CHANGING_MS };
+    const attemptDeps = isFirstPoll ? deps : { ...deps, changeUntil_ms: invokedAt_ms + LAST_CHANGE_START_MS };
     const result = await runStep(step, input, attemptDeps, {
       cachedOperation: isCachedOperationFresh ? cachedOperation : undefined,
       previousObservation,
@@ -76,10 +76,10 @@ export async function pollStep<Observation, Action, Data>(
       consecutiveThrottles === 0
         ? 0
         : throttleBackoff_s(consecutiveThrottles, deps.random(), step.pollInterval_s === 1);
-    const pause_s = Math.max(defaultInterval_s, minInterval_s, throttleDelay_s);
+    const sleep_s = Math.max(defaultInterval_s, minInterval_s, throttleDelay_s);
     // A slow check leaves no time for the pause.
-    if (isOutOfTime()) return reinvokeIn(Math.ceil(pause_s));
-    await sleepUntilLedgerChanges(pause_s, operation, deps);
+    if (isOutOfTime()) return reinvokeIn(Math.ceil(sleep_s));
+    await sleepUntilLedgerChanges(sleep_s, operation, deps);
     if (isOutOfTime()) return reinvokeIn(1);
   }
 }

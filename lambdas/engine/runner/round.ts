@@ -72,7 +72,7 @@ const RECENT_CHECK_S = 10;
  * Asks for a new approval before an irreversible call if the approval or its facts are too old, or if Muster's own no
  * longer holds. Returns undefined if it is still valid.
  */
-export async function renewStaleApproval<Observation, Action, Data>(
+export async function askAgainIfStale<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
   deps: StepDependencies,
   context: StepContext,
@@ -94,14 +94,14 @@ export async function renewStaleApproval<Observation, Action, Data>(
     if (actEntry === undefined || actEntry.acceptedAt !== undefined) continue;
     await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect until the approval was too old');
   }
-  return renewApproval(step, deps, context, why);
+  return replanAndAsk(step, deps, context, why);
 }
 
 /**
  * Plans again and asks people, unless they have declined that or let it expire. With `lostRegion`, it asks only about a
  * forced plan, and returns undefined if the region answers after all.
  */
-export async function renewApproval<Observation, Action, Data>(
+export async function replanAndAsk<Observation, Action, Data>(
   step: Step<Observation, Action, Data>,
   deps: StepDependencies,
   context: StepContext,

@@ -6,7 +6,7 @@ import type { StepInput, StepResult } from '../../../core/engine/protocol.ts';
 import type { StepDefinition } from '../../../core/engine/step-definition.ts';
 import { getApprovedApp, hashTerms } from '../../../core/engine/terms.ts';
 import {
-  getExecutionHistoryUsage,
+  getAgeAndRetries,
   getPausedPollInterval_s,
   minInvocationInterval_s,
   scaleWaitByOpenSteps_s,
@@ -28,10 +28,10 @@ import {
   STOP,
   toIsoTime,
 } from './entries.ts';
-import { type AttemptResult, evaluateStep, isPastStepLimit, recordCancellation } from './evaluate.ts';
+import { type AttemptResult, isPastStepLimit, recordCancellation, runAttempt } from './evaluate.ts';
 import { findStepInterruption, holdInterruptedStep, shouldAskAboutInterruption } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
-import { recordExternalPromotion } from './no-return.ts';
+import { trySyncSeenNoReturn } from './no-return.ts';
 import { observeAndDecide } from './observe.ts';
 import { applyPauseVerdict } from './paused.ts';
 import { CHANGES_ACCEPTED } from './perform.ts';
@@ -67,7 +67,7 @@ export async function runStep<Observation, Action, Data>(
   const operation = cachedOperation ?? (await recordRoundDecision(deps, await requireOperation(deps, input.operation)));
   const attempt = { step, input, deps, operation, now_ms: deps.now_ms(), previousObservation };
   const throttlesBefore = getThrottleCount();
-  const result = await (cachedOperation === undefined ? runIfAllowed(attempt) : evaluateAndRecheck(attempt));
+  const result = await (cachedOperation === undefined ? runIfAllowed(attempt) : attemptAndRecheck(attempt));
   if (result.status !== 'again') return result;
   return {
     ...result,
@@ -76,7 +76,7 @@ export async function runStep<Observation, Action, Data>(
     // A step that waits for hours by its nature says its own pace.
     minInterval_s:
       result.minInterval_s ??
-      scaleWaitByOpenSteps_s(minInvocationInterval_s(getExecutionHistoryUsage(operation, attempt.now_ms)), operation),
+      scaleWaitByOpenSteps_s(minInvocationInterval_s(getAgeAndRetries(operation, attempt.now_ms)), operation),
   };
 }
 
@@ -112,8 +112,8 @@ async function runIfAllowed<Observation, Action, Data>(
       return applyPauseVerdict(verdict, deps, operation, id);
     case 'run':
       if (!matchesApprovedPlan(step, operation)) return STOP;
-      if (!runsWithoutApproval && !(await recordExternalPromotion(deps, operation, id))) return STOP;
-      return evaluateAndRecheck(attempt);
+      if (!runsWithoutApproval && !(await trySyncSeenNoReturn(deps, operation, id))) return STOP;
+      return attemptAndRecheck(attempt);
     default:
       return assertNever(verdict);
   }
@@ -135,16 +135,16 @@ async function holdForEarlierWaves<Observation, Action, Data>(
  * Checks, and does so again right after an accepted act, because the change often shows at once. Then it reads the
  * ledger again, because the operation from before does not have the act.
  */
-async function evaluateAndRecheck<Observation, Action, Data>(
+async function attemptAndRecheck<Observation, Action, Data>(
   attempt: Attempt<Observation, Action, Data>,
 ): Promise<AttemptResult<Observation>> {
-  const result = await evaluateStep(attempt);
+  const result = await runAttempt(attempt);
   if (result !== CHANGES_ACCEPTED) return result;
   const { step, deps, input } = attempt;
   const operation = await requireOperation(deps, input.operation);
   const now_ms = deps.now_ms();
   if (evaluateGate(deps.config, operation, step.definition.id, toIsoTime(now_ms)).do !== 'run') return CHANGES_ACCEPTED;
-  const { reusable: _, ...recheck } = await evaluateStep({
+  const { reusable: _, ...recheck } = await runAttempt({
     ...attempt,
     operation,
     now_ms,

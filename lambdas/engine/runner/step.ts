@@ -67,7 +67,6 @@ export interface StepChange<Action> {
   readonly closesAbort?: boolean;
 }
 
-/** Returns whether the change takes a place before or after an abort. */
 export const isOrderedWithAbort = <Action>({ noReturn, closesAbort }: StepChange<Action>): boolean =>
   noReturn === true || closesAbort === true;
 

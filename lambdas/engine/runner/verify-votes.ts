@@ -57,8 +57,8 @@ async function findForgeryProblem(
   if (fault !== undefined) return fault;
   const round = findApprovedRound(operation)?.round ?? 0;
   const records = listApprovalRecords({ events, votes }, round);
-  const verdicts = await Promise.all(records.map((record) => ledger.isGenuine(record)));
-  const forgedEvent = records.find((_, index) => verdicts[index] !== true)?.event;
+  const genuineFlags = await Promise.all(records.map((record) => ledger.isGenuine(record)));
+  const forgedEvent = records.find((_, index) => genuineFlags[index] !== true)?.event;
   if (forgedEvent !== undefined)
     return `${forgedEvent.stream}: event ${forgedEvent.seq} was not signed with Muster's key`;
   const selectFrom = (list: readonly LedgerRecord[]) => records.filter((record) => list.includes(record));

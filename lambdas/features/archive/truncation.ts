@@ -40,12 +40,12 @@ export async function listOperationTruncations(
     [ledger.abort(operation), abortRecords.at(-1)],
   ] as const;
   const problems = await Promise.all(
-    streamEnds.map(([stream, lastRecord]) => checkStreamEnd(deps, stream, lastRecord?.event.seq ?? 0)),
+    streamEnds.map(([stream, lastRecord]) => listStreamTruncations(deps, stream, lastRecord?.event.seq ?? 0)),
   );
   return [...missingVoteProblems, ...problems.flat()];
 }
 
-async function checkStreamEnd(
+async function listStreamTruncations(
   { s3, bucket }: ArchiveDependencies,
   stream: Stream,
   newestTableSeq: number,
@@ -60,7 +60,6 @@ async function checkStreamEnd(
 const formatTruncation = (stream: string, newestTableSeq: number): string =>
   `${stream}: events after ${newestTableSeq} are in the archive and not in the table`;
 
-/** Number of streams to check in parallel. */
 const PARALLEL_STREAMS = 16;
 
 /** Returns the same for every stream of this region in the archive, with one read for each. */

@@ -14,7 +14,7 @@ const VOTER = { identity: MUSTER_IDENTITY, slackUser: MUSTER_IDENTITY, click: 'a
  * Writes the vote `armed` once the veto window is over, or aborts Muster's request if home answers. A hold is a refused
  * vote. It decides inside the append, so a decline that came first wins.
  */
-export async function castArmedVote(deps: Dependencies, poll: VetoPoll): Promise<void> {
+export async function settleVetoWindow(deps: Dependencies, poll: VetoPoll): Promise<void> {
   const [{ ledger }, id] = [deps, poll.armed];
   let windowResult: Awaited<ReturnType<typeof decideOpenVetoWindow>>;
   await ledger.append(ledger.vote(id), async () => {

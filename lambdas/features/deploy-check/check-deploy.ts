@@ -46,7 +46,7 @@ async function evaluateDeploy(
     const runningOperations = await loadRunningOperations(deps, await listRunningOperations(deps.environment));
     const decision = decideDeploy(runningOperations, typeof override === 'string' ? override : '');
     if (decision.isAllowed)
-      await Promise.all(decision.overridden.map((operation) => recordForcedDeploy(ledger, operation, StackId)));
+      await Promise.all(decision.overridden.map((operation) => recordDeployOverride(ledger, operation, StackId)));
     return decision;
   } catch (error) {
     return { isAllowed: false, why: formatDeployCheckFailure(toCallFailure(error).text) };
@@ -59,13 +59,13 @@ async function evaluateDeploy(
  */
 async function loadRunningOperations(
   { config, ledger }: Dependencies,
-  executions: readonly string[],
+  idsWithExecution: readonly string[],
 ): Promise<readonly Operation[]> {
   try {
     const newestOperations = await Promise.all(
       Object.keys(config.applications).map(async (name) => (await loadRecentOperations(ledger, name, 1)).recent[0]),
     );
-    const withExecution = await Promise.all(executions.map((id) => loadOperation(ledger, id)));
+    const withExecution = await Promise.all(idsWithExecution.map((id) => loadOperation(ledger, id)));
     const operationsById = new Map(
       [...newestOperations, ...withExecution].flatMap((operation) =>
         operation === undefined ? [] : [[operation.id, operation]],
@@ -81,7 +81,7 @@ async function loadRunningOperations(
 }
 
 /** The people of the operation read it in its thread. */
-async function recordForcedDeploy(ledger: Ledger, { id }: Operation, stackArn: string): Promise<void> {
+async function recordDeployOverride(ledger: Ledger, { id }: Operation, stackArn: string): Promise<void> {
   await ledger.append(ledger.op(id), (records) =>
     records.some(({ event }) => event.type === 'operation-ended')
       ? undefined

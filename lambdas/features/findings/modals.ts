@@ -55,7 +55,6 @@ function requireOpenFinding(
 
 const getToday = ({ drills }: Config, now_ms: number): Day => toLocalTime(now_ms, drills.timeZone).day;
 
-/** The dialog of a finding's button. */
 export async function openFindingModal(
   context: RequestContext,
   action: FindingAction,

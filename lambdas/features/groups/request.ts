@@ -79,13 +79,13 @@ async function loadGroupDraft(
     }),
   );
   const leftOut = leftOutByEntry.filter((reason) => reason !== undefined);
-  const plannedGroup: GroupRequest = {
+  const freshGroup: GroupRequest = {
     id,
     name,
     members: entries.filter((_, index) => !leftOutByEntry[index]),
     leftOut,
   };
-  const group = drafts.find((draft) => draft?.request.group !== undefined)?.request.group ?? plannedGroup;
+  const group = drafts.find((draft) => draft?.request.group !== undefined)?.request.group ?? freshGroup;
   const members = group.members.flatMap(({ operation }) => drafts.find((draft) => draft?.id === operation) ?? []);
   if (members.length === 0) {
     const why = leftOut.slice(0, 5).map((entry) => `${entry.application}: ${entry.why}`);

@@ -8,7 +8,7 @@ import { formatList, type ModalView } from '../../../core/engine/format/block-ki
 import { isAskingWithGroup, isGroupRound } from '../../../core/engine/groups.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { renderGroupConfirmation } from '../../../core/features/groups/group-modals.ts';
-import { listHeldMembers } from '../../../core/features/groups/state.ts';
+import { listMembersPausedForWave } from '../../../core/features/groups/state.ts';
 import { leavesHome } from '../../../core/plan/plan.ts';
 import { isStepChoice, needsConfirmationModal } from '../../../core/slack/inbound.ts';
 import { renderRefusalModal } from '../../../core/slack/messages/view.ts';
@@ -49,12 +49,14 @@ const getVotedStep = (choice: string) => (isStepChoice(choice) ? ('preflight' as
 export async function renderGroupVoteModal(context: RequestContext, press: ButtonPress): Promise<ModalView> {
   const choice = press.actionId;
   if (!needsConfirmationModal(choice)) return renderRefusalModal(refuse('button-unknown'));
-  const target = press.ids?.operation ?? '';
-  const view = await loadGroupView(context, target);
+  const groupNameOrId = press.ids?.operation ?? '';
+  const view = await loadGroupView(context, groupNameOrId);
   const reject = (refusal: Refusal): ModalView => renderRefusalModal(refusal);
-  if (view === undefined) return reject(refuse('nothing-running', { application: target }));
+  if (view === undefined) return reject(refuse('nothing-running', { application: groupNameOrId }));
   const { members, config, now } = view;
-  const waitingMembers = isStepChoice(choice) ? listHeldMembers(members, config) : members.filter(isAskingWithGroup);
+  const waitingMembers = isStepChoice(choice)
+    ? listMembersPausedForWave(members, config)
+    : members.filter(isAskingWithGroup);
   const listRounds = (chosen: readonly Operation[]): readonly number[] =>
     members.map((member) => (chosen.includes(member) ? member.rounds.length : 0));
   const candidates = isStepChoice(choice) ? waitingMembers : members;
@@ -125,8 +127,8 @@ export async function recordGroupVote(
   incomingVote: IncomingVote,
   verifyVoter: VerifyVoter,
 ): Promise<Result<{ readonly receipt: string; readonly isPartial: boolean }, Refusal>> {
-  const { choice, operation: target } = incomingVote;
-  const name = findGroupName(context.config, target) ?? target;
+  const { choice, operation: groupNameOrId } = incomingVote;
+  const name = findGroupName(context.config, groupNameOrId) ?? groupNameOrId;
   const selected = await selectQuestions(context, incomingVote, name);
   if (!selected.ok) return selected;
   const { questions, closedQuestions = [], groupHash, members } = selected.value;
@@ -166,7 +168,7 @@ export async function recordGroupVote(
   if (choice !== 'abort') {
     const refusalLines = formatRefusalLines(VOTE_LABELS[choice], results);
     if (refusalLines.length === 0) return ok({ receipt: formatVoteReceipt(incomingVote), isPartial: false });
-    const closingText = `It counts for ${formatList(countedNames, 30)}. \`/dr watch ${target}\` shows what follows.`;
+    const closingText = `It counts for ${formatList(countedNames, 30)}. \`/dr watch ${groupNameOrId}\` shows what follows.`;
     return ok({ receipt: [...refusalLines, closingText].join('\n'), isPartial: true });
   }
   const receipt = [
@@ -192,12 +194,12 @@ async function selectQuestions(
   incomingVote: IncomingVote,
   name: string,
 ): Promise<Result<QuestionSelection, Refusal>> {
-  const { choice, operation: target, rounds = [] } = incomingVote;
+  const { choice, operation: groupNameOrId, rounds = [] } = incomingVote;
   const toQuestion = (member: Operation): Question => ({ member, round: member.rounds.length, nonce: undefined });
   const members =
-    choice === 'abort' && target === name
-      ? await loadPromotes(context, name)
-      : (await loadGroupView(context, target))?.members;
+    choice === 'abort' && groupNameOrId === name
+      ? await loadNewestPromotes(context, name)
+      : (await loadGroupView(context, groupNameOrId))?.members;
   if (!members?.some(({ request }) => request.requestedAt))
     return err(refuse('nothing-running', { application: name }));
   if (!needsConfirmationModal(choice)) {
@@ -231,7 +233,7 @@ async function selectQuestions(
 }
 
 /** An abort by the group's name also stops a promote that was requested for one of its applications alone. */
-async function loadPromotes({ config, ledger }: RequestContext, name: string): Promise<readonly Operation[]> {
+async function loadNewestPromotes({ config, ledger }: RequestContext, name: string): Promise<readonly Operation[]> {
   const names = listGroupEntries(config, name).map(({ application }) => application);
   return (await loadNewestOperations(ledger, names)).filter(({ plan }) => leavesHome(plan));
 }

@@ -36,7 +36,7 @@ export const handleLock: CommandHandler<'lock'> = async (context, { application,
 };
 
 /** The newest requests are enough. Only one operation runs at a time, and the others may have ended without a move. */
-const MAX_OPERATIONS = 5;
+const MAX_RECENT_PASSES = 5;
 /** A function needs milliseconds from passing the locks to the request. */
 const REQUEST_GRACE_MS = 60_000;
 
@@ -48,7 +48,7 @@ async function loadOperationsUnderWay(
   const passes = records.flatMap(({ event }) =>
     event.type === 'lock-passed' ? [{ id: event.data.operation, at_ms: Date.parse(event.at) }] : [],
   );
-  const recentPasses = passes.slice(-MAX_OPERATIONS);
+  const recentPasses = passes.slice(-MAX_RECENT_PASSES);
   const loaded = await loadOperations(
     ledger,
     recentPasses.map(({ id }) => id),

@@ -1,8 +1,8 @@
 import { findIdentity } from '../../../core/base/people.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { renderPickerModal } from '../../../core/features/picker/picker-modal.ts';
-import { isUrgentChange } from '../../../core/features/watch/notifications.ts';
-import { findCommand, findKindWithoutApplication } from '../../../core/slack/commands.ts';
+import { areUsersAffected } from '../../../core/features/watch/notifications.ts';
+import { findCommand, findKindIfApplicationOmitted } from '../../../core/slack/commands.ts';
 import { listAvailabilityChanges, WATCH_HISTORY_LENGTH } from '../../../core/steps/report/detected-outage.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import type { CommandRequest } from '../../slack/commands/handler.ts';
@@ -20,20 +20,22 @@ export async function showApplicationPicker(
   { payload, viewId }: CommandRequest,
 ): Promise<boolean> {
   const { config, ledger, slack, terminal } = context;
-  const kind = findKindWithoutApplication(payload.text);
+  const kind = findKindIfApplicationOmitted(payload.text);
   const applicationNames = Object.keys(config.applications);
   if (kind === undefined || applicationNames.length < 2 || viewId === undefined || terminal !== undefined) return false;
   if (findIdentity(config, payload.user) === undefined) return false;
-  const isDown = async (name: string): Promise<boolean> => {
+  const isReportedDown = async (name: string): Promise<boolean> => {
     const result = await tryCallWithin(
       READ_LIMIT_MS,
       'DynamoDB',
       ledger.readNewest(ledger.watch(name), WATCH_HISTORY_LENGTH),
     );
     const lastChange = result.ok ? listAvailabilityChanges(toEvents(result.value)).at(-1) : undefined;
-    return lastChange !== undefined && isUrgentChange(lastChange.data);
+    return lastChange !== undefined && areUsersAffected(lastChange.data);
   };
-  const downFlags = await Promise.all(applicationNames.map((name) => config.applications[name]?.watch && isDown(name)));
+  const downFlags = await Promise.all(
+    applicationNames.map((name) => config.applications[name]?.watch && isReportedDown(name)),
+  );
   const downApplications = applicationNames.filter((_, index) => downFlags[index]);
   const groups = findCommand(kind)?.takesGroup ? Object.keys(config.groups ?? {}) : [];
   return (
@@ -45,5 +47,5 @@ export async function showApplicationPicker(
 export async function awaitPickedCommand({ typed = '', values }: SubmissionPayload): Promise<string> {
   await new Promise<void>((resolve) => setTimeout(resolve, ACK_DELAY_MS));
   const [, ...args] = typed.trim().split(/\s+/);
-  return ['/dr', findKindWithoutApplication(typed) ?? 'help', values['application'], ...args].join(' ');
+  return ['/dr', findKindIfApplicationOmitted(typed) ?? 'help', values['application'], ...args].join(' ');
 }

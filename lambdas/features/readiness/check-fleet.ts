@@ -19,7 +19,7 @@ import type { Ledger } from '../../engine/ledger.ts';
 import {
   getLatestReadiness,
   READINESS_HISTORY_LENGTH,
-  READINESS_RUNS_STREAM,
+  READINESS_RUNS_KEY,
   toReadinessSnapshots,
 } from '../../engine/readiness-history.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
@@ -45,7 +45,7 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
     cache.set(stream, records);
     return records;
   };
-  const [lastRunRecord] = await readNewestIntoCache(ledger.ready(READINESS_RUNS_STREAM), 1);
+  const [lastRunRecord] = await readNewestIntoCache(ledger.ready(READINESS_RUNS_KEY), 1);
   const accounts = new AccountReaders(startedAt_ms + TIME_LIMIT_MS);
   const lastRun = lastRunRecord?.event.type === 'readiness-looked' ? lastRunRecord.event.data : undefined;
   const getReader = async (app: ApplicationConfig) => (await accounts.getReader(app)).read;
@@ -54,14 +54,14 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
     sampleHomeInstances(config.applications, lastRun?.homeInstances ?? {}, getReader),
   ]);
   const results = await Promise.all(
-    Object.entries(config.applications).map(async ([name, app]): Promise<ApplicationReadiness> => {
+    Object.entries(config.applications).map(async ([name, app]): Promise<ReadinessUpdate> => {
       const [{ read }, history, { recent }] = await Promise.all([
         accounts.getReader(app),
         readNewestIntoCache(ledger.ready(name), READINESS_HISTORY_LENGTH).then(toReadinessSnapshots),
         loadOperationsBackTo(ledger, name),
       ]);
       const intentHolder = findIntentHolder(recent);
-      const isInStandby =
+      const isIntendedInStandby =
         intentHolder !== undefined &&
         getIntent(intentHolder).users === app.standby &&
         !intentHolder.home.fenceLifted?.restores;
@@ -71,7 +71,7 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
         app,
         fleet,
         deployment,
-        isIntendedInStandby: isInStandby,
+        isIntendedInStandby,
         load,
         read,
         now,
@@ -96,13 +96,13 @@ export async function checkFleet(deps: Dependencies, cache: StreamCache): Promis
     ...(Object.keys(homeInstances).length === 0 ? {} : { homeInstances }),
     ...(tableLags.length === 0 ? {} : { tables: tableLags }),
   };
-  await recordEvent(ledger, READINESS_RUNS_STREAM, { type: 'readiness-looked', by: ACTOR, data });
+  await recordEvent(ledger, READINESS_RUNS_KEY, { type: 'readiness-looked', by: ACTOR, data });
   await requireChannelAccess(createSlack(await readBotToken(environment), config.slack.command), config.slack.channel);
 }
 
 const ACTOR = 'muster:readiness';
 
-interface ApplicationReadiness {
+interface ReadinessUpdate {
   readonly name: string;
   readonly previousState: Readiness;
   readonly state: Readiness;
@@ -114,7 +114,7 @@ const recordEvent = (ledger: Ledger, name: string, event: NewEvent) => ledger.ap
 /** Posts one message for the whole fleet. Returns false if Slack did not take it. The next check then tries again. */
 async function notifyChanges(
   { config, environment }: Dependencies,
-  results: readonly ApplicationReadiness[],
+  results: readonly ReadinessUpdate[],
 ): Promise<boolean> {
   const changes = results
     .filter((result) => hasReadinessChanges(result.changes))

@@ -72,23 +72,23 @@ async function openReminderModal(
   { user, reminder }: { readonly user: string; readonly reminder: ReminderIds },
   now_ms: number,
 ): Promise<ModalView | undefined> {
-  const [person, reminderState] = await Promise.all([
+  const [person, modalState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
     loadCurrentReminder(context, reminder, now_ms),
   ]);
   if (!person.ok) return renderRefusalModal(person.failure);
-  if (!reminderState.ok) return renderRefusalModal(reminderState.failure);
+  if (!modalState.ok) return renderRefusalModal(modalState.failure);
   switch (action) {
     case 'start':
       return undefined;
     case 'schedule':
-      return renderScheduleModal(context.config, reminderState.value);
+      return renderScheduleModal(context.config, modalState.value);
     case 'snooze':
-      return renderSnoozeModal(context.config, reminderState.value);
+      return renderSnoozeModal(context.config, modalState.value);
     case 'pass':
-      return reminderState.value.nextPerson === undefined
+      return modalState.value.nextPerson === undefined
         ? renderRefusalModal(refuse('nobody-else'))
-        : renderPassModal(context.config, { ...reminderState.value, nextPerson: reminderState.value.nextPerson });
+        : renderPassModal(context.config, { ...modalState.value, nextPerson: modalState.value.nextPerson });
     default:
       return assertNever(action);
   }
@@ -106,14 +106,14 @@ async function submitReminder(
 ): Promise<SubmissionResponse> {
   const { reminder, user, values, viewId } = payload;
   if (reminder === undefined) return replaceWithRefusal(refuse('button-unknown'));
-  const [person, reminderState] = await Promise.all([
+  const [person, modalState] = await Promise.all([
     identifyPerson(context, user, 'listed'),
     loadCurrentReminder(context, reminder, now_ms),
   ]);
   if (!person.ok) return replaceWithRefusal(person.failure);
-  if (!reminderState.ok) return replaceWithRefusal(reminderState.failure);
+  if (!modalState.ok) return replaceWithRefusal(modalState.failure);
   const origin = { after: reminder.after, slackUser: user, click: viewId };
-  const choiceResult = toChoiceEvent(action, reminderState.value, values, origin);
+  const choiceResult = toChoiceEvent(action, modalState.value, values, origin);
   if (!choiceResult.ok) {
     const { block, refusal } = choiceResult.failure;
     return block === undefined ? replaceWithRefusal(refusal) : toFieldError(block, refusal);
@@ -123,7 +123,7 @@ async function submitReminder(
     isSubmissionRecorded(records, viewId) ? undefined : event,
   );
   if (appended !== undefined)
-    await postToThread(context, reminderState.value, formatChoice(context, reminderState.value, person.value, event));
+    await postToThread(context, modalState.value, formatChoice(context, modalState.value, person.value, event));
   return null;
 }
 

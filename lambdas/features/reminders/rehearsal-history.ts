@@ -5,7 +5,7 @@ import { toEvents } from '../../../core/engine/ledger.ts';
 import { filterOpenFindings, foldFindings } from '../../../core/features/findings/fold.ts';
 import { foldReminders } from '../../../core/features/reminders/fold.ts';
 import {
-  findAwayFromHomeIssue,
+  findLastMoveIssue,
   findLastPassedDrill,
   formatLastRecovery,
   isPassedDrill,
@@ -40,19 +40,19 @@ export async function loadRehearsalHistory(
     loadOperationsBackTo(ledger, application, hasDecidedPlacement),
   ]);
   const events = toEvents(records);
-  const awayIssue =
-    app === undefined ? undefined : findAwayFromHomeIssue(application, app, moveHistory.recent, timeZone, today);
+  const lastMoveIssue =
+    app === undefined ? undefined : findLastMoveIssue(application, app, moveHistory.recent, timeZone, today);
   return {
     application,
     lastPassedDrill: findLastPassedDrill(recent, config),
     reminders: foldReminders(events),
     openIssues: [
-      ...(awayIssue === undefined ? [] : [awayIssue]),
+      ...(lastMoveIssue === undefined ? [] : [lastMoveIssue]),
       ...listLockIssues(config, application, locks, timeZone),
       ...listFindingIssues(config, events, today),
     ],
     // Muster asks for no rehearsal while an operation runs, or while the application is away and has no standby.
-    isRehearsalOnHold: awayIssue !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
+    isRehearsalOnHold: lastMoveIssue !== undefined || (recent[0] !== undefined && recent[0].ended === undefined),
     lastRecoveryText: formatLastRecovery(moveHistory.recent, app, timeZone, today),
     openFindingCount: filterOpenFindings(foldFindings(events)).length,
   };

@@ -51,13 +51,13 @@ export async function reserveReminder(
 export async function sendReminders(
   deps: ReminderDependencies,
   reservedReminders: readonly ReservedReminder[],
-  omittedCount: number,
+  remainingCount: number,
 ): Promise<void> {
   const { config, slack, today } = deps;
   const message = renderReminderMessage(
     config,
     reservedReminders.map(({ content }) => content),
-    omittedCount,
+    remainingCount,
     today,
   );
   const firstResult = await slack.postMessage(config.slack.channel, message);
@@ -68,7 +68,7 @@ export async function sendReminders(
     const half = Math.ceil(reservedReminders.length / 2);
     const halves = [
       sendReminders(deps, reservedReminders.slice(0, half), 0),
-      sendReminders(deps, reservedReminders.slice(half), omittedCount),
+      sendReminders(deps, reservedReminders.slice(half), remainingCount),
     ];
     const firstRejection = (await Promise.allSettled(halves)).find((result) => result.status === 'rejected');
     if (firstRejection !== undefined) throw firstRejection.reason;

@@ -47,9 +47,13 @@ async function loadApplicationHistory(
   const newestStarts = await readOperationStarts(ledger, application);
   const total = newestStarts.at(-1)?.event.seq ?? 0;
   const pages = Math.max(1, Math.ceil(total / HISTORY_PAGE_SIZE));
-  const pageTopSeq = total - HISTORY_PAGE_SIZE * (page - 1);
+  const newestSeqOnPage = total - HISTORY_PAGE_SIZE * (page - 1);
   const startRecords =
-    page === 1 ? newestStarts : pageTopSeq < 1 ? [] : await readOperationStarts(ledger, application, pageTopSeq + 1);
+    page === 1
+      ? newestStarts
+      : newestSeqOnPage < 1
+        ? []
+        : await readOperationStarts(ledger, application, newestSeqOnPage + 1);
   return { application, page, pages, total, ...(await loadPastOperations(ledger, config, startRecords.toReversed())) };
 }
 

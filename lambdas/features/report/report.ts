@@ -8,8 +8,8 @@ import { findRootMessage } from '../../slack/notify/view.ts';
 import { loadReport } from './load-report.ts';
 
 /** The report of one operation, made from the ledger as it is now. People get its summary, and programs all of it. */
-export const queryReport: Query<'report'> = async function* ({ config, ledger }, { operation, newestOf }) {
-  const id = operation ?? (await readNewestOperationId(ledger, newestOf ?? ''));
+export const queryReport: Query<'report'> = async function* ({ config, ledger }, { operation: requestedId, newestOf }) {
+  const id = requestedId ?? (await readNewestOperationId(ledger, newestOf ?? ''));
   const report = id === undefined ? undefined : await loadReport(ledger, config, id);
   const loadedOperation = report && (await loadOperation(ledger, report.id));
   if (report !== undefined && loadedOperation !== undefined) {

@@ -35,13 +35,13 @@ export async function observeDnsAnswers(
   resolvers: readonly string[],
   timeout_ms: number,
 ): Promise<readonly DnsAnswer[]> {
-  const deadline = startWaitBudget(timeout_ms);
+  const waitBudget = startWaitBudget(timeout_ms);
   const resolverAnswers = resolvers.map((address) =>
     queryServer({ kind: 'resolver', name: address, address }, name, timeout_ms),
   );
   // Finding the servers, their addresses and their answers takes three queries in a row, which share the time.
   const servers = await findNameServers(name, resolvers, timeout_ms / 3);
-  const remaining_ms = Math.max(100, deadline.left_ms());
+  const remaining_ms = Math.max(100, waitBudget.left_ms());
   return Promise.all([...resolverAnswers, ...servers.map((server) => queryServer(server, name, remaining_ms))]);
 }
 

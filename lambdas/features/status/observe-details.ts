@@ -21,17 +21,17 @@ export async function observeStatusDetails(
   app: ApplicationConfig,
   { all_ms, home_ms }: ObservationLimits,
 ): Promise<DetailedObservation> {
-  const deadline = startWaitBudget(all_ms);
+  const waitBudget = startWaitBudget(all_ms);
   const timeoutText = formatNoAnswer(all_ms);
   const homeClient = createCapacityClient(app.home, 'home', getClientOptions(app, bestEffortRetry(home_ms)));
   const timeoutFailure = { ok: false, failure: { kind: 'silent', text: timeoutText } } as const;
   const healthCheckReader = getTrafficReader(app).healthCheck;
   const timedOutStatus = { isPinned: null, seesFlag: null, checkers: null, why: timeoutText };
   const [dnsAnswers, healthCheck, schedules] = await Promise.all([
-    withWaitBudget(deadline, observeDnsAnswers(getHostToResolve(app), app.verify.resolvers, home_ms), []),
-    healthCheckReader && withWaitBudget(deadline, readHealthCheck(healthCheckReader, home_ms), timedOutStatus),
+    withWaitBudget(waitBudget, observeDnsAnswers(getHostToResolve(app), app.verify.resolvers, home_ms), []),
+    healthCheckReader && withWaitBudget(waitBudget, readHealthCheck(healthCheckReader, home_ms), timedOutStatus),
     withWaitBudget(
-      deadline,
+      waitBudget,
       tryCall(Promise.all(app.services.map((service) => homeClient.listSchedules(service)))),
       timeoutFailure,
     ),

@@ -48,7 +48,7 @@ export const queryPlan: Query<'plan'> = async function* (context, { application 
   const waitingText = `*${formatNoAnswerYet(app.home)}.* The plan follows in a few seconds.`;
   yield { ...toQueryResult(application, app, firstPreview), ...(isAwaitingHomeRecheck ? { text: waitingText } : {}) };
   if (observedTopology.home.verdict === 'healthy' && firstPreview.choices.ok) return;
-  const secondPreview = previewFrom(await observeFully(application, app, firstPreview));
+  const secondPreview = previewFrom(await observeAsCommandDoes(application, app, firstPreview));
   if (isAwaitingHomeRecheck || fingerprintPreview(secondPreview) !== fingerprintPreview(firstPreview))
     yield toQueryResult(application, app, secondPreview);
 };
@@ -92,7 +92,11 @@ function createPreview(
 }
 
 /** Observes as the command itself does, with more time. */
-async function observeFully(name: string, app: ApplicationConfig, { kind, topology }: PlanPreview): Promise<Topology> {
+async function observeAsCommandDoes(
+  name: string,
+  app: ApplicationConfig,
+  { kind, topology }: PlanPreview,
+): Promise<Topology> {
   const { observe } = getPlanner(kind);
   if (topology.home.verdict === 'healthy') return observe(name, app);
   let observedTopology = topology;

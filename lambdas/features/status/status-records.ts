@@ -28,7 +28,7 @@ export async function loadStatusRecords(
   // A pipeline's rehearsals push people's own out of the newest operations, long before a reminder names it.
   const olderOperations = recentOperations.some((operation) => isPipelineRehearsal(operation, config))
     ? (await loadOperationsBackTo(ledger, application, isPassed, { isRelevant: () => true })).recent
-    : await loadLastPassedDrill(ledger, drillEvents, recentOperations);
+    : await loadOlderPassedDrill(ledger, drillEvents, recentOperations);
   return {
     drillEvents,
     operations: [...recentOperations, ...olderOperations],
@@ -39,7 +39,7 @@ export async function loadStatusRecords(
 }
 
 /** Reminders name the drill that last passed, however many operations came since. */
-async function loadLastPassedDrill(
+async function loadOlderPassedDrill(
   ledger: Ledger,
   drillEvents: ApplicationRecords['drillEvents'],
   recentOperations: readonly Operation[],

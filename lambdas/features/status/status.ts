@@ -20,7 +20,7 @@ import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import { formatNoAnswer, tryCall } from '../../base/errors.ts';
 import { readBucketCopyFaults } from '../../engine/known-faults.ts';
 import type { Ledger } from '../../engine/ledger.ts';
-import { readOutageStart } from '../../engine/placement-history.ts';
+import { readOutageStarts } from '../../engine/placement-history.ts';
 import { loadOperationsBackTo, loadRecentOperations } from '../../engine/recent-operations.ts';
 import { createFleetLimits, type ObservationLimits, RECHECK_LIMITS, STATUS_LIMITS } from '../../plan/limits.ts';
 import { observeTopology, resampleHome } from '../../plan/observe.ts';
@@ -35,13 +35,13 @@ import { loadStatusRecords } from './status-records.ts';
  * time-out, and for one application with an unhealthy home, Muster checks home again and updates the answer. So the
  * caller need not ask twice to rule out a short failure.
  */
-export const queryStatus: Query<'status'> = async function* (context, { application, details, page }) {
+export const queryStatus: Query<'status'> = async function* (context, { application, details: wantsDetails, page }) {
   const groupMembers = findWaves(context.config, application ?? '')?.flat();
   const group = groupMembers && application;
   const names = groupMembers ?? (application === undefined ? Object.keys(context.config.applications) : [application]);
   const isSingleApplication = names.length === 1;
   const limits = isSingleApplication ? STATUS_LIMITS : createFleetLimits();
-  const [selfTestsResult, commandAt, ...statuses] = await Promise.all([
+  const [selfTestsResult, commandAtResult, ...statuses] = await Promise.all([
     tryWithinLimit(limits, loadRecentOperations(context.ledger, SELF_TEST)),
     tryWithinLimit(limits, readLastCommandTime(context.ledger)),
     ...names.map((name) => observeStatus(context, name, limits)),
@@ -49,11 +49,11 @@ export const queryStatus: Query<'status'> = async function* (context, { applicat
   const observedStatuses = statuses.filter((status) => status !== undefined).toSorted(compareWorstFirst);
   const now = new Date().toISOString();
   const selfTest = selfTestsResult.ok
-    ? buildSelfTestStatus(selfTestsResult.value.recent, now, commandAt.ok ? commandAt.value : null)
+    ? buildSelfTestStatus(selfTestsResult.value.recent, now, commandAtResult.ok ? commandAtResult.value : null)
     : buildUnknownSelfTestStatus(selfTestsResult.failure.text);
   const data: StatusData = { at: now, applications: observedStatuses.map((status) => status.status), selfTest };
   const singleStatus = isSingleApplication ? observedStatuses[0] : undefined;
-  const isShort = singleStatus !== undefined && details !== true;
+  const isShort = singleStatus !== undefined && wantsDetails !== true;
   yield {
     data,
     text: isShort
@@ -141,24 +141,24 @@ async function observeStatus(
   const app = config.applications[name];
   if (app === undefined) return undefined;
   const isSingleApplication = limits.clients === undefined;
-  const operations = loadStatusOperations(ledger, name, isSingleApplication ? STATUS_OPERATION_COUNT : 1);
-  const [topology, flag, ledgerResult, recordsResult, detailedObservation, outageStartResult, faults] =
+  const pendingOperations = loadStatusOperations(ledger, name, isSingleApplication ? STATUS_OPERATION_COUNT : 1);
+  const [topology, flag, ledgerResult, recordsResult, detailedObservation, outageStartResult, copyFaultsResult] =
     await Promise.all([
       observeTopology(name, app, limits),
       observeFlag(app),
-      tryWithinLimit(limits, Promise.all([operations, ledger.read(ledger.lock(name)).then(toEvents)])),
+      tryWithinLimit(limits, Promise.all([pendingOperations, ledger.read(ledger.lock(name)).then(toEvents)])),
       isSingleApplication
         ? tryWithinLimit(
             limits,
             loadStatusRecords(
               { config, ledger },
               name,
-              operations.then(({ recent }) => recent),
+              pendingOperations.then(({ recent }) => recent),
             ),
           )
         : undefined,
       isSingleApplication ? observeStatusDetails(app, limits) : undefined,
-      isSingleApplication ? tryWithinLimit(limits, readOutageStart(ledger, name, app.home)) : undefined,
+      isSingleApplication ? tryWithinLimit(limits, readOutageStarts(ledger, name, app.home)) : undefined,
       tryWithinLimit(limits, readBucketCopyFaults(ledger, name, app)),
     ]);
   const [{ recent, url }, lockEvents] = ledgerResult.ok
@@ -167,7 +167,7 @@ async function observeStatus(
   const addedFacts: Partial<Topology> = {
     flag,
     since: outageStartResult?.ok === true ? outageStartResult.value : undefined,
-    knownFaults: faults.ok ? faults.value : undefined,
+    knownFaults: copyFaultsResult.ok ? copyFaultsResult.value : undefined,
   };
   const observation: StatusInput = {
     topology: { ...topology, ...addedFacts },

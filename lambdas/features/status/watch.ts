@@ -14,8 +14,11 @@ import type { Query } from '../../slack/commands/query.ts';
 const MAX_THREAD_MESSAGES = 8;
 
 /** Returns what an operation does now and what has happened, as its message and thread show it, but without Slack. */
-export const queryWatch: Query<'watch'> = async function* ({ config, ledger }, { operation, newestOf = '', upTo }) {
-  const id = operation ?? (await loadRecentOperations(ledger, newestOf, 1)).recent[0]?.id;
+export const queryWatch: Query<'watch'> = async function* (
+  { config, ledger },
+  { operation: requestedId, newestOf = '', upTo },
+) {
+  const id = requestedId ?? (await loadRecentOperations(ledger, newestOf, 1)).recent[0]?.id;
   const progress = id === undefined ? undefined : await loadProgress(ledger, id, config, parseCursor(upTo));
   if (progress !== undefined) {
     yield progress;

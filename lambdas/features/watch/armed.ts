@@ -4,7 +4,7 @@ import { quoteText } from '../../../core/engine/format/block-kit.ts';
 import { getElapsed_s } from '../../../core/engine/format/text.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import type { RecordedPlacement } from '../../../core/engine/placement-history.ts';
-import { type ArmedDecision, createArmedHold, findUnprovenLossHold } from '../../../core/features/armed/decide.ts';
+import { type ArmedDecision, createArmedHold, findHomeNotLostHold } from '../../../core/features/armed/decide.ts';
 import { MAX_WATCH_SAMPLES } from '../../../core/features/watch/availability.ts';
 import { findWorstChange } from '../../../core/features/watch/notifications.ts';
 import { renderWatchMessage } from '../../../core/features/watch/watch-message.ts';
@@ -27,7 +27,7 @@ const MAX_RESAMPLED_SILENCE_S = 900;
  * Keeps checking while home is silent, also during the veto window. Once both witnesses agree, `command` decides about
  * a request. Returns undefined if this run has no decision.
  */
-export async function checkArmed(
+export async function watchArmedHome(
   target: WatchTarget,
   getSample: (index: number) => Promise<RecordedPlacement>,
 ): Promise<ArmedDecision | undefined> {
@@ -45,7 +45,7 @@ export async function checkArmed(
     if (index === 0 && (await loadWatchContext(target)).intendedRegion !== app.home) return undefined;
     if (pendingDecision !== undefined) continue;
     const placements = await readPlacements(ledger, name, MAX_WATCH_SAMPLES);
-    witnessHold = findUnprovenLossHold({ app, placements, now: new Date().toISOString() });
+    witnessHold = findHomeNotLostHold({ app, placements, now: new Date().toISOString() });
     if (witnessHold === undefined)
       pendingDecision = requestArmedDecision(target, Math.max(1_000, deadline_ms - Date.now()));
     if (getElapsed_s(silentSince, placement.at) > MAX_RESAMPLED_SILENCE_S) break;

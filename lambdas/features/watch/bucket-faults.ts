@@ -12,7 +12,7 @@ import { readSeriesGroups } from '../../aws/series.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { bestEffortRetry } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
-import { getBucketCopy, observeSourceBucket } from '../../data/s3-bucket/bucket.ts';
+import { getReplicationPair, observeSourceBucket } from '../../data/s3-bucket/bucket.ts';
 import { countFailedCopies, createFailedCopiesSelector } from '../../data/s3-bucket/failed-copies.ts';
 import { getAccountId } from '../../data/s3-bucket/jobs.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
@@ -34,14 +34,14 @@ export async function recordCopyFaults(
   app: ApplicationConfig,
 ): Promise<readonly LaggingReplica[]> {
   const knownFaults = await readBucketCopyFaults(ledger, application, app);
-  const { stores, isRead } = await observeFaults(app, knownFaults, Date.now());
-  if (isRead) applicationsWithUnreadFaults.delete(application);
+  const { stores, isRead: wereMetricsRead } = await observeFaults(app, knownFaults, Date.now());
+  if (wereMetricsRead) applicationsWithUnreadFaults.delete(application);
   else applicationsWithUnreadFaults.add(application);
   if (fingerprintFaults(stores) !== fingerprintFaults(knownFaults)) {
     const event = { type: 'copy-faults-observed', by: 'muster', data: { stores } } as const;
     await ledger.append(ledger.watch(getCopyFaultsStreamName(application)), () => event, 'newest-only');
   }
-  const job = { region: app.home, account: getAccountId(app, environment), owner: 'muster' };
+  const batchJobOptions = { region: app.home, account: getAccountId(app, environment), owner: 'muster' };
   return stores.flatMap((store) =>
     (store.faults ?? [])
       .filter(({ kind }) => kind === 'failed')
@@ -49,7 +49,7 @@ export async function recordCopyFaults(
         what: `failed copies of ${formatStoreName(store)}`,
         says: `${says}, and does not try again`,
         fix: 'check the replication role, the bucket policy and the KMS keys. Then run the job below',
-        command: formatBatchJobCommand(store.name, job),
+        command: formatBatchJobCommand(store.name, batchJobOptions),
       })),
   );
 }
@@ -64,9 +64,9 @@ async function observeFaults(
   now_ms: number,
 ): Promise<{ readonly stores: readonly KnownFaults[]; readonly isRead: boolean }> {
   const clientOptions = getClientOptions(app, bestEffortRetry(5_000));
-  const copies = listStoresOfKind(app, 's3-bucket').map((store) => getBucketCopy(store, app, app.home));
+  const copies = listStoresOfKind(app, 's3-bucket').map((store) => getReplicationPair(store, app, app.home));
   const selectors = copies.map((copy) => [createFailedCopiesSelector(copy, now_ms)]);
-  const series = tryCall(readSeriesGroups(getMetricsClient(app.home, clientOptions), selectors, now_ms));
+  const pendingSeries = tryCall(readSeriesGroups(getMetricsClient(app.home, clientOptions), selectors, now_ms));
   const stores = await Promise.all(
     copies.map(async (copy, index) => {
       const store = { kind: 's3-bucket', name: copy.source } as const;
@@ -78,18 +78,18 @@ async function observeFaults(
         now_ms,
         hadFailedCopies: earlierFaults.some(({ kind }) => kind === 'failed'),
       };
-      const failedCopyCount = series.then((result) => {
+      const pendingFailedCount = pendingSeries.then((result) => {
         const observedSeries = result.ok ? known(result.value[index] ?? []) : toObserved<never>(result);
         return countFailedCopies(copy.source, createFailedCopiesSelector(copy, now_ms), observedSeries, source);
       });
       return {
         ...store,
         faults: listCopyFaults(
-          await observeSourceBucket(copy, app.home, clientOptions, failedCopyCount),
+          await observeSourceBucket(copy, app.home, clientOptions, pendingFailedCount),
           earlierFaults,
         ),
       };
     }),
   );
-  return { stores: stores.filter(({ faults }) => faults.length > 0), isRead: (await series).ok };
+  return { stores: stores.filter(({ faults }) => faults.length > 0), isRead: (await pendingSeries).ok };
 }

@@ -18,20 +18,20 @@ import type { WatchTarget } from './watch-target.ts';
 /** Posts what the ledger already has. If Slack does not accept it, the next run posts it. */
 export async function postWatchMessage(
   target: WatchTarget,
-  change: AvailabilityChange | ReceivedAlert,
+  changeOrAlert: AvailabilityChange | ReceivedAlert,
   history: readonly LedgerEvent[],
 ): Promise<void> {
   const { config, environment, ledger, name, app } = target;
-  const message = renderWatchMessage(config, name, app, change, findWorstChange(history));
+  const message = renderWatchMessage(config, name, app, changeOrAlert, findWorstChange(history));
   const slack = createSlack(await readBotToken(environment), config.slack.command, { retries: 0 });
   const lastAlertMessage = history.findLast((event) => event.type === 'watch-told')?.data;
-  const isEndedByMove = 'movedTo' in change;
-  const destination = isEndedByMove ? lastAlertMessage : chooseAlertDestination(change, history, Date.now());
+  const isEndedByMove = 'movedTo' in changeOrAlert;
+  const destination = isEndedByMove ? lastAlertMessage : chooseAlertDestination(changeOrAlert, history, Date.now());
   if (destination === undefined) return;
   // The operation's own message has told of the move. People who read the alert later must not promote once more.
   const postResult =
     destination === 'channel'
-      ? await postAlert(target, slack, message)
+      ? await postToChannelOrApprovers(target, slack, message)
       : isEndedByMove
         ? await slack.update(destination, message)
         : await slack.postMessage(destination.channel, { text: message.text, blocks: [] }, { thread: destination.ts });
@@ -41,15 +41,23 @@ export async function postWatchMessage(
   }
   const { channel, ts } = destination === 'channel' ? postResult.value : destination;
   // The alert of a long outage is far up in the channel, and still offers a promote.
-  const isRecovered = 'service' in change && change.service === 'served';
+  const isRecovered = 'service' in changeOrAlert && changeOrAlert.service === 'served';
   const messageToEdit = destination !== 'channel' ? destination : isRecovered ? lastAlertMessage : undefined;
   if (messageToEdit !== undefined && !isEndedByMove) await slack.update(messageToEdit, message);
-  const data = { channel, ts, service: 'service' in change ? change.service : getReportedAvailability(history) };
+  const data = {
+    channel,
+    ts,
+    service: 'service' in changeOrAlert ? changeOrAlert.service : getReportedAvailability(history),
+  };
   await ledger.append(ledger.watch(name), () => ({ type: 'watch-told', by: 'muster', data }));
 }
 
 /** Writes to each approver if the channel accepts nothing. */
-async function postAlert({ config }: WatchTarget, slack: Slack, message: Message): Promise<SlackResult<MessageRef>> {
+async function postToChannelOrApprovers(
+  { config }: WatchTarget,
+  slack: Slack,
+  message: Message,
+): Promise<SlackResult<MessageRef>> {
   const postResult = await slack.postMessage(config.slack.channel, message);
   const channelProblem = postResult.ok ? undefined : findChannelProblem(postResult.failure);
   if (channelProblem === undefined) return postResult;

@@ -3,9 +3,9 @@ import { findLargestGroup } from '../../../core/config/groups.ts';
 import type { LedgerEvent } from '../../../core/engine/ledger.ts';
 import {
   type AvailabilityChange,
+  areUsersAffected,
   chooseAlertDestination,
   GROUP_PAGE_WINDOW_MS,
-  isUrgentChange,
 } from '../../../core/features/watch/notifications.ts';
 import { formatGroupPageLine, formatOutagePage } from '../../../core/features/watch/watch-message.ts';
 import { publishPagerMessage } from '../../aws/pages.ts';
@@ -21,7 +21,7 @@ export async function pageOutage(
   history: readonly LedgerEvent[],
 ): Promise<void> {
   const { topicArn } = config.paging ?? {};
-  if (topicArn === undefined || !isUrgentChange(change)) return;
+  if (topicArn === undefined || !areUsersAffected(change)) return;
   if (chooseAlertDestination(change, history, Date.now()) !== 'channel') return;
   const send = (subject: string, ...extraLines: readonly string[]): Promise<void> => {
     const text = withSlashCommand(

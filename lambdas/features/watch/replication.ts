@@ -16,7 +16,7 @@ import { bestEffortRetry } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
 import { describeTable, listTableSeriesSelectors } from '../../data/dynamodb-table/table.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
-import { getBucketCopy, groupMetricsByRule, listBucketSeriesSelectors } from '../../data/s3-bucket/bucket.ts';
+import { getReplicationPair, groupMetricsByRule, listBucketSeriesSelectors } from '../../data/s3-bucket/bucket.ts';
 
 const WATCH_RETRY = bestEffortRetry(5_000);
 /** DynamoDB normally takes a second. Some minutes are a fault, and no peak. */
@@ -45,7 +45,7 @@ export async function findLaggingReplicas(
   const checks = [...listDatabaseLagChecks(app), ...listStores(app).map((store) => createStoreLagCheck(store, app))];
   const regions = [...new Set(checks.map(({ region }) => region))];
   const laggingBySource = await Promise.all([
-    findDisconnection(app, reportedReplicas),
+    findDisconnectedDatabase(app, reportedReplicas),
     ...regions.map((region) =>
       runLagChecks(
         region,
@@ -68,8 +68,8 @@ async function runLagChecks(
   reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
   const metrics = getMetricsClient(region, getClientOptions(app, WATCH_RETRY));
-  const series = checks.map((check) => check.series);
-  const seriesResult = await tryCall(readSeriesGroups(metrics, series, now_ms));
+  const selectors = checks.map((check) => check.series);
+  const seriesResult = await tryCall(readSeriesGroups(metrics, selectors, now_ms));
   const laggingByCheck = await Promise.all(
     checks.map(async ({ replicaName, evaluate }, checkIndex) => {
       const verdict = seriesResult.ok ? await evaluate(seriesResult.value[checkIndex] ?? []) : 'unread';
@@ -81,7 +81,7 @@ async function runLagChecks(
   return laggingByCheck.flat();
 }
 
-async function findDisconnection(
+async function findDisconnectedDatabase(
   app: ApplicationConfig,
   reportedReplicas: readonly LaggingReplica[],
 ): Promise<readonly LaggingReplica[]> {
@@ -136,7 +136,7 @@ function createStoreLagCheck(store: StoreConfig, app: ApplicationConfig): LagChe
       },
     };
   }
-  const copy = getBucketCopy(store, app, home);
+  const copy = getReplicationPair(store, app, home);
   return {
     replicaName,
     region: standby,

@@ -30,11 +30,11 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
   if (getDatabaseRules(app).parts.length + listStores(app).length === 0) return;
   const stream = ledger.watch(`${name}/copies`);
   const history = toEvents(await ledger.readNewest(stream, REPLICATION_HISTORY_LENGTH));
-  const results = await Promise.all([
+  const laggingBySource = await Promise.all([
     recordCopyFaults(target, name, app),
     findLaggingReplicas(app, Date.now(), listReportedReplicas(history)),
   ]);
-  const laggingReplicas = results.flat();
+  const laggingReplicas = laggingBySource.flat();
   const { isLaggingListChanged, notification } = findReplicationUpdate(history, laggingReplicas, Date.now());
   // After a move home resynchronises, and an operation's own messages tell about its data.
   if ((!isLaggingListChanged && notification === undefined) || !(await isHomeAndNotMoving(target))) return;

@@ -3,15 +3,15 @@ import type { RecordedPlacement } from '../../../core/engine/placement-history.t
 import { type Alert, parseAlerts } from '../../../core/features/watch/alerts.ts';
 import {
   type Availability,
+  buildAvailabilityChange,
   collectWatchEvidence,
   debounceAvailability,
-  describeAvailabilityChange,
   evaluateAvailability,
   WATCH_SAMPLE_INTERVAL_S,
 } from '../../../core/features/watch/availability.ts';
 import {
   type AvailabilityChange,
-  findUnnotifiedEvent,
+  findUnpostedEvent,
   getBelievedAvailability,
   getReportedAvailability,
   isNewAlert,
@@ -23,7 +23,7 @@ import { sleep } from '../../aws/web.ts';
 import type { Dependencies } from '../../engine/dependencies.ts';
 import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
-import { checkArmed, showArmedDecision } from './armed.ts';
+import { showArmedDecision, watchArmedHome } from './armed.ts';
 import { postWatchMessage } from './notify.ts';
 import { pageOutage } from './page.ts';
 import { watchReplication } from './watch-replication.ts';
@@ -78,7 +78,7 @@ async function watchApplication(target: WatchTarget, clients: ObservationClients
   const getSample = createSampler(target, clients);
   const [reportResult, armedResult] = await Promise.allSettled([
     reportAvailability(target, getSample),
-    target.app.armed && checkArmed(target, getSample),
+    target.app.armed && watchArmedHome(target, getSample),
   ]);
   if (armedResult.status === 'fulfilled' && armedResult.value !== undefined)
     await showArmedDecision(target, armedResult.value);
@@ -88,10 +88,10 @@ async function watchApplication(target: WatchTarget, clients: ObservationClients
 async function reportAvailability(target: WatchTarget, getSample: GetSample): Promise<void> {
   const { app } = target;
   const [history, firstSample] = await Promise.all([readWatchHistory(target), getSample(0)]);
-  const unnotifiedEvent = findUnnotifiedEvent(history, Date.now());
+  const unpostedEvent = findUnpostedEvent(history, Date.now());
   // Most runs end here and read nothing else.
   if (
-    unnotifiedEvent === undefined &&
+    unpostedEvent === undefined &&
     getReportedAvailability(history) === 'served' &&
     evaluateAvailability(firstSample.placement, app, app.home) === 'served'
   )
@@ -115,8 +115,8 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   const change = await confirmChange(target, intendedRegion, believedAvailability, firstSample, getSample);
   if (change !== undefined) return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
   // The page was sent before the message to Slack, so only the message is missing.
-  if (unnotifiedEvent !== undefined && (availability ?? believedAvailability) === believedAvailability)
-    await postWatchMessage(target, unnotifiedEvent, history.slice(0, -1));
+  if (unpostedEvent !== undefined && (availability ?? believedAvailability) === believedAvailability)
+    await postWatchMessage(target, unpostedEvent, history.slice(0, -1));
 }
 
 async function recordAndNotify(
@@ -153,7 +153,7 @@ async function confirmChange(
         : debounceAvailability(believedAvailability, availabilities);
     if (availability === believedAvailability) return undefined;
     if (availability !== 'again')
-      return describeAvailabilityChange(app, region, { was: believedAvailability, service: availability }, samples);
+      return buildAvailabilityChange(app, region, { was: believedAvailability, service: availability }, samples);
     samples.push(await getSample(samples.length));
   }
 }

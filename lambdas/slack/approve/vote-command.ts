@@ -38,7 +38,7 @@ export async function parseVoteCommand(
   }
   const idResult =
     namedOperation === undefined
-      ? await requireRunningOperation(context, choice, namedApplication)
+      ? await resolveRunningOperationId(context, choice, namedApplication)
       : ok(namedOperation);
   if (!idResult.ok) return idResult;
   const id = idResult.value;
@@ -48,11 +48,11 @@ export async function parseVoteCommand(
   const round = getCurrentRound(operation)?.round ?? 0;
   if (!needsConfirmationModal(choice))
     return ok(toIncomingVote(payload, { operation: id, round, choice, reason: command.reason }));
-  const step = isStepChoice(choice) ? findPausedStep(operation, command.reason) : ok(undefined);
-  if (!step.ok) return step;
+  const stepResult = isStepChoice(choice) ? chooseStep(operation, command.reason) : ok(undefined);
+  if (!stepResult.ok) return stepResult;
   return ok({
     actionId: choice,
-    ids: { operation: id, round, ...(step.value === undefined ? {} : { step: step.value }) },
+    ids: { operation: id, round, ...(stepResult.value === undefined ? {} : { step: stepResult.value }) },
     user,
     channel,
     responseUrl,
@@ -77,7 +77,7 @@ const toIncomingVote = (
  * Returns the named step, or else the only paused one. Returns undefined if no step is paused, which `evaluateVote`
  * reports.
  */
-function findPausedStep({ steps }: Operation, text: string): Result<StepId | undefined, Refusal> {
+function chooseStep({ steps }: Operation, text: string): Result<StepId | undefined, Refusal> {
   const [firstWord = ''] = text.split(' ');
   if (isStepId(firstWord)) return ok(firstWord);
   const pausedSteps = [...steps.values()].filter(({ status }) => status === 'paused').map(({ step }) => step);
@@ -87,7 +87,7 @@ function findPausedStep({ steps }: Operation, text: string): Result<StepId | und
 }
 
 /** Returns the id of the operation that holds the application, or else of the only one that runs. */
-async function requireRunningOperation(
+async function resolveRunningOperationId(
   context: RequestContext,
   choice: VoteChoice,
   namedApplication: string | undefined,

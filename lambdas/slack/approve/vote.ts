@@ -14,7 +14,7 @@ import { foldOperation, getCurrentRound, type Operation } from '../../../core/en
 import { getOperationConfig } from '../../../core/engine/self-test.ts';
 import { getRequiredConfirmation } from '../../../core/engine/solo-approval.ts';
 import { needsApproverReason } from '../../../core/plan/approval.ts';
-import { getRepeatCommand } from '../../../core/plan/live-drill.ts';
+import { getRepeatCommandParts } from '../../../core/plan/live-drill.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { wakeExecution } from '../../aws/executions.ts';
 import { loadOperation } from '../../engine/ledger.ts';
@@ -65,7 +65,7 @@ export async function recordVote(
   let refusal: Refusal | undefined;
   const { records } = await context.ledger.append(context.ledger.vote(incomingVote.operation), async (votes) => {
     refusal = undefined;
-    const earlierVote = findEarlierVote(votes, incomingVote);
+    const earlierVote = findVoteOfSameClick(votes, incomingVote);
     // Only an accepted vote is final. Muster judges a refused one again, because Slack or the person may have fixed the
     // cause.
     if (earlierVote?.accepted === true) return undefined;
@@ -96,7 +96,7 @@ export async function recordVote(
       },
     };
   });
-  return refusal ?? finalizeVote(context, incomingVote, records);
+  return refusal ?? wakeAndCheckLateVote(context, incomingVote, records);
 }
 
 /**
@@ -113,7 +113,10 @@ function getPauseReference({ steps }: Operation, { step }: IncomingVote): Pick<E
  * Returns the result of an earlier delivery of the same click. Slack and Lambda may deliver it twice, and a person may
  * submit a dialog again.
  */
-function findEarlierVote(votes: readonly LedgerRecord[], incomingVote: IncomingVote): EventData['vote'] | undefined {
+function findVoteOfSameClick(
+  votes: readonly LedgerRecord[],
+  incomingVote: IncomingVote,
+): EventData['vote'] | undefined {
   const voteData = votes.flatMap(({ event }) => (event.type === 'vote' ? [event.data] : []));
   return voteData.findLast((vote) => isSameClick(vote, incomingVote));
 }
@@ -194,7 +197,7 @@ const ROUND_CHOICES: readonly VoteChoice[] = ['approve', 'approve-alone', 'decli
  * Wakes the state machine if the vote decided the round. If this function dies here, the state checks by itself within
  * 30 s. Returns why a vote does not count if it was accepted in time but written after the deadline.
  */
-async function finalizeVote(
+async function wakeAndCheckLateVote(
   context: RequestContext,
   incomingVote: IncomingVote,
   votes: readonly LedgerRecord[],
@@ -222,5 +225,5 @@ async function finalizeVote(
   const isVoteLate =
     isVoteTooLate(incomingVote.choice, voteRecord.event.at, votedRound) || votedRound.decision?.outcome === 'expired';
   if (!isVoteLate) return undefined;
-  return refuse('request-expired', { at: votedRound.deadline, ...getRepeatCommand(operation.plan) });
+  return refuse('request-expired', { at: votedRound.deadline, ...getRepeatCommandParts(operation.plan) });
 }

@@ -33,7 +33,6 @@ export const toFieldError = (blockId: string, refusal: Refusal): SubmissionRespo
 export const isSubmissionRecorded = (records: readonly LedgerRecord[], click: string): boolean =>
   records.some(({ event: { data } }) => 'click' in data && data.click === click);
 
-/** Returns why a picked date is not possible, or undefined if it is. */
 export function checkDay(day: string, [first, last]: readonly [Day, Day], today: Day): Refusal | undefined {
   const why = !isDay(day)
     ? 'there is no such day'

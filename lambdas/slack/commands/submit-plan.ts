@@ -22,13 +22,13 @@ export async function submitPlan(
   const reject = (refusal: Refusal, block = 'region' in values ? 'region' : 'reason') => toFieldError(block, refusal);
   const listedPerson = checkRole(context.config, 'listed', findIdentity(context.config, user));
   if (!listedPerson.ok) return reject(listedPerson.failure);
-  const [operation, person, approverGroupRefusal] = await Promise.all([
+  const [operation, personResult, approverGroupRefusal] = await Promise.all([
     ids && loadOperation(context.ledger, ids.operation),
     // The requester needs the command's role. Commands for `anyone` have no plan.
     identifyPerson(context, user, spec.role === 'approver' ? 'approver' : 'listed'),
     checkApproverGroup(context, user),
   ]);
-  if (!person.ok) return reject(person.failure);
+  if (!personResult.ok) return reject(personResult.failure);
   if (operation === undefined) {
     const why = 'its plan is not in the ledger';
     return reject(refuse('draft-gone', { why, command: spec.name, application: '<application>' }));
@@ -37,7 +37,7 @@ export async function submitPlan(
   const [methodBlock, override] = [getMethodBlockId(operation.request.revision), readLockOverride(values)];
   const shownRevision = ids?.isChecking ? null : (ids?.shown ?? 0);
   const input = {
-    requester: person.value.id,
+    requester: personResult.value.id,
     shownRevision,
     region,
     reason,

@@ -33,10 +33,10 @@ export async function postToRequester(
       ? listEligibleApprovers(config, operation).flatMap(({ slack }) => slack)
       : []),
   ].find((candidate) => candidate !== undefined && /^[UW][A-Z0-9]+$/.test(candidate));
-  const why = findChannelProblem(failedPost.failure);
-  if (account === undefined || why === undefined) return failedPost;
-  logError(`the channel cannot be reached: ${why}`, { operation: id });
-  return slack.postMessage(account, withChannelWarning(message, config, why));
+  const problemAndFix = findChannelProblem(failedPost.failure);
+  if (account === undefined || problemAndFix === undefined) return failedPost;
+  logError(`the channel cannot be reached: ${problemAndFix}`, { operation: id });
+  return slack.postMessage(account, withChannelWarning(message, config, problemAndFix));
 }
 
 const DEFAULT_FIX =

@@ -22,7 +22,7 @@ export interface FeatureHooks {
   /** Blocks below the message that tells the end of an operation with a report. */
   readonly renderEndBlocks: (operation: Operation) => readonly Block[];
   /** Adds the report and what belongs to it to the thread. */
-  readonly postReport: (deps: PublishDependencies, observation: OperationSnapshot, root: MessageRef) => Promise<void>;
+  readonly postReport: (deps: PublishDependencies, snapshot: OperationSnapshot, root: MessageRef) => Promise<void>;
 }
 
 export interface PublishDependencies {

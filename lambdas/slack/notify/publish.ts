@@ -140,7 +140,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   // Noted before the call, because a failed call also counts for the rate limit.
   deps.publishedCache.set(id, { ...previousState, at_ms: deps.now() });
   const now = new Date(deps.now()).toISOString();
-  let rootMessage = renderRoot(deps, snapshot.operation, now);
+  let rootContent = renderRoot(deps, snapshot.operation, now);
   const isOutsideChannel = (messageRef: MessageRef | undefined): boolean =>
     messageRef !== undefined && messageRef.channel !== getOperationConfig(deps.config, id).slack.channel;
   const postOrUpdateRoot = (content: Message, messageRef: MessageRef | undefined): Promise<MessageRef> => {
@@ -151,7 +151,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
   };
   const phase = getPhase(snapshot.operation, deps.config, now);
   const isNewQuestion = findOpenApproval(phase) !== undefined && !isAskedInThread(snapshot);
-  let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootMessage) : rootMessage, snapshot.rootMessage);
+  let root = await postOrUpdateRoot(isNewQuestion ? withoutButtons(rootContent) : rootContent, snapshot.rootMessage);
   const notificationMessage = renderNotificationReply(
     snapshot.operation,
     deps.config,
@@ -167,7 +167,7 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
     root = await moveToDirectMessages(
       deps,
       id,
-      isNewQuestion ? withoutButtons(rootMessage) : rootMessage,
+      isNewQuestion ? withoutButtons(rootContent) : rootContent,
       root,
       error.failure,
     );
@@ -177,12 +177,12 @@ async function publishSnapshot(deps: PublishDependencies, snapshot: OperationSna
     // need. Another invocation may have drawn a vote meanwhile, so the ledger is read again.
     if (isNewQuestion) {
       latestSnapshot = (await loadSnapshot(deps, id)) ?? snapshot;
-      rootMessage = renderRoot(deps, latestSnapshot.operation, new Date(deps.now()).toISOString());
-      root = await postOrUpdateRoot(rootMessage, root);
+      rootContent = renderRoot(deps, latestSnapshot.operation, new Date(deps.now()).toISOString());
+      root = await postOrUpdateRoot(rootContent, root);
     }
   }
   await updateQuestions(deps, latestSnapshot);
-  if (isOutsideChannel(root)) await askApproversByDirectMessage(deps, snapshot.operation, rootMessage);
+  if (isOutsideChannel(root)) await askApproversByDirectMessage(deps, snapshot.operation, rootContent);
   if (hasReport(snapshot.operation)) await deps.featureHooks.postReport(deps, snapshot, root);
   const publishedState = {
     opSeq: lastSeq(snapshot.operationRecords),

@@ -1,5 +1,5 @@
 import type { LedgerRecord } from '../../../core/engine/ledger.ts';
-import { renderApprovalRequest } from '../../../core/slack/messages/question.ts';
+import { renderRoundReply } from '../../../core/slack/messages/question.ts';
 import { logError } from '../../base/log.ts';
 import type { OpenQuestion, OperationSnapshot, PublishDependencies } from './publish-context.ts';
 import { SlackRefusal } from './refusal.ts';
@@ -29,7 +29,7 @@ export async function updateQuestions(
 ): Promise<void> {
   const { ledger, slack, config } = deps;
   for (const { round, ...messageRef } of openQuestions) {
-    const { message, isOpen } = renderApprovalRequest(operation, round, config, new Date(deps.now()).toISOString());
+    const { message, isOpen } = renderRoundReply(operation, round, config, new Date(deps.now()).toISOString());
     const updateResult = await sendWithSimplerFallback(message, (simplified) => slack.update(messageRef, simplified));
     if (!updateResult.ok) {
       if (updateResult.failure.kind !== 'rejected') throw new SlackRefusal('update a question', updateResult.failure);

@@ -14,7 +14,6 @@ export function findRootMessage(
 export const isReportAttached = (viewStreamRecords: readonly LedgerRecord[]): boolean =>
   viewStreamRecords.some(({ event }) => event.type === 'report-attached');
 
-/** Returns whether the thread was updated since the newest root message was posted. */
 export const isThreadUpdatedSincePost = (viewStreamRecords: readonly LedgerRecord[]): boolean =>
   viewStreamRecords.findLast(
     ({ event }) => event.type === 'message-posted' || (event.type === 'thread-told' && !event.data.isOfGroup),

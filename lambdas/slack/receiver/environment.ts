@@ -38,7 +38,7 @@ export function readReceiverEnvironment(variables: EnvironmentVariables): Receiv
     },
     slackAppId: requireVariable(variables, 'MUSTER_SLACK_APP_ID'),
     slackTeamId: requireVariable(variables, 'MUSTER_SLACK_TEAM_ID'),
-    listedAccounts: parseListedAccounts(variables['MUSTER_SLACK_LISTED']),
+    listedAccounts: parseSlackUserIds(variables['MUSTER_SLACK_LISTED']),
     credentials: {
       accessKeyId: requireVariable(variables, 'AWS_ACCESS_KEY_ID'),
       secretAccessKey: requireVariable(variables, 'AWS_SECRET_ACCESS_KEY'),
@@ -61,8 +61,8 @@ function requireVariable(variables: EnvironmentVariables, name: string): string 
   return value;
 }
 
-const parseListedAccounts = (accounts: string | undefined): ReadonlySet<string> | undefined =>
-  accounts === undefined || accounts.trim() === '' ? undefined : new Set(accounts.trim().split(/\s+/));
+const parseSlackUserIds = (idsText: string | undefined): ReadonlySet<string> | undefined =>
+  idsText === undefined || idsText.trim() === '' ? undefined : new Set(idsText.trim().split(/\s+/));
 
 /**
  * Reads the standard variables of the AWS tools:

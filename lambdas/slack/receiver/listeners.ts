@@ -17,7 +17,7 @@ import {
 import type { ReceiverEnvironment } from './environment.ts';
 import { forwardRequest, forwardSubmission, forwardSubmissionAsCommand, type ReceiverRequest } from './forward.ts';
 import { findFirstInputBlockId } from './payload.ts';
-import { openLoadingView, replaceLoadingView, respondEphemerally } from './slack-api.ts';
+import { openLoadingView, respondEphemerally, setLoadingViewText } from './slack-api.ts';
 import { formatForwardFailure, formatModalFailure, formatSubmitFailure, NOT_LISTED_TEXT } from './texts.ts';
 
 interface Secrets {
@@ -59,13 +59,13 @@ function listenToCommands(app: App, env: ReceiverEnvironment, botToken: string):
   app.command(/^\//, async ({ ack, command, context }) => {
     const request = getRequest(context);
     const viewId =
-      commandOpensModal(command.text) && isUserListedOrListUnknown(env, command.user_id)
+      commandOpensModal(command.text) && mayBeListed(env, command.user_id)
         ? await openLoadingView(botToken, command.trigger_id, request.timeBudget.remaining_ms())
         : undefined;
     const forwarded = await forwardRequest(env, 'command', 'command', request, viewId);
     if (forwarded.ok) return await ack();
     const text = formatForwardFailure(forwarded.failure);
-    if (viewId !== undefined) await replaceLoadingView(botToken, viewId, text, request.timeBudget.remaining_ms());
+    if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, request.timeBudget.remaining_ms());
     await ack({ response_type: 'ephemeral', text });
   });
 }
@@ -77,8 +77,7 @@ function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): 
     // If the action is not acknowledged, Slack itself marks the button as failed, which is better than silence.
     const respond = async (text: string): Promise<boolean> =>
       body.response_url !== undefined && (await respondEphemerally(body.response_url, text, remaining_ms()));
-    if (!isUserListedOrListUnknown(env, body.user.id))
-      return (await respond(NOT_LISTED_TEXT)) ? await ack() : undefined;
+    if (!mayBeListed(env, body.user.id)) return (await respond(NOT_LISTED_TEXT)) ? await ack() : undefined;
     const needsModal = opensInputModal(action.action_id) || needsConfirmationModal(action.action_id);
     const viewId = needsModal ? await openLoadingView(botToken, body.trigger_id, remaining_ms()) : undefined;
     if (needsModal && viewId === undefined) {
@@ -93,7 +92,7 @@ function listenToButtons(app: App, env: ReceiverEnvironment, botToken: string): 
     );
     if (forwarded.ok) return await ack();
     const text = formatForwardFailure(forwarded.failure);
-    if (viewId !== undefined) await replaceLoadingView(botToken, viewId, text, remaining_ms());
+    if (viewId !== undefined) await setLoadingViewText(botToken, viewId, text, remaining_ms());
     const responded = await respond(text);
     if (responded || viewId !== undefined) await ack();
   });
@@ -120,8 +119,7 @@ const toBoltResponse = (answer: NonNullable<SubmissionResponse>): ViewResponseAc
   answer as unknown as ViewResponseAction;
 
 /** A button or a dialog costs calls of Slack's Web API. Its rate limits belong to the listed people. */
-const isUserListedOrListUnknown = (env: ReceiverEnvironment, user: string): boolean =>
-  env.listedAccounts?.has(user) ?? true;
+const mayBeListed = (env: ReceiverEnvironment, user: string): boolean => env.listedAccounts?.has(user) ?? true;
 
 function getRequest(context: AllMiddlewareArgs['context']): ReceiverRequest {
   return context['muster'] as ReceiverRequest;

@@ -30,7 +30,7 @@ export async function openLoadingView(
 }
 
 /** Replaces the text of a loading view that will stay empty. Best effort. */
-export async function replaceLoadingView(
+export async function setLoadingViewText(
   botToken: string,
   viewId: string,
   text: string,

@@ -9,7 +9,7 @@ import { getMetricsClient } from '../../aws/metric-data.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { toObserved, tryCall } from '../../base/errors.ts';
-import { readBucketKey } from '../../data/s3-bucket/bucket.ts';
+import { readBucketKmsKeyArn } from '../../data/s3-bucket/bucket.ts';
 import { findNewestCopyJob, getAccountId, listBatchJobs } from '../../data/s3-bucket/jobs.ts';
 import { hadReplicationMetrics } from '../../data/s3-bucket/older-objects.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
@@ -61,11 +61,11 @@ export function observeBackfillEvidence(
       const bucket = store.value;
       const ruleIds = listDecidingRules(store.value.rules.value, bucket).map(({ ID = '' }) => ID);
       const key = await tryCall(
-        readBucketKey(bucket.destination, to, getAccountId(configuredApp, environment), clientOptions),
+        readBucketKmsKeyArn(bucket.destination, to, getAccountId(configuredApp, environment), clientOptions),
       );
       const replicaKeyArn = key.ok ? key.value : undefined;
       const job = findJob(bucket.source);
-      if (hadReplicationGap(operation, bucket.destination)) {
+      if (hadRuleGapAtRequest(operation, bucket.destination)) {
         // A rule that was widened keeps its metrics, and an older job went by the narrow one.
         const isJobOutdated = job.known && (job.value?.created_ms ?? 0) < Date.parse(operation.request.draftedAt);
         return { rulesPredateMove: known(false), job: isJobOutdated ? known(undefined) : job, replicaKeyArn };
@@ -82,7 +82,7 @@ export function observeBackfillEvidence(
 }
 
 /** Returns whether the rules left out objects when people asked for the failback. `homeBucket` is home's bucket. */
-const hadReplicationGap = ({ request }: Operation, homeBucket: string): boolean =>
+const hadRuleGapAtRequest = ({ request }: Operation, homeBucket: string): boolean =>
   findKnownFaults(request.choices[0]?.facts.data, { kind: 's3-bucket', name: homeBucket }).some(
     (fault) => lacksObjects(fault) && fault.kind !== 'failed',
   );

@@ -11,7 +11,7 @@ import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
 import { getDatabaseClient } from '../../data/kinds.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { decideStores, observeStoreReplicationToHome, type StoresObservation } from './stores.ts';
+import { decideStores, observeStoreSync, type StoresObservation } from './stores.ts';
 
 /**
  * A home that already follows only has to wait for the configured minutes. A volume takes hours to copy, so a check a
@@ -47,10 +47,7 @@ export const awaitSync: Step<SyncObservation, never> = {
   pollInterval_s: 15,
   pollsWhilePaused: true,
   observe: async (context) => {
-    const [database, stores] = await Promise.all([
-      observeHomeDatabase(context),
-      observeStoreReplicationToHome(context),
-    ]);
+    const [database, stores] = await Promise.all([observeDatabaseIfMoving(context), observeStoreSync(context)]);
     return { database, stores };
   },
   eventsToRecord: ({ database }, context) => {
@@ -73,7 +70,7 @@ export const awaitSync: Step<SyncObservation, never> = {
   perform: () => Promise.resolve(),
 };
 
-async function observeHomeDatabase({ app, operation, now_ms }: StepContext): Promise<DatabaseObservation> {
+async function observeDatabaseIfMoving({ app, operation, now_ms }: StepContext): Promise<DatabaseObservation> {
   if (getMoveRules(operation.plan).call === null) return undefined;
   return getDatabaseClient(app).observe(getClientOptions(app, STANDARD_RETRY), { now_ms });
 }
@@ -129,7 +126,6 @@ export function decideSync(
   return { do: 'wait', why: syncProblem ?? `${syncText} of ${formatCount(sync.minInSync_minutes, 'minute')}`, every_s };
 }
 
-/** Returns why the cluster that takes over is not in sync, or undefined if it is. */
 function findSyncProblem(
   observation: Observed<DatabaseObserved>,
   { app, operation: { plan } }: Pick<StepContext, 'app' | 'operation'>,

@@ -27,13 +27,13 @@ const TIMEOUT_MS = 20_000;
 const EARLY_FAILOVER_MARGIN_MS = 86_400_000;
 
 /** Observes whether the region that takes over has everything, in each store of muster.yaml. */
-export async function observeStoreReplicationToHome(context: StepContext): Promise<StoresObservation> {
+export async function observeStoreSync(context: StepContext): Promise<StoresObservation> {
   const { configuredApp, operation, ledger, now_ms } = context;
   const stores = listStores(configuredApp);
   if (stores.length === 0) return { stores: [], backfillEvidence: [], writesSince: undefined };
   const operationsSinceMove = await loadOperationsSinceMove(ledger, operation);
-  const usersLeftAt = operationsSinceMove[0]?.request.draftedAt;
-  const usersLeftAt_ms = usersLeftAt === undefined ? undefined : Date.parse(usersLeftAt);
+  const moveAwayDraftedAt = operationsSinceMove[0]?.request.draftedAt;
+  const moveAwayDraftedAt_ms = moveAwayDraftedAt === undefined ? undefined : Date.parse(moveAwayDraftedAt);
   const bucketCount = listStoresOfKind(configuredApp, 's3-bucket').length;
   const findJob: CopyJobLookup =
     bucketCount === 0 ? () => known(undefined) : await observeCopyJobs(context, operationsSinceMove, bucketCount);
@@ -41,14 +41,16 @@ export async function observeStoreReplicationToHome(context: StepContext): Promi
     sourceTimeout_ms: SOURCE_TIMEOUT_MS,
     targetRetry: STANDARD_RETRY,
     deadline_ms: now_ms + TIMEOUT_MS,
-    failedCopiesSince_ms: usersLeftAt_ms,
+    failedCopiesSince_ms: moveAwayDraftedAt_ms,
   };
   const observation = await observeStores(stores, configuredApp, operation.plan, now_ms, limits);
   return {
     stores: observation,
-    backfillEvidence: await observeBackfillEvidence(observation, usersLeftAt_ms, context, findJob),
+    backfillEvidence: await observeBackfillEvidence(observation, moveAwayDraftedAt_ms, context, findJob),
     writesSince:
-      usersLeftAt_ms === undefined ? undefined : new Date(usersLeftAt_ms - EARLY_FAILOVER_MARGIN_MS).toISOString(),
+      moveAwayDraftedAt_ms === undefined
+        ? undefined
+        : new Date(moveAwayDraftedAt_ms - EARLY_FAILOVER_MARGIN_MS).toISOString(),
   };
 }
 

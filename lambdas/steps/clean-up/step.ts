@@ -8,7 +8,7 @@ import { readNewestOperationId } from '../../engine/recent-operations.ts';
 import type { StepDependencies } from '../../engine/runner/dependencies.ts';
 import { DONE, requireOperation } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
-import { removeDrillResources } from '../clean-drill.ts';
+import { rollBackDrill } from '../clean-drill.ts';
 import { createGuard } from '../guard.ts';
 
 /**
@@ -29,9 +29,9 @@ export async function cleanUp(
   if (drill.ended === undefined) await tryPassNoReturn(deps, drill, 'clean-up', { kind: 'end-operation' }, 'ended');
   const app = getApprovedApp(drill);
   const newestOperationId = (await readNewestOperationId(ledger, drill.application)) ?? drill.id;
-  const blockingOperation = newestOperationId === drill.id ? undefined : newestOperationId;
+  const blockingOperationId = newestOperationId === drill.id ? undefined : newestOperationId;
   const guard = app && createGuard(deps, { name: drill.application, app, recent: [drill] }, drill.id);
-  const adjustments = app && guard && (await removeDrillResources(drill, app, blockingOperation, guard, deps.now_ms()));
+  const adjustments = app && guard && (await rollBackDrill(drill, app, blockingOperationId, guard, deps.now_ms()));
   // If the function dies between the two events, it checks once more, and reports once.
   if (adjustments !== undefined) {
     await ledger.append(ledger.op(drill.id), (records) =>

@@ -24,8 +24,8 @@ export async function close(input: StepInput, deps: StepDependencies): Promise<S
   const initialOperation = await requireOperation(deps, input.operation);
   if (initialOperation.ended !== undefined) return { status: 'done', wait_s: 1 };
   // If an abort was accepted before this, the operation ended by it. From here on, Muster accepts none.
-  const hasPassedNoReturn = await tryPassNoReturn(deps, initialOperation, 'close', { kind: 'end-operation' }, 'ended');
-  const operation = hasPassedNoReturn ? initialOperation : await requireOperation(deps, initialOperation.id);
+  const hasClosedAbort = await tryPassNoReturn(deps, initialOperation, 'close', { kind: 'end-operation' }, 'ended');
+  const operation = hasClosedAbort ? initialOperation : await requireOperation(deps, initialOperation.id);
   const endData = getCloseOutcome(operation, deps.config);
   const app = getApprovedApp(operation);
   const rollbackEvent = app === undefined ? undefined : await rollBack(operation, app, endData.outcome, deps);
@@ -67,8 +67,8 @@ async function rollBack(
   }
   const name = operation.application;
   const guard = createGuard(deps, { name, app, ...(await loadOperationsBackTo(deps.ledger, name)) }, operation.id);
-  const directSettings = settings.filter(({ kind }) => kind !== 'page');
-  const { done, left } = await applySettings(directSettings, app, guard, deps.now_ms());
+  const nonPageSettings = settings.filter(({ kind }) => kind !== 'page');
+  const { done, left } = await applySettings(nonPageSettings, app, guard, deps.now_ms());
   const pageAdjustments = settings.filter(({ kind }) => kind === 'page').map(leaveToReconciler);
   return { type: 'operation-undone', by, data: { done, left: [...left, ...pageAdjustments] } };
 }
@@ -81,7 +81,6 @@ const leaveToReconciler = ({ change: { resource, region, before } }: DesiredSett
   why: { code: 'unobserved', says: 'Muster checks within a minute that no users are there' },
 });
 
-/** Returns why the operation ended, from the ledger. Pure. */
 export function getCloseOutcome(operation: Operation, config: Config): { outcome: OperationOutcome; why: string } {
   if (operation.abort !== undefined) {
     return {

@@ -8,8 +8,8 @@ import { getStepData } from '../../../core/engine/step-result.ts';
 import { deleteStale as definition } from '../../../core/steps/delete-stale/definition.ts';
 import {
   DISCONNECT_TIMEOUT_MINUTES,
-  describeRecentClients,
   findDeletionBlocker,
+  findReasonNotIdle,
   IDLE_BEFORE_DELETE_MINUTES,
   withDeletion,
 } from '../../../core/steps/delete-stale/stale.ts';
@@ -92,12 +92,12 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
   }
   // A cluster without instances has no clients, and CloudWatch has no data points for it.
   const hasLiveInstance = home.instances.some(({ status }) => status !== 'deleting');
-  const recentClientsText = hasLiveInstance ? describeRecentClients(observation.connectionSamples) : undefined;
+  const notIdleReason = hasLiveInstance ? findReasonNotIdle(observation.connectionSamples) : undefined;
   const approvedDeletion = getDeletion(operation.plan);
   const isCoveredByApproval =
-    approvedDeletion !== undefined && (recentClientsText === undefined || approvedDeletion.despiteClients === true);
+    approvedDeletion !== undefined && (notIdleReason === undefined || approvedDeletion.despiteClients === true);
   if (!isCoveredByApproval || approvedDeletion.snapshot !== observation.snapshot?.id)
-    return requestDeletionApproval(home, observation.snapshot?.id ?? '', recentClientsText, context);
+    return requestDeletionApproval(home, observation.snapshot?.id ?? '', notIdleReason, context);
   const calls = requireRebuildClient(context).listDeletions(home);
   return { do: 'change', changes: calls.map((action) => ({ action, act: action.act, destroys: true })) };
 }
@@ -108,7 +108,7 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
 function requestDeletionApproval(
   home: ClusterDetails,
   snapshot: string,
-  recentClientsText: string | undefined,
+  notIdleReason: string | undefined,
   context: Context,
 ): Decision<RebuildCall> {
   const { operation, state, elapsed_s, now_ms } = context;
@@ -123,17 +123,17 @@ function requestDeletionApproval(
       return { do: 'pause', why: `the approval to delete ${name} was not completed. Retry asks again` };
     }
   }
-  if (recentClientsText !== undefined && elapsed_s < DISCONNECT_TIMEOUT_MINUTES * 60) {
+  if (notIdleReason !== undefined && elapsed_s < DISCONNECT_TIMEOUT_MINUTES * 60) {
     return {
       do: 'wait',
-      why: `Muster waits until no client has used ${name} for ${IDLE_BEFORE_DELETE_MINUTES} minutes: ${recentClientsText}`,
+      why: `Muster waits until no client has used ${name} for ${IDLE_BEFORE_DELETE_MINUTES} minutes: ${notIdleReason}`,
     };
   }
-  const deletion: Deletion = { snapshot, ...(recentClientsText === undefined ? {} : { despiteClients: true }) };
+  const deletion: Deletion = { snapshot, ...(notIdleReason === undefined ? {} : { despiteClients: true }) };
   const clientsNote =
-    recentClientsText === undefined
+    notIdleReason === undefined
       ? `no client was connected for ${IDLE_BEFORE_DELETE_MINUTES} minutes`
-      : `BUT ${recentClientsText}`;
+      : `BUT ${notIdleReason}`;
   return {
     do: 'ask',
     why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. What only it has stays in the snapshot ${snapshot}; ${clientsNote}`,
@@ -168,8 +168,9 @@ function handleDeletionRefusal(
   const { code } = toFailureCause(failure);
   // AWS's message for a cluster that has left: "is not found in global cluster" (hashicorp/terraform-provider-aws,
   // aws_rds_global_cluster).
-  const isAlreadyDetached = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';
-  if (!isAlreadyDetached && !/NotFound|Invalid(DBCluster|DBInstance|GlobalCluster)State/.test(code)) return undefined;
+  const hasLeftGlobalCluster = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';
+  if (!hasLeftGlobalCluster && !/NotFound|Invalid(DBCluster|DBInstance|GlobalCluster)State/.test(code))
+    return undefined;
   const lastActOrResumeAt = [state?.resumedAt, state?.acts.at(-1)?.at]
     .filter((at) => at !== undefined)
     .toSorted()

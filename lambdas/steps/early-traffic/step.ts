@@ -49,7 +49,7 @@ export const earlyTraffic: Step<EarlyTrafficObservation, SwitchChange, EarlyTraf
   pollInterval_s: 1,
   observe: async (context) => {
     const [membership, showsPage] = await Promise.all([
-      observeGlobalCluster(context),
+      observeMembersOnceMoving(context),
       isShowingMaintenancePage(context),
     ]);
     if (!shouldObserveTrafficSwitch(membership, showsPage, context)) return { membership, ...NO_CHANGES };
@@ -151,11 +151,11 @@ async function isShowingMaintenancePage({ app, operation, state }: StepContext):
   return observation.ok && observation.value.leads.startsWith('fixed-response');
 }
 
-async function observeGlobalCluster(context: StepContext): Promise<GlobalClusterMembership | undefined> {
+async function observeMembersOnceMoving(context: StepContext): Promise<GlobalClusterMembership | undefined> {
   const { app, operation } = context;
   // Before the move was accepted and seen nothing can follow from it.
-  const moveStarted = operation.database !== undefined || operation.steps.get('promote-database')?.acts.length;
-  if (moveStarted === undefined) return undefined;
+  const signOfMove = operation.database !== undefined || operation.steps.get('promote-database')?.acts.length;
+  if (signOfMove === undefined) return undefined;
   const observation = await tryCall(
     getDatabaseClient(app).observeMembers(operation.plan.to, getClientOptions(app, STANDARD_RETRY)),
   );

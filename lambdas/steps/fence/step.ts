@@ -21,9 +21,9 @@ import { applyFenceAction, observeFence } from './fence-home.ts';
  */
 export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   definition,
-  limit_s: (_, operation) => getFenceTimeLimit_s(operation) + getCapacityWait_s(operation),
+  limit_s: (_, operation) => getFenceTimeLimit_s(operation) + getCapacityAllowance_s(operation),
   atLimit: 'go-on',
-  needsDecisionAtLimit: ({ plan }) => needsConfirmedStop(plan),
+  needsDecisionAtLimit: ({ plan }) => asksPeopleIfNotStopped(plan),
   observe: async (context) => observeFence(getFenceScope(context), context.config, getCallTimeout_ms(context)),
   decide: decideFenceStep,
   perform: async (action, context) =>
@@ -60,11 +60,11 @@ const STOP_TIMEOUT_S = 130;
 const DEFAULT_DRAIN_S = 300;
 const DRAIN_TIMEOUT_S = 3 * DEFAULT_DRAIN_S;
 
-const needsConfirmedStop = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
+const asksPeopleIfNotStopped = ({ kind }: Plan): boolean => KIND_TRAITS[kind].fence === 'awaited';
 
 /** Returns the longest wait for a home that answers and is stopping. */
 export function getFenceTimeLimit_s({ plan, facts }: Operation): number {
-  if (needsConfirmedStop(plan)) return DRAIN_TIMEOUT_S;
+  if (asksPeopleIfNotStopped(plan)) return DRAIN_TIMEOUT_S;
   if (needsWritesStopped(plan)) return DEFAULT_DRAIN_S + STOP_TIMEOUT_S;
   return plan.forced ? getBestEffortFenceLimit_s({ facts }) : STOP_TIMEOUT_S;
 }
@@ -73,7 +73,7 @@ export function getFenceTimeLimit_s({ plan, facts }: Operation): number {
 const MAX_CAPACITY_WAIT_S = 24 * 3600;
 
 /** Returns how long a fence that cuts users off has waited for the other region's capacity, or may still wait. */
-function getCapacityWait_s(operation: Operation): number {
+function getCapacityAllowance_s(operation: Operation): number {
   const { plan, steps } = operation;
   if (!needsWritesStopped(plan)) return 0;
   if (steps.get('scale-out')?.status !== 'done' || findOwnCapacityBlocker(operation)) return MAX_CAPACITY_WAIT_S;
@@ -89,24 +89,24 @@ export function decideFenceStep(
   context: Pick<StepContext, 'app' | 'operation' | 'elapsed_s'>,
 ): Decision<FenceAction, FenceData> {
   const { operation } = context;
-  const capacityWait_s = getCapacityWait_s(operation);
-  if (capacityWait_s === MAX_CAPACITY_WAIT_S) {
+  const capacityAllowance_s = getCapacityAllowance_s(operation);
+  if (capacityAllowance_s === MAX_CAPACITY_WAIT_S) {
     return {
       do: 'wait',
       why: `${operation.plan.from} serves users until the capacity has started`,
       waitsForStep: true,
     };
   }
-  const elapsed_s = context.elapsed_s - capacityWait_s;
+  const elapsed_s = context.elapsed_s - capacityAllowance_s;
   const { changes, fence, detail } = decideFence(observation, getFenceScope(context));
   // Only a confirmed stop keeps such a move planned.
   const stopAttemptsLimit_s = needsWritesStopped(operation.plan)
     ? getFenceTimeLimit_s(operation)
     : getBestEffortFenceLimit_s(operation);
-  const isTimeBounded = !needsConfirmedStop(operation.plan);
-  if (changes.length > 0 && (elapsed_s < stopAttemptsLimit_s || !isTimeBounded)) return { do: 'change', changes };
+  const mayEndUnconfirmed = !asksPeopleIfNotStopped(operation.plan);
+  if (changes.length > 0 && (elapsed_s < stopAttemptsLimit_s || !mayEndUnconfirmed)) return { do: 'change', changes };
   if (isFenceConfirmed(fence)) return { do: 'done', outcome: 'done', detail, data: { fence } };
-  if (!isTimeBounded) return { do: 'wait', why: detail };
+  if (!mayEndUnconfirmed) return { do: 'wait', why: detail };
   // A planned move may wait beyond the bound, because the standby's workers start only after this step.
   if (changes.length === 0 && fence === 'draining' && elapsed_s + 2 < getFenceTimeLimit_s(operation)) {
     return { do: 'wait', why: detail };
@@ -120,6 +120,7 @@ export function decideFenceStep(
 
 /** A call may take the rest of the bound, but at most 3 s. */
 function getCallTimeout_ms(context: StepContext): number {
-  const remaining_s = getFenceTimeLimit_s(context.operation) + getCapacityWait_s(context.operation) - context.elapsed_s;
+  const remaining_s =
+    getFenceTimeLimit_s(context.operation) + getCapacityAllowance_s(context.operation) - context.elapsed_s;
   return Math.round(Math.min(3, Math.max(0.5, remaining_s)) * 1000);
 }

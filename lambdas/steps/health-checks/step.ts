@@ -9,7 +9,7 @@ import {
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { formatMilliseconds } from '../../../core/base/units.ts';
 import { healthChecks as definition } from '../../../core/steps/health-checks/definition.ts';
-import { listEmptyStandbyServices } from '../../../core/steps/scale-test/definition.ts';
+import { listEmptyBalancedServices } from '../../../core/steps/scale-test/definition.ts';
 import { sleep } from '../../aws/web.ts';
 import { tryCall } from '../../base/errors.ts';
 import type { Step } from '../../engine/runner/step.ts';
@@ -31,7 +31,7 @@ export interface HealthObservation {
 /** Longer than the longest scale test. */
 const START_TIMEOUT_S = 13 * 60;
 const needsScaleTestFirst = (app: ApplicationConfig): boolean =>
-  listEmptyStandbyServices(app).length > 0 && app.drill?.scaleOut_percent !== undefined;
+  listEmptyBalancedServices(app).length > 0 && app.drill?.scaleOut_percent !== undefined;
 
 /** Requests the application's health URL ten times from the standby, as users would after a move. */
 export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
@@ -71,7 +71,6 @@ export const healthChecks: Step<HealthObservation, never, StepCheckData> = {
 
 const isSuccessStatus = (status: number): boolean => status >= 200 && status < 300;
 
-/** Pure. */
 export function evaluateHealthResponses({ addressProblem, answers }: HealthObservation): StepCheck {
   const name = 'health checks through the standby’s load balancer';
   if (addressProblem !== undefined) return unmeasuredCheck(name, addressProblem);

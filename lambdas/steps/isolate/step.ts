@@ -12,7 +12,7 @@ import { STANDARD_RETRY } from '../../base/clients.ts';
 import { tryCallWithin } from '../../base/deadline.ts';
 import { type AwsCallFailure, tryCall } from '../../base/errors.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
-import { checkHealthOnce, checkWrite } from '../verify/step.ts';
+import { checkHealthOnce, sendTestWrite } from '../verify/step.ts';
 
 /** Alarms about users need some minutes of data after a move. */
 const START_WITHIN_S = 300;
@@ -65,14 +65,14 @@ export const isolate: Step<IsolationObservation, Action, IsolateData> = {
 };
 
 async function findUsersProblem(context: StepContext): Promise<string | undefined> {
-  const [health, write] = await Promise.all([checkHealthOnce(context), checkWrite(context.app)]);
+  const [health, write] = await Promise.all([checkHealthOnce(context), sendTestWrite(context.app)]);
   return health.fault ?? write.fault;
 }
 
 /** An alarm that is missing or has no data would stop nothing. */
 async function findAlarmsProblem({ app, operation }: StepContext): Promise<string | undefined> {
-  const pendingAlarms = readAlarms(operation.plan.to, getClientOptions(app, STANDARD_RETRY), app.verify.alarms);
-  const alarms = await tryCallWithin(5_000, 'CloudWatch', pendingAlarms);
+  const alarmsRead = readAlarms(operation.plan.to, getClientOptions(app, STANDARD_RETRY), app.verify.alarms);
+  const alarms = await tryCallWithin(5_000, 'CloudWatch', alarmsRead);
   if (!alarms.ok) return `Muster cannot read the alarms (${alarms.failure.text})`;
   const getState = (notOkAlarm: string) =>
     alarms.value.find(({ AlarmName }) => AlarmName === notOkAlarm)?.StateValue ?? 'missing';
@@ -122,16 +122,16 @@ function decideExperiment(id: string, observation: IsolationObservation, context
     if (failure === undefined || status === 'stopping') return { do: 'wait', why: summary };
     return { do: 'change', changes: [{ action: { stopExperiment: id }, act: { kind: 'stop-experiment', id } }] };
   }
-  const hasJustEnded = context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000;
+  const isWithinGrace = context.now_ms - (endTime?.getTime() ?? 0) < GRACE_S * 1000;
   if (usersProblem !== undefined) {
     const why = `users still fail, although ${summary}: ${usersProblem}`;
-    return hasJustEnded ? { do: 'wait', why } : { do: 'pause', why };
+    return isWithinGrace ? { do: 'wait', why } : { do: 'pause', why };
   }
   const finish = (result: IsolateData['result'], detail: string) =>
     ({ do: 'done', outcome: result === 'passed' ? 'done' : 'unconfirmed', detail, data: { result } }) as const;
   if (failure !== undefined) return finish('stopped', `users failed, and ${summary}. They met this: ${failure}`);
   if (status !== 'completed') return finish(status === 'stopped' ? 'stopped' : 'not-measured', summary);
-  return hasNote(context, 'checks-pass') && hasJustEnded
+  return hasNote(context, 'checks-pass') && isWithinGrace
     ? finish('passed', `users were served, and ${summary}`)
     : finish('not-measured', `Muster did not follow all of it, and ${summary}`);
 }

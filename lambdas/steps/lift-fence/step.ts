@@ -1,4 +1,4 @@
-import type { ListenerObservation } from '../../../core/aws/block-rules.ts';
+import type { ListenerBlockState } from '../../../core/aws/block-rules.ts';
 import { type CallResult, LISTENER_CLOSED, LISTENER_OPEN } from '../../../core/engine/fence/observation.ts';
 import { liftFence as definition, listListenersToOpen } from '../../../core/steps/lift-fence/definition.ts';
 import { getClientOptions } from '../../base/client-options.ts';
@@ -8,14 +8,14 @@ import { createBlockRuleClient } from '../../compute/block-rule.ts';
 import type { Decision, Step, StepChange } from '../../engine/runner/step.ts';
 
 /** Lets users into the region that takes over again. It deletes Muster's own rule, and no other. */
-export const liftFence: Step<readonly CallResult<ListenerObservation>[], string> = {
+export const liftFence: Step<readonly CallResult<ListenerBlockState>[], string> = {
   definition,
   limit_s: () => 5 * 60,
   atLimit: 'pause',
   observe: ({ configuredApp, operation }) => {
     const { to } = operation.plan;
     const rules = createBlockRuleClient(to, getClientOptions(configuredApp, STANDARD_RETRY), configuredApp);
-    const observation = async (arn: string): Promise<ListenerObservation> => ({
+    const observation = async (arn: string): Promise<ListenerBlockState> => ({
       arn,
       isClosed: await rules.hasBlockRule(arn),
       blocker: undefined,
@@ -31,7 +31,7 @@ export const liftFence: Step<readonly CallResult<ListenerObservation>[], string>
 };
 
 function decideFenceLift(
-  observation: readonly CallResult<ListenerObservation>[],
+  observation: readonly CallResult<ListenerBlockState>[],
   region: string,
   hasActed: boolean,
 ): Decision<string> {

@@ -19,10 +19,10 @@ import type { Step } from '../../engine/runner/step.ts';
 import { INTERACTIVE_LIMITS, PLAN_LIMITS } from '../../plan/limits.ts';
 import { observeAppDatabase, observeForNewRound, sampleHome } from '../../plan/observe.ts';
 import { getPlanner } from '../../plan/planners.ts';
-import { probeApplication } from '../../plan/probes.ts';
+import { probeHomeFrontDoor } from '../../plan/probes.ts';
 import { decideBlocked, findPlannedMoveBlocker, type MoveBlocker } from '../blockers.ts';
 import { planAgain } from '../plan-again.ts';
-import { renewPromotion } from '../promote-database/renew.ts';
+import { observeAndReplan } from '../promote-database/renew.ts';
 import { awaitEarlierWaves } from './waves.ts';
 
 type PreflightObservation =
@@ -54,7 +54,7 @@ async function recheckHome(
 }
 
 /** Muster accepts no more loss by itself than `armed.maxLoss_s`, whatever the plan would let people accept. */
-function withArmedLossLimit(operation: Operation): Operation['plan'] {
+function getPlanWithArmedLossLimit(operation: Operation): Operation['plan'] {
   const { plan, request } = operation;
   const limit_s = isApprovedByMuster(operation) ? request.terms.app?.armed?.maxLoss_s : undefined;
   return limit_s === undefined ? plan : { ...plan, maxLoss_s: Math.min(limit_s, plan.maxLoss_s ?? limit_s) };
@@ -71,7 +71,7 @@ const PROBE_TIMEOUT_MS = 3_000;
  */
 async function findServingProblem(app: ApplicationConfig): Promise<string | undefined> {
   if (isServedByWorkers(app)) return undefined;
-  const { what, result, detail } = await probeApplication(app, PROBE_TIMEOUT_MS);
+  const { what, result, detail } = await probeHomeFrontDoor(app, PROBE_TIMEOUT_MS);
   return result === 'ok' ? undefined : `the ${what} does not serve in ${app.home}: ${result} (${detail})`;
 }
 
@@ -90,7 +90,7 @@ function findSecondApprovalReason({ rounds, steps }: Operation, app: Application
 }
 
 /** Returns the reminder that preflight adds to the thread if people approved although the standby was not ready. */
-function formatReadinessReminder(notice: ReadinessNotice | undefined): string {
+function formatNotReadyNote(notice: ReadinessNotice | undefined): string {
   const [worstFailure] = notice?.fails ?? [];
   if (notice === undefined || worstFailure === undefined) return '';
   const otherFailureCount = notice.counts.fail - 1;
@@ -138,7 +138,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
     if (objection?.isHomeBack) return { why: undefined, holdReason: objection.why };
     if (objection !== undefined) return { why: objection.why, topology: await reobserve() };
     const at = new Date(now_ms).toISOString();
-    const why = findApprovalInvalidation(withArmedLossLimit(operation), operation.facts, { database, at, home });
+    const why = findApprovalInvalidation(getPlanWithArmedLossLimit(operation), operation.facts, { database, at, home });
     if (why !== undefined && database?.known === false) {
       return {
         why: undefined,
@@ -158,7 +158,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
       return { do: 'done', outcome: 'failed', detail: formatArmedHold(observation.holdReason) };
     if ('unobservedReason' in observation) return { do: 'wait', why: observation.unobservedReason, isUnobserved: true };
     if (observation.why === undefined) {
-      const detail = `the approved plan still fits what is there${formatReadinessReminder(operation.request.readiness)}`;
+      const detail = `the approved plan still fits what is there${formatNotReadyNote(operation.request.readiness)}`;
       return { do: 'done', outcome: 'done', detail, data: observation.data };
     }
     if (observation.topology === undefined) {
@@ -179,6 +179,6 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
   },
   // Whatever the steps need, a lost home must be fenced, and its stores may lack writes.
   needsOldRegion: () => true,
-  replan: renewPromotion,
+  replan: observeAndReplan,
   perform: () => Promise.resolve(),
 };

@@ -21,8 +21,8 @@ export async function findOtherAppWritingToCache(
     const { recent } = await loadOperationsBackTo(ledger, application);
     const [newest] = recent;
     // One that is on its way takes the cache along. One that waits for its wave still serves where it is.
-    const isNeighbourMoving = newest !== undefined && newest.ended === undefined && !isAwaitingWave(newest);
-    const decidingOperation = isNeighbourMoving ? newest : findDecidingOperation(recent);
+    const hasRunningOperation = newest !== undefined && newest.ended === undefined && !isAwaitingWave(newest);
+    const decidingOperation = hasRunningOperation ? newest : findDecidingOperation(recent);
     const region =
       decidingOperation === undefined || !isMove(decidingOperation.plan)
         ? config.applications[application]?.home

@@ -37,7 +37,7 @@ const getSecondsSinceDue = (context: StepContext): number =>
   );
 
 /** Searches again right before a switchover's call. */
-export function findLateBlocker(context: StepContext): Promise<MoveBlocker | undefined> | undefined {
+export function findBlockerBeforeCall(context: StepContext): Promise<MoveBlocker | undefined> | undefined {
   const { plan, steps } = context.operation;
   const isSwitchoverDue =
     plan.database.method === 'switchover' && findPendingPrerequisite(context, plan.database) === undefined;
@@ -46,5 +46,5 @@ export function findLateBlocker(context: StepContext): Promise<MoveBlocker | und
     : undefined;
 }
 
-export const decideLateBlocker = (blocker: MoveBlocker, context: StepContext): Decision<never, never> =>
+export const decideBlockedBeforeCall = (blocker: MoveBlocker, context: StepContext): Decision<never, never> =>
   decideBlocked(blocker, getSecondsSinceDue(context));

@@ -10,7 +10,6 @@ type StepStateContext = Pick<StepContext, 'state'>;
 /** A call without an answer may have had its effect. RDS shows that effect within this many seconds. */
 const EFFECT_VISIBLE_S = 30;
 
-/** Returns the method of a call that moves the writer, or undefined for any other call. */
 export const getCallMethod = (recordedCall: RecordedAct | undefined): MoveMethod | undefined =>
   recordedCall?.act.kind === 'move-writer' ? recordedCall.act.method : undefined;
 

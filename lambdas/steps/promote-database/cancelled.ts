@@ -34,11 +34,11 @@ export function decideIfCancelled(
   const why = `AWS gave up the ${plan.method}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before. ${nextSteps}`;
   if (recordedCall === undefined) {
     // The function may have died before it wrote the pause.
-    const isCancellationUnanswered =
+    const awaitsRetry =
       recordedCancellation !== undefined &&
       isSameAct(getMoveRules({ database: plan }).call?.act, recordedCancellation.act) &&
       !((state?.resumedAt ?? '') > recordedCancellation.at);
-    return isCancellationUnanswered ? { do: 'pause', why } : undefined;
+    return awaitsRetry ? { do: 'pause', why } : undefined;
   }
   return wasCancelledByAws(recordedCall, observation, context)
     ? { do: 'pause', why, cancelled: recordedCall.act }
@@ -49,7 +49,7 @@ export function decideIfCancelled(
  * Finds a move that AWS accepted and gave up, other than the call of the current plan. It is the move before the
  * approved fallback, or the one whose fallback awaits approval. It must not prevent an abort.
  */
-export function findOtherCancelledMove(
+export function decideIfOtherMoveCancelled(
   plan: DatabasePlan,
   observation: DatabaseObserved,
   context: Context,
@@ -60,14 +60,17 @@ export function findOtherCancelledMove(
       call.acceptedAt !== undefined && method !== undefined && (isAwaitingApproval(context) || method !== plan.method)
     );
   });
-  if (otherAcceptedCall === undefined) return findUnansweredSwitchover(observation, context);
+  if (otherAcceptedCall === undefined) return decideIfSwitchoverUnanswered(observation, context);
   if (!wasCancelledByAws(otherAcceptedCall, observation, context)) return undefined;
   const why = `AWS gave up the ${getCallMethod(otherAcceptedCall)}: ${getMoveRules({ database: plan }).formatState(observation)}. The writer is as it was before`;
   return { do: 'cancelled', cancelled: otherAcceptedCall.act, why };
 }
 
 /** Finds a switchover that a lost region never answered. Muster has not repeated it since it asked people. */
-function findUnansweredSwitchover(observation: DatabaseObserved, context: Context): CancellationDecision | undefined {
+function decideIfSwitchoverUnanswered(
+  observation: DatabaseObserved,
+  context: Context,
+): CancellationDecision | undefined {
   const recordedCall = findNewestCall(context, 'switchover');
   const round = context.operation.rounds.at(-1);
   if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || !isDatabaseIdle(observation))

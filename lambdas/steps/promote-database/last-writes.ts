@@ -37,11 +37,11 @@ const wasFenceBroken = ({ operation }: Context): boolean =>
 
 /** The fence no longer marks the last write, also if people stop the tasks again. So the ledger keeps a restart. */
 export function listFenceBrokenEvents(
-  oldRegion: OldRegionTaskState | undefined,
+  oldRegionTasks: OldRegionTaskState | undefined,
   context: Context,
 ): readonly NewEvent[] {
   const wasFenced = getLatestFenceVerdict(context.operation)?.fence === 'fenced';
-  if (oldRegion !== 'restarted' || !wasFenced || wasFenceBroken(context)) return [];
+  if (oldRegionTasks !== 'restarted' || !wasFenced || wasFenceBroken(context)) return [];
   const data = { step: 'promote-database', note: { kind: 'fence-broken' } } as const;
   return [{ type: 'step-noted', by: 'step:promote-database', data }];
 }
@@ -49,13 +49,13 @@ export function listFenceBrokenEvents(
 /** Waits or asks people if the kind of database holds up the call. Returns undefined if the call can go out. */
 export function decideIfObstructed(
   observation: DatabaseObserved,
-  oldRegion: OldRegionTaskState | undefined,
+  oldRegionTasks: OldRegionTaskState | undefined,
   recordedCall: RecordedAct | undefined,
   context: Context,
 ): Decision<never, never> | undefined {
   const { plan } = context.operation;
   const fenceVerdict = getLatestFenceVerdict(context.operation);
-  const isFenceBroken = oldRegion === 'restarted' || wasFenceBroken(context);
+  const isFenceBroken = oldRegionTasks === 'restarted' || wasFenceBroken(context);
   const fencedAt = fenceVerdict?.fence === 'fenced' && !isFenceBroken ? fenceVerdict.at : undefined;
   const unobservedTasksObstacle = {
     why: `Muster cannot see whether the tasks in ${plan.from} are still stopped`,
@@ -63,7 +63,7 @@ export function decideIfObstructed(
   };
   const obstacle =
     getMoveRules(plan).findCallObstacle?.(observation, fencedAt) ??
-    (oldRegion === 'unseen' ? unobservedTasksObstacle : undefined);
+    (oldRegionTasks === 'unseen' ? unobservedTasksObstacle : undefined);
   if (obstacle === undefined)
     return recordedCall?.refusedAt ? escalateIfOutageLasts(context, 'AWS refuses the call') : undefined;
   const { why, isLasting } = obstacle;

@@ -36,7 +36,7 @@ export function handlePromotionRefusal(
       abortable: true,
     };
   if (!isRetryableRefusal(failure))
-    return isFailoverRejected(failure) ? handleFinalRefusal(plan, failure, context) : undefined;
+    return isInvalidParameterRefusal(failure) ? escalateRefusal(plan, failure, context) : undefined;
   const { operation, state } = context;
   const { noun, retryRefusal_s } = getMoveRules({ database: plan });
   if (plan.method === 'failover' && hasCalledSwitchover(context)) {
@@ -51,30 +51,30 @@ export function handlePromotionRefusal(
     const minutes = retryRefusal_s / 60;
     return { do: 'retry', note: { kind: 'move-refused', method: noun, minutes, ...toFailureCause(failure) } };
   }
-  return handleFinalRefusal(plan, failure, context, 'may pass');
+  return escalateRefusal(plan, failure, context, 'may pass');
 }
 
 /** Refusals of the failover itself, not of who asks or of a name that is wrong. */
-const isFailoverRejected = (failure: AwsCallFailure): boolean =>
+const isInvalidParameterRefusal = (failure: AwsCallFailure): boolean =>
   failure.kind === 'refused' && ['InvalidParameterCombination', 'InvalidParameterValue'].includes(failure.code);
 
-function handleFinalRefusal(
+function escalateRefusal(
   plan: DatabasePlan,
   failure: AwsCallFailure,
   context: Context,
-  refusalKind?: 'may pass',
+  retryableMark?: 'may pass',
 ): RefusalHandling {
   const { operation } = context;
   const { noun } = getMoveRules({ database: plan });
   const why = `AWS refused the ${noun}: ${failure.text}`;
   const canDetach = plan.method === 'failover' && operation.facts.verdict !== 'healthy';
   const retryText =
-    refusalKind === undefined
+    retryableMark === undefined
       ? ''
       : `. Muster goes on trying the ${plan.method} until the detach is approved, or ${operation.plan.from} serves again`;
   const fallbackProposal = canDetach ? proposeFallback(context, `${why}${retryText}`) : undefined;
   if (fallbackProposal?.do === 'ask')
-    return refusalKind === undefined
+    return retryableMark === undefined
       ? { ...fallbackProposal, surelyHadNoEffect: false }
       : { ...fallbackProposal, surelyHadNoEffect: false, abortable: true };
   const versionHint =
@@ -84,7 +84,7 @@ function handleFinalRefusal(
   return {
     do: 'pause',
     why: `${why}.${versionHint} Retry calls it again`,
-    surelyHadNoEffect: refusalKind !== undefined,
+    surelyHadNoEffect: retryableMark !== undefined,
   };
 }
 

@@ -3,7 +3,7 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { formatRefusal } from '../../../core/base/refusals.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
-import { getTargetDatabase } from '../../../core/plan/direction.ts';
+import { getDatabaseSeenFromTarget } from '../../../core/plan/direction.ts';
 import { toHomeFacts } from '../../../core/plan/home.ts';
 import { APPROVAL_ALLOWANCE_S, addSeconds, getLatestReplicatedUntil, lossBound_s } from '../../../core/plan/loss.ts';
 import type { PlanFacts } from '../../../core/plan/plan.ts';
@@ -20,7 +20,7 @@ import { planAgain } from '../plan-again.ts';
  * Returns the plan to ask people about when their approval is too old, or home is lost. It observes both regions and
  * plans again. A fallback stays the fallback, because the move that it replaces is still stuck. Only its facts are new.
  */
-export async function renewPromotion(context: StepContext): Promise<RenewalResult> {
+export async function observeAndReplan(context: StepContext): Promise<RenewalResult> {
   const { configuredApp, operation } = context;
   const { observe } = getPlanner(operation.plan.kind);
   return replanPromotion(
@@ -29,7 +29,6 @@ export async function renewPromotion(context: StepContext): Promise<RenewalResul
   );
 }
 
-/** Pure. */
 export function replanPromotion(
   context: Pick<StepContext, 'configuredApp' | 'operation' | 'state'>,
   topology: Topology,
@@ -53,10 +52,9 @@ export function replanPromotion(
 const hasAcceptedCall = ({ state }: Pick<StepContext, 'state'>): boolean =>
   state?.acts.some((call) => call.acceptedAt !== undefined) === true;
 
-/** Pure. */
 function refreshFacts({ facts, plan }: Operation, app: ApplicationConfig, topology: Topology): PlanFacts {
   const { at, home } = topology;
-  const database = getTargetDatabase(topology, app, plan);
+  const database = getDatabaseSeenFromTarget(topology, app, plan);
   const lag = database?.known === true ? database.value.lag : unknown('the database was not seen');
   const { lostSince: _, ...otherFacts } = facts;
   return {

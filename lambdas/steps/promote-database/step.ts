@@ -31,9 +31,9 @@ import { type CreateInstanceAction, createInstance } from '../add-instance.ts';
 import type { MoveBlocker } from '../blockers.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { readRecordedShape } from '../stale-home.ts';
-import { decideLateBlocker, findLateBlocker, findPendingPrerequisite } from './before-call.ts';
+import { decideBlockedBeforeCall, findBlockerBeforeCall, findPendingPrerequisite } from './before-call.ts';
 import { findMovingCall, findNewestCall, getCallMethod, hasCalledSwitchover, mayCallStillTakeEffect } from './calls.ts';
-import { decideIfCancelled, findOtherCancelledMove } from './cancelled.ts';
+import { decideIfCancelled, decideIfOtherMoveCancelled } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
 import { decideHeadlessInstance, handleInstanceRefusal, listInstanceServesEvents } from './headless.ts';
 import {
@@ -51,7 +51,7 @@ import {
   isFailoverRetryDue,
   listLateAcceptanceEvents,
 } from './refused.ts';
-import { renewPromotion } from './renew.ts';
+import { observeAndReplan } from './renew.ts';
 import { escalateIfStuck, escalateIfUnobserved, getStuckAfter_s, isAwaitingApproval, secondsSince } from './stuck.ts';
 
 export interface PromoteAction {
@@ -94,9 +94,9 @@ export const promoteDatabase: Step<
   pollInterval_s: 1,
   observe: async (context) => {
     const [database, homeFence, blocker, oldRegion] = await Promise.all([
-      observeWriter(context),
+      observeDatabase(context),
       observeFallbackFence(context),
-      findLateBlocker(context),
+      findBlockerBeforeCall(context),
       observeOldRegionTasks(context),
     ]);
     return { database, homeFence, blocker, oldRegion };
@@ -114,9 +114,9 @@ export const promoteDatabase: Step<
     if (promotionDecision.do !== 'change' || promotionDecision.changes.every(({ noReturn }) => noReturn !== true))
       return promotionDecision;
     if (priorDecision !== undefined || blocker === undefined) return priorDecision ?? promotionDecision;
-    return decideLateBlocker(blocker, context);
+    return decideBlockedBeforeCall(blocker, context);
   },
-  replan: renewPromotion,
+  replan: observeAndReplan,
   needsOldRegion: (operation) => findObservedNoReturn(operation) === undefined,
   handleRefusal: (action, failure, context) => {
     if ('instance' in action) return handleInstanceRefusal(action, failure, context);
@@ -134,7 +134,7 @@ export const promoteDatabase: Step<
   },
 };
 
-async function observeWriter(context: StepContext): Promise<DatabaseObservation> {
+async function observeDatabase(context: StepContext): Promise<DatabaseObservation> {
   const { responseCache, app, now_ms } = context;
   const [client, clientOptions] = [getDatabaseClient(app), getClientOptions(app, STANDARD_RETRY)];
   // After the call nothing more is called, so an answer of the last polls is good enough.
@@ -182,7 +182,7 @@ export function decidePromotion(
   context: Context,
   /** Home as it was seen right before a fallback's call. */
   homeFenceState?: FenceState,
-  oldRegion?: OldRegionTaskState,
+  oldRegionTasks?: OldRegionTaskState,
 ): PromotionDecision {
   const { plan } = context.operation;
   const { database } = plan;
@@ -206,7 +206,7 @@ export function decidePromotion(
   if (movement !== 'settled' && !shouldOverrideStuckMove(database, observation.value, recordedCall, context))
     return waitOrEscalate();
   const otherCancellation =
-    movement === 'settled' ? findOtherCancelledMove(database, observation.value, context) : undefined;
+    movement === 'settled' ? decideIfOtherMoveCancelled(database, observation.value, context) : undefined;
   if (otherCancellation !== undefined) return otherCancellation;
   if (isAwaitingApproval(context) && !isFailoverRetryDue(context)) return { do: 'wait', why: stateText };
   if (movement === 'settled') {
@@ -226,7 +226,7 @@ export function decidePromotion(
   const prerequisite = findPendingPrerequisite(context, database);
   if (prerequisite !== undefined) return { do: 'wait', why: prerequisite, waitsForStep: true };
   return (
-    decideIfObstructed(observation.value, oldRegion, recordedCall, context) ??
+    decideIfObstructed(observation.value, oldRegionTasks, recordedCall, context) ??
     planPromotionCall(database, observation.value, context, homeFenceState)
   );
 }
@@ -258,7 +258,7 @@ function planPromotionCall(
           region: plan.callRegion,
           before: {
             writer: findWriter(observation)?.clusterArn ?? null,
-            ...getReplicationBound(plan, observation, context),
+            ...getCopiedUntil(plan, observation, context),
             ...(homeFenceState === undefined ? {} : { home: homeFenceState }),
           },
           after: { writer: plan.targetArn },
@@ -325,7 +325,7 @@ function shouldOverrideStuckMove(
   return acceptedAt === undefined || secondsSince(acceptedAt, context) >= getStuckAfter_s(context.app);
 }
 
-interface ReplicationBound {
+interface CopiedUntil {
   /** Until when the target certainly has everything. UTC, ISO 8601. Null if that was not measured. */
   readonly copiedUntil: string | null;
 }
@@ -334,11 +334,11 @@ interface ReplicationBound {
  * Uses the plan's measurement too, because the last data point may be too old to be read again. A switchover copies
  * everything.
  */
-function getReplicationBound(
+function getCopiedUntil(
   plan: DatabasePlan,
   observation: DatabaseObserved,
   { operation, now_ms }: Context,
-): ReplicationBound | undefined {
+): CopiedUntil | undefined {
   if (plan.method === 'switchover') return undefined;
   const replicatedUntil = getLatestReplicatedUntil(operation.facts, observation.lag, new Date(now_ms).toISOString());
   return { copiedUntil: replicatedUntil.known ? replicatedUntil.value : null };
@@ -366,7 +366,7 @@ function completePromotion(
     movingCall === undefined
       ? `the writer was already in ${plan.to}`
       : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...database, method: method ?? database.method } }).noun}`;
-  const before = movingCall?.change?.before as Partial<ReplicationBound> | undefined;
+  const before = movingCall?.change?.before as Partial<CopiedUntil> | undefined;
   return {
     do: 'done',
     outcome: movingCall === undefined ? 'adopted' : 'done',

@@ -82,7 +82,7 @@ export function escalateIfUnobserved(
 function hasWaitedFor(limit_s: number, context: Context, recordedCall: RecordedAct | undefined): boolean {
   const { operation, state } = context;
   const startCandidates = [
-    findMoveStart(context, recordedCall),
+    findWriterMoveStart(context, recordedCall),
     getCurrentRound(operation)?.decision?.at,
     state?.resumedAt,
   ];
@@ -99,7 +99,7 @@ function hasWaitedFor(limit_s: number, context: Context, recordedCall: RecordedA
 }
 
 /** A call that AWS refused did not start the present move. That move counts from when AWS first showed it. */
-function findMoveStart({ operation }: Context, recordedCall: RecordedAct | undefined): string | undefined {
+function findWriterMoveStart({ operation }: Context, recordedCall: RecordedAct | undefined): string | undefined {
   if (recordedCall === undefined || recordedCall.acceptedAt !== undefined || recordedCall.refusedAt === undefined) {
     return recordedCall?.acceptedAt ?? recordedCall?.at;
   }

@@ -20,14 +20,14 @@ export async function readApproval(input: StepInput, deps: PagingDependencies): 
   const loaded = await loadOperation(deps.ledger, input.operation);
   if (loaded === undefined) throw new Error(`the ledger knows no operation ${input.operation}`);
   const operation = await recordRoundDecision(deps, loaded);
-  const status = await resolveApprovalRound(operation, deps);
+  const status = await decideOrAskAgain(operation, deps);
   if (status === 'again') await pageIfDue(operation, deps);
   if (status === 'done') await pageSoloApproval(operation, deps);
   if (status === 'done' || status === 'stop') await resolvePage(operation, deps);
   return { status, wait_s: 1 };
 }
 
-async function resolveApprovalRound(operation: Operation, deps: StepDependencies): Promise<StepResult['status']> {
+async function decideOrAskAgain(operation: Operation, deps: StepDependencies): Promise<StepResult['status']> {
   if (operation.ended !== undefined || operation.abort !== undefined) return 'stop';
   switch (getCurrentRound(operation)?.decision?.outcome) {
     case undefined:

@@ -19,7 +19,7 @@ export const getApplyBuildKey = (project: string, operation: string): BuildKey =
   purpose: 'recreate-home',
 });
 
-type CodeDecision =
+type ByCodeDecision =
   | { readonly do: 'build'; readonly attempt: number }
   | { readonly do: 'pause'; readonly why: string }
   | { readonly do: 'wait'; readonly why: string; readonly every_s?: number };
@@ -34,7 +34,7 @@ export function decideRecreationByCode(
   databaseExists: boolean,
   databaseName: string,
   state: StepContext['state'],
-): CodeDecision | undefined {
+): ByCodeDecision | undefined {
   if (applyBuild === undefined) {
     return databaseExists
       ? undefined

@@ -24,7 +24,7 @@ import { sampleHome } from '../../plan/observe.ts';
 type Loss = ReportedLoss & { readonly data?: readonly StoreLoss[] };
 
 /** Returns the largest measured loss of the database and the stores. Pure. */
-export function computeTotalDataLoss(
+export function computeLargestLoss(
   operation: Operation,
   database: PromoteDatabaseData | undefined,
   homeNow: HomeResponse,

@@ -37,7 +37,7 @@ import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { hasHomeWrittenSince } from '../../plan/home-writes.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import { loadOperationsSinceMove } from '../since-move.ts';
-import { computeTotalDataLoss, findConfirmedHomeSilentSince, observeStoreLoss } from './loss.ts';
+import { computeLargestLoss, findConfirmedHomeSilentSince, observeStoreLoss } from './loss.ts';
 import { listInstanceToDos, type OldSideState, observeOldSide, readCurrentValues } from './read-back.ts';
 
 /** Writes the report and ends the operation. Runs only if `verify` is done and there was no abort. */
@@ -119,7 +119,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
     observeOldSide(plan, app),
     readCurrentValues(listRecordedChanges([...operationsSinceMove, operation]), app),
     readWatchRecords(operation, deps),
-    observeLossOfStores(operation, app, deps),
+    observeStoreLossWithWatch(operation, app, deps),
     listInstanceToDos(operationsSinceMove, app),
   ]);
   return {
@@ -136,7 +136,7 @@ async function observeFinalState(operation: Operation, deps: StepDependencies): 
 /** Up to two hours of an outage. Of a longer one, the oldest of these knows the start. */
 const MAX_PLACEMENTS = 120;
 
-async function observeLossOfStores(operation: Operation, app: ApplicationConfig, deps: StepDependencies) {
+async function observeStoreLossWithWatch(operation: Operation, app: ApplicationConfig, deps: StepDependencies) {
   const leavesHome = operation.plan.from === app.home;
   const watchedFaults = leavesHome ? await readBucketCopyFaults(deps.ledger, operation.application, app) : [];
   return observeStoreLoss(operation, app, deps.now_ms(), watchedFaults);
@@ -178,7 +178,7 @@ async function recheckHome(operation: Operation, { now_ms }: StepDependencies): 
 /** Returns the operation's figures from its ledger events. A figure that was not measured says so. Pure. */
 function buildReport(operation: Operation, observation: FinalObservation): Report {
   const database = getStepData(operation, promoteDatabase);
-  const loss = computeTotalDataLoss(operation, database, observation.home, observation.storeLosses);
+  const loss = computeLargestLoss(operation, database, observation.home, observation.storeLosses);
   const outage = measureOutage(operation, observation.watchRecords);
   const fence = operation.steps.get('fence');
   const { forced, from } = operation.plan;
@@ -191,8 +191,8 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   const toDo = [
     ...formatSnapshotNotes(getStepData(operation, snapshotStale), operation.plan),
     ...(getStepData(operation, recreateHome)?.left ?? []).map((item) => `set up ${item} again by hand`),
-    ...listCapacityFollowUps(operation),
-    ...listWorkerFollowUps(operation),
+    ...listVerifyFollowUps(operation),
+    ...listWorkersToStart(operation),
     ...instanceToDos,
     // After a forced move, the reconciler disables them as soon as it can.
     ...(forced ? [] : describeStrandedWorkers(operation).map((item) => `disable ${item}`)),
@@ -211,9 +211,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
     ...(loss.data === undefined ? {} : { data: loss.data }),
     ...(forced ? { lag: getLagAtPlanTime(operation) } : {}),
     drift: computeDrift(
-      listRecordedChanges([...observation.operationsSinceMove, operation]).filter(
-        createFilterWithoutBakeChanges(operation),
-      ),
+      listRecordedChanges([...observation.operationsSinceMove, operation]).filter(createNonBakeFilter(operation)),
       observation.currentValues,
     ),
     ...getStandbyStatus(operation, observation, promotedAt),
@@ -236,7 +234,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
 }
 
 /** After a planned move, the old side keeps its capacity for the bake. That is no drift. */
-const createFilterWithoutBakeChanges =
+const createNonBakeFilter =
   ({ plan }: Operation) =>
   ({ region, after }: Change): boolean =>
     plan.forced || region !== plan.from || typeof after !== 'object' || after === null || !('desired' in after);
@@ -273,7 +271,7 @@ function getLagAtPlanTime({ facts: { lag, lostSince, observedAt } }: Operation):
  * Lists capacity that fell back and was set again, tasks that are still starting, and parts that Muster could not
  * check.
  */
-function listCapacityFollowUps(operation: Operation): string[] {
+function listVerifyFollowUps(operation: Operation): string[] {
   const {
     starting: startingServices = [],
     unseen: uncheckedParts = [],
@@ -294,8 +292,7 @@ function listCapacityFollowUps(operation: Operation): string[] {
   ];
 }
 
-/** Lists the workers that do not run where they should. */
-function listWorkerFollowUps(operation: Operation): string[] {
+function listWorkersToStart(operation: Operation): string[] {
   const step = operation.steps.get('switch-workers');
   if (step?.outcome === 'unconfirmed' && step.data === undefined) return [`workers: ${step.detail}`];
   const { idle: idleWorkers = [] } = getStepData(operation, switchWorkers) ?? {};

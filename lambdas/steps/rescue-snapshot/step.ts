@@ -20,8 +20,8 @@ export const rescueSnapshot: Step<readonly SnapshotObserved[], string, RescueDat
   atLimit: 'go-on',
   observe: (context) => requireRescueClient(context).list(),
   decide: decideRescue,
-  perform: (rescue, context) =>
-    requireRescueClient(context).copySnapshot(rescue, getRescueCopyName(rescue, digest), context.operation.id),
+  perform: (snapshotId, context) =>
+    requireRescueClient(context).copySnapshot(snapshotId, getRescueCopyName(snapshotId, digest), context.operation.id),
 };
 
 function requireRescueClient(context: Pick<StepContext, 'configuredApp'>): RescueSnapshotClient {

@@ -112,7 +112,7 @@ function planTaskReplacement(
   const oldestStaleTask = [...staleTasks].sort((a, b) => (a.startedAt_ms ?? 0) - (b.startedAt_ms ?? 0))[0];
   const progressText = `${service.name}: ${staleTasks.length} older than the promotion, ${runningCount} of ${awaitedCount} running`;
   if (oldestStaleTask === undefined) {
-    return runningCount >= awaitedCount || !wasRestarted(service, context) ? undefined : progressText;
+    return runningCount >= awaitedCount || !hasBegunRestart(service, context) ? undefined : progressText;
   }
   const change =
     observation.controller === 'ECS'
@@ -133,7 +133,7 @@ const isStartedBefore = (task: TaskObserved, promotionEnd_ms: number): boolean =
 
 const toTasksResource = ({ name }: ServiceConfig): Resource => ({ kind: 'tasks', name });
 
-const wasRestarted = (service: ServiceConfig, context: Pick<StepContext, 'state'>): boolean =>
+const hasBegunRestart = (service: ServiceConfig, context: Pick<StepContext, 'state'>): boolean =>
   context.state?.acts.some(
     ({ change }) => change !== undefined && isSameResource(change.resource, toTasksResource(service)),
   ) === true;

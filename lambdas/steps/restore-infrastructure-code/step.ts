@@ -1,8 +1,8 @@
 import { type BuildObserved, evaluatePlanBuild } from '../../../core/aws/builds.ts';
 import type { Observed } from '../../../core/base/observed.ts';
-import { listHeldMinimums } from '../../../core/engine/held-minimums.ts';
+import { listMinimumsToRelease } from '../../../core/engine/held-minimums.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { formatCodeVariables, listCodeVariables } from '../../../core/plan/infrastructure-code.ts';
+import { formatCodeVariables, listChangingCodeVariables } from '../../../core/plan/infrastructure-code.ts';
 import { restoreInfrastructureCode as definition } from '../../../core/steps/restore-infrastructure-code/definition.ts';
 import { type BuildKey, createBuildClient } from '../../aws/code-builds.ts';
 import { getClientOptions } from '../../base/client-options.ts';
@@ -56,7 +56,8 @@ export const restoreInfrastructureCode: Step<readonly CodePlanObservation[], Sta
     ),
   decide: (observation, context) => {
     const { operation, now_ms, elapsed_s } = context;
-    const hasHeldMinimum = observation.length > 0 && listHeldMinimums(operation, [operation], now_ms, true).length > 0;
+    const hasHeldMinimum =
+      observation.length > 0 && listMinimumsToRelease(operation, [operation], now_ms, true).length > 0;
     return hasHeldMinimum && elapsed_s < MINIMUM_RELEASE_WAIT_S
       ? { do: 'wait', why: 'the services get the minimum of muster.yaml back first', every_s: POLL_INTERVAL_S }
       : decideCodeRestore(observation, context);
@@ -72,7 +73,7 @@ export function decideCodeRestore(
   observation: readonly CodePlanObservation[],
   { configuredApp, operation, state }: Pick<StepContext, 'configuredApp' | 'operation' | 'state'>,
 ): Decision<StartBuildAction> {
-  const variables = listCodeVariables(configuredApp, operation.plan.to);
+  const variables = listChangingCodeVariables(configuredApp, operation.plan.to);
   const variablesHint =
     variables.length === 0
       ? ''
@@ -106,11 +107,11 @@ export function decideCodeRestore(
       every_s: POLL_INTERVAL_S,
     };
   }
-  const differingPlans = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
-  if (differingPlans.length === 0) {
+  const unpassedPlans = verdicts.filter(({ verdict }) => verdict !== 'no-changes');
+  if (unpassedPlans.length === 0) {
     return { do: 'done', outcome: 'done', detail: `no changes: ${verdicts.map(({ place }) => place).join(', ')}` };
   }
-  const differences = differingPlans.map(({ place, summary }) => `${place}: ${summary}`).join('; ');
+  const differences = unpassedPlans.map(({ place, summary }) => `${place}: ${summary}`).join('; ');
   return {
     do: 'pause',
     why: `the infrastructure code does not say what is there. ${differences}.${variablesHint} Retry plans again`,

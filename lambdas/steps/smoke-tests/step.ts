@@ -16,7 +16,6 @@ import { tryCall } from '../../base/errors.ts';
 import type { Step, StepContext } from '../../engine/runner/step.ts';
 import { resolveStandbyAddress, sendToStandby } from '../probe-standby.ts';
 
-/** The answer to a smoke test, over HTTP or from a function. */
 export interface SmokeTestResponse {
   /** The HTTP status. */
   readonly status?: number;
@@ -66,7 +65,6 @@ async function runSmokeTest(
   return answer.ok ? evaluateSmokeTest(test, answer.value) : failedCheck(name, answer.failure.text);
 }
 
-/** Pure. */
 export function evaluateSmokeTest(
   test: SmokeTestConfig,
   { status, body, took_ms, error }: SmokeTestResponse,

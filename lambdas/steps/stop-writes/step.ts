@@ -9,7 +9,7 @@ import { stopWrites as definition } from '../../../core/steps/stop-writes/defini
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { applyFenceAction, observeFence } from '../fence/fence-home.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
-import { renewPromotion } from '../promote-database/renew.ts';
+import { observeAndReplan } from '../promote-database/renew.ts';
 import { listTableBlockers, observeOneRegionTables, type TableObservations } from './tables.ts';
 
 interface StopWritesObservation {
@@ -37,13 +37,13 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   pollsWhilePaused: true,
   observe: async (context) => {
     const [oldRegion, tables] = await Promise.all([
-      observeFence(getFenceScope(context), context.config, CALL_TIMEOUT_MS),
+      observeFence(getStopScope(context), context.config, CALL_TIMEOUT_MS),
       observeOneRegionTables(context),
     ]);
     return { oldRegion, tables };
   },
   eventsToRecord: ({ oldRegion }, context) => {
-    const isStopped = decideFence(oldRegion, getFenceScope(context)).fence === 'fenced';
+    const isStopped = decideFence(oldRegion, getStopScope(context)).fence === 'fenced';
     if (isStopped === (getWritesStoppedAt_ms(context) !== undefined)) return [];
     const at = new Date(context.now_ms).toISOString();
     const note = isStopped ? ({ kind: 'writes-stopped', since: at } as const) : ({ kind: 'writes-again' } as const);
@@ -51,19 +51,19 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   },
   decide: decideStopWrites,
   perform: (action, context) =>
-    applyFenceAction(action, getFenceScope(context), context.config, CALL_TIMEOUT_MS, context.now_ms),
+    applyFenceAction(action, getStopScope(context), context.config, CALL_TIMEOUT_MS, context.now_ms),
   handleRefusal: (_, failure) => handleFenceRefusal(failure),
   // Until then `promote-database` asks.
-  needsOldRegion: hasWriterMoved,
-  replan: renewPromotion,
+  needsOldRegion: isWriterMoveOver,
+  replan: observeAndReplan,
 };
 
-function hasWriterMoved({ plan, steps }: Operation): boolean {
+function isWriterMoveOver({ plan, steps }: Operation): boolean {
   return getMoveRules(plan).decidingStep !== 'promote-database' || steps.get('promote-database')?.status === 'done';
 }
 
 /** All services stop, as in the fence of a forced move, and the crons and consumers with them. */
-const getFenceScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>) => ({
+const getStopScope = ({ app, operation }: Pick<StepContext, 'app' | 'operation'>) => ({
   plan: { ...operation.plan, forced: true },
   app,
   parts: ['services', 'workers'] as const,
@@ -76,7 +76,7 @@ function getWritesStoppedAt_ms({ operation }: Pick<StepContext, 'operation'>): n
 }
 
 export function decideStopWrites(
-  { oldRegion, tables }: StopWritesObservation,
+  { oldRegion: oldRegionFence, tables }: StopWritesObservation,
   context: Pick<StepContext, 'app' | 'operation' | 'state' | 'now_ms'>,
 ): Decision<FenceAction> {
   const { operation, state, now_ms } = context;
@@ -85,7 +85,7 @@ export function decideStopWrites(
     getWaited_s(context) > MAX_WAIT_S
       ? { do: 'pause', why: `not finished after ${formatDuration(MAX_WAIT_S)}: ${why}` }
       : { do: 'wait', why };
-  if (!hasWriterMoved(operation)) {
+  if (!isWriterMoveOver(operation)) {
     return { do: 'wait', why: 'the writer has not moved yet', waitsForStep: true };
   }
   const ownStepBlocker = findOwnCapacityBlocker(operation);
@@ -94,13 +94,13 @@ export function decideStopWrites(
   const tableBlockers = listTableBlockers(tables, plan);
   if (!hasBegunStopping && tableBlockers.length > 0)
     return waitOrPause(`${plan.from} still serves users: ${tableBlockers.join('; ')}`);
-  const { changes, fence, detail } = decideFence(oldRegion, getFenceScope(context));
+  const { changes, fence, detail } = decideFence(oldRegionFence, getStopScope(context));
   if (changes.length > 0) return { do: 'change', changes };
   if (fence !== 'fenced') return waitOrPause(detail);
-  const drainTime_s = Math.max(...tables.map(getReplicationDrainTime_s));
+  const copyTime_s = Math.max(...tables.map(getReplicationDrainTime_s));
   const stoppedFor_s = (now_ms - (getWritesStoppedAt_ms(context) ?? now_ms)) / 1000;
-  if (stoppedFor_s < drainTime_s)
-    return waitOrPause(`${detail}; its last writes are copied within ${formatDuration(drainTime_s)}`);
+  if (stoppedFor_s < copyTime_s)
+    return waitOrPause(`${detail}; its last writes are copied within ${formatDuration(copyTime_s)}`);
   return {
     do: 'done',
     outcome: hasBegunStopping ? 'done' : 'adopted',

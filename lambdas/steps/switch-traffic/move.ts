@@ -20,7 +20,7 @@ export const getUserMove = (context: StepContext): UserMove => ({
   operationId: context.operation.id,
   configuredApp: context.configuredApp,
   isWayHome: isReturningHome(context),
-  readEarlierMoves: () => loadMovesSinceLeavingHome(context),
+  readEarlierMoves: () => loadRecordMovesSinceHome(context),
 });
 
 export const toStepChange = (change: SwitchChange): StepChange<SwitchChange> => ({
@@ -32,16 +32,15 @@ export const toStepChange = (change: SwitchChange): StepChange<SwitchChange> => 
 const isReturningHome = ({ operation, configuredApp }: StepContext): boolean =>
   operation.plan.to === configuredApp.home;
 
-/** Returns when Route 53 last accepted a change of this operation, or undefined if it has accepted none. */
 export const findRecordChangeAcceptedAt = ({ notes }: Operation): string | undefined =>
   notes.findLast(({ note }) => note.kind === 'record-change-accepted')?.at;
 
 /** Records that Route 53 took a change, so that no later round asks it for a known answer. */
-export async function recordRoute53Acceptance({ ledger, operation }: StepContext, change: string): Promise<void> {
+export async function recordRoute53Acceptance({ ledger, operation }: StepContext, changeId: string): Promise<void> {
   await ledger.append(ledger.op(operation.id), () => ({
     type: 'step-noted',
     by: 'step:switch-traffic',
-    data: { step: 'switch-traffic', note: { kind: 'record-change-accepted', change } },
+    data: { step: 'switch-traffic', note: { kind: 'record-change-accepted', change: changeId } },
   }));
 }
 
@@ -81,7 +80,7 @@ export function isTrafficSharedAgain(context: StepContext): boolean {
  * What Muster wrote over each record set since the application was last at home. Where muster.yaml has named another
  * load balancer since, the old sets lead to that one.
  */
-async function loadMovesSinceLeavingHome({
+async function loadRecordMovesSinceHome({
   configuredApp,
   ledger,
   operation,

@@ -42,8 +42,8 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
       wasSetAtLastPoll: previous?.observation.isSet === true,
       wereUsersRoutedEarly: (operation.steps.get('early-traffic')?.acts.length ?? 0) > 0,
       acceptedAgo_s: acceptedAt === undefined ? undefined : (now_ms - Date.parse(acceptedAt)) / 1000,
-      changedAgo_s: (before) => {
-        const at = state?.acts.findLast(({ change }) => change?.before === before)?.at;
+      changedAgo_s: (previousValue) => {
+        const at = state?.acts.findLast(({ change }) => change?.before === previousValue)?.at;
         return at === undefined ? undefined : (now_ms - Date.parse(at)) / 1000;
       },
       haveUsersArrived: () => pendingRouting.then((answer) => answer.known && answer.value.answer === 'standby'),

@@ -9,7 +9,7 @@ import { requireOperation, STOP } from '../../engine/runner/entries.ts';
 import { tryPassNoReturn } from '../../engine/runner/no-return.ts';
 import { pollStep } from '../../engine/runner/poll.ts';
 import type { Step } from '../../engine/runner/step.ts';
-import { renewPromotion } from '../promote-database/renew.ts';
+import { observeAndReplan } from '../promote-database/renew.ts';
 
 /**
  * Reads the operation that holds the fence from the ledger, as the reconciler does. Without one, there is nothing to
@@ -39,7 +39,7 @@ const endFence: Step<Operation | undefined, Operation> = {
         : { type: 'fence-lifted', by: operation.request.requester, data: { cause: 'said-so', why, restores: true } },
     );
   },
-  replan: renewPromotion,
+  replan: observeAndReplan,
 };
 
 /** The last step of an unfence. The operation ends together with the fence. */

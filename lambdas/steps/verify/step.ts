@@ -33,7 +33,7 @@ const REQUEST_TIMEOUT_MS = 3_000;
  * Users are served by then. So a throttled CloudWatch gets time for some more tries, and a silent one delays nothing.
  */
 const ALARMS_TIMEOUT_MS = 5_000;
-const NO_ALARMS = { ok: true, value: { firing: [], missing: [] } } as const;
+const ALARMS_NOT_READ = { ok: true, value: { firing: [], missing: [] } } as const;
 
 export interface Verification {
   /** The first fault, or undefined if there was none. */
@@ -78,7 +78,7 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
           passedCheckCount,
           silentResolvers: [...silentResolvers],
           writtenAt: undefined,
-          alarms: NO_ALARMS,
+          alarms: ALARMS_NOT_READ,
           goal,
         };
       }
@@ -91,13 +91,13 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
         passedCheckCount,
         silentResolvers: [...silentResolvers],
         writtenAt: undefined,
-        alarms: NO_ALARMS,
+        alarms: ALARMS_NOT_READ,
         goal: EMPTY_GOAL_OBSERVATION,
       };
     }
     // Checked last, so that alarms of the first minutes have time to clear, and a reverted step has time to show.
     const [write, alarms, goal] = await Promise.all([
-      checkWrite(app),
+      sendTestWrite(app),
       tryCallWithin(
         ALARMS_TIMEOUT_MS,
         'CloudWatch',
@@ -247,11 +247,11 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
       const answer = await tryRequestAtAddress('GET', verifyConfig.healthUrl, address);
       if (typeof answer === 'string') return answer;
       const side = findSideByHeader(answer, app) ?? classifyAddresses(addresses, { home, standby });
-      const isAtStandby =
+      const isSideAccepted =
         side === 'standby' ||
         getStepData(context.operation, switchTraffic)?.isShared === true ||
         (needsResponseToLocateUsers(context) && (await isHomeSilent(app)));
-      if (!isAtStandby) return `${resolver} answers ${addresses.join(', ')}: ${side}, not the standby`;
+      if (!isSideAccepted) return `${resolver} answers ${addresses.join(', ')}: ${side}, not the standby`;
       return findStatusProblem(verifyConfig.healthUrl, answer);
     }),
   );
@@ -265,7 +265,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
   };
 }
 
-export async function checkWrite(
+export async function sendTestWrite(
   app: ApplicationConfig,
 ): Promise<{ fault: string | undefined; at: string | undefined }> {
   const { writeUrl, resolvers } = app.verify;

@@ -1,5 +1,5 @@
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
-import { type ArcTraffic, reverseControls } from '../../../core/traffic/arc/rules.ts';
+import { type ArcTraffic, reverseArcTraffic } from '../../../core/traffic/arc/rules.ts';
 import { tryCall } from '../../base/errors.ts';
 import { isRetryableRefusal } from '../../base/retryable.ts';
 import {
@@ -15,7 +15,7 @@ import { areControlsSetToStandby, setRoutingControls } from './controls.ts';
 export const createArcClient = (traffic: ArcTraffic, app: ApplicationConfig): TrafficClient => ({
   observe: () => observeControls(traffic, app),
   observeEarlySwitch: () => observeControls(traffic, app),
-  routeHome: () => setRoutingControls({ ...app, home: app.standby }, reverseControls(traffic)),
+  routeHome: () => setRoutingControls({ ...app, home: app.standby }, reverseArcTraffic(traffic)),
   preview: async (sets, move) => previewWithUnchangedSets(sets, traffic, move),
   readBack: () => undefined,
   reversal: null,
@@ -27,14 +27,14 @@ export const createArcClient = (traffic: ArcTraffic, app: ApplicationConfig): Tr
 const RETRY_CONFLICT_S = 45;
 
 async function observeControls(traffic: ArcTraffic, app: ApplicationConfig): Promise<SwitchState> {
-  const isRouted = await tryCall(areControlsSetToStandby(app, traffic));
-  if (!isRouted.ok) {
-    const { text } = isRouted.failure;
+  const routedResult = await tryCall(areControlsSetToStandby(app, traffic));
+  if (!routedResult.ok) {
+    const { text } = routedResult.failure;
     return blockedSwitchState(
       `no endpoint of the routing control cluster answers well (${text}): check it in the console`,
     );
   }
-  if (isRouted.value) return SETTLED_SWITCH_STATE;
+  if (routedResult.value) return SETTLED_SWITCH_STATE;
   const { home, standby } = traffic.controls;
   return pendingSwitchState({
     act: { kind: 'set-routing-controls', on: standby, off: home },

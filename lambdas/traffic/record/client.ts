@@ -39,7 +39,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
   const toState = (moves: readonly RecordSetChange[], write: WriteRecordSets): SwitchState =>
     moves.length === 0 ? SETTLED_SWITCH_STATE : pendingSwitchState(toSwitchChange(moves, traffic, write));
 
-  function decideMoveAway(sets: readonly RecordSet[], write: WriteRecordSets): SwitchState {
+  function planMoveAway(sets: readonly RecordSet[], write: WriteRecordSets): SwitchState {
     const fault = findUnwritableSetsProblem(traffic, sets.map(summarizeRecordSet));
     return fault === undefined
       ? toState(planRecordMoves(sets, traffic), write)
@@ -60,7 +60,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     if (sets.ok) {
       const write: WriteRecordSets = async (moves) =>
         progress.recordChangeAccepted(await writeRecordSets(app, moves, retry));
-      if (!move.isWayHome) return decideMoveAway(sets.value, write);
+      if (!move.isWayHome) return planMoveAway(sets.value, write);
       const { moves, fault } = await planFailbackRestore(sets.value, move);
       if (fault === undefined) return toState(moves, write);
       return blockedSwitchState(`${fault}. Lead it to ${traffic.standby.target} in Route 53`);
@@ -82,7 +82,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     observeEarlySwitch: async () => {
       const sets = await tryCall(readRecordSets(app, retry));
       if (!sets.ok) return blockedSwitchState(`Route 53 does not answer (${sets.failure.text})`);
-      return decideMoveAway(sets.value, (moves) => writeRecordSets(app, moves, retry));
+      return planMoveAway(sets.value, (moves) => writeRecordSets(app, moves, retry));
     },
     routeHome: async ({ sets = [] }) => {
       const { moves, fault } = planRecordRestore(await readRecordSets(app), sets, swapSides(traffic));
@@ -102,9 +102,7 @@ export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfi
     observeDeferredChanges: async () => {
       const shortRetry = bestEffortRetry(ROUTE_53_TIMEOUT_MS);
       const sets = await tryCall(readRecordSets(app, shortRetry));
-      const state = sets.ok
-        ? decideMoveAway(sets.value, (moves) => writeRecordSets(app, moves, shortRetry))
-        : undefined;
+      const state = sets.ok ? planMoveAway(sets.value, (moves) => writeRecordSets(app, moves, shortRetry)) : undefined;
       return state?.fault === undefined ? state?.changes : undefined;
     },
   };

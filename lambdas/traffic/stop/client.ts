@@ -25,7 +25,7 @@ import {
 } from './pin.ts';
 
 /** The pin is only mentioned in the step's result, so reading it must not delay that. */
-const PIN_READ_TIMEOUT_MS = 1_000;
+const SHORT_PIN_TIMEOUT_MS = 1_000;
 /** Checkers and resolvers usually follow the flag within two minutes. */
 const USERS_OVERDUE_S = 150;
 
@@ -55,7 +55,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
       // it, and the reconciler sets the pin later.
       apply: async () => {
         await tryCall(
-          pinHealthCheck(app, healthCheck, progress.wereUsersRoutedEarly ? PIN_READ_TIMEOUT_MS : undefined),
+          pinHealthCheck(app, healthCheck, progress.wereUsersRoutedEarly ? SHORT_PIN_TIMEOUT_MS : undefined),
         );
       },
     };
@@ -66,7 +66,7 @@ export function createStopClient(traffic: StopTraffic, app: ApplicationConfig): 
     const areUsersOverdue = !haveUsersArrived && (progress.changedAgo_s('watching') ?? 0) > USERS_OVERDUE_S;
     const mode =
       haveUsersArrived || areUsersOverdue
-        ? await tryCall(readHealthCheckMode(app, healthCheck, PIN_READ_TIMEOUT_MS))
+        ? await tryCall(readHealthCheckMode(app, healthCheck, SHORT_PIN_TIMEOUT_MS))
         : undefined;
     if (mode?.ok && mode.value === 'pinned')
       return { ...SETTLED_SWITCH_STATE, detailSuffix: '; the health check is pinned' };

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
 import {
   crashBackoff_s,
-  getExecutionHistoryUsage,
+  getAgeAndRetries,
   getPausedPollInterval_s,
   getPollInterval_s,
   getStepElapsed_s,
@@ -85,8 +85,8 @@ describe('the history events of an operation', () => {
 
   test('counts from the request until people have approved, and then from the first approval', () => {
     const { plan, facts } = planned();
-    expect(getExecutionHistoryUsage(fold(opening(plan, facts)), ms(105)).age_s).toBe(100);
-    expect(getExecutionHistoryUsage(approvedOperation(), ms(160)).age_s).toBe(100);
+    expect(getAgeAndRetries(fold(opening(plan, facts)), ms(105)).age_s).toBe(100);
+    expect(getAgeAndRetries(approvedOperation(), ms(160)).age_s).toBe(100);
   });
 
   test('is not forgotten when people approve once more, or say Retry', () => {
@@ -104,7 +104,7 @@ describe('the history events of an operation', () => {
       ),
       resumed('verify', 6_100),
     ]);
-    expect(getExecutionHistoryUsage(again, ms(6_160))).toEqual({ age_s: 6_100, retries: 1 });
+    expect(getAgeAndRetries(again, ms(6_160))).toEqual({ age_s: 6_100, retries: 1 });
   });
 
   test('in the hour after the approval from which on users notice a way home, it counts from there, and then as before', () => {
@@ -121,14 +121,14 @@ describe('the history events of an operation', () => {
       [...asked, timed({ type: 'approval-decided', by: 'muster', data: said }, ready + 600)],
       from,
     );
-    expect(getExecutionHistoryUsage(approvedOperation(asked, from), ms(ready + 60)).age_s).toBe(ready);
-    expect(getExecutionHistoryUsage(again, ms(ready + 660)).age_s).toBe(60);
-    expect(getExecutionHistoryUsage(again, ms(ready + 600 + HOUR_S)).age_s).toBe(ready + 540 + HOUR_S);
+    expect(getAgeAndRetries(approvedOperation(asked, from), ms(ready + 60)).age_s).toBe(ready);
+    expect(getAgeAndRetries(again, ms(ready + 660)).age_s).toBe(60);
+    expect(getAgeAndRetries(again, ms(ready + 600 + HOUR_S)).age_s).toBe(ready + 540 + HOUR_S);
   });
 
   test('counts every Retry, of every step', () => {
     const pressed = [resumed('verify', 70), resumed('verify', 80), resumed('scale-out', 90)];
-    expect(getExecutionHistoryUsage(approvedOperation(pressed), ms(100)).retries).toBe(3);
+    expect(getAgeAndRetries(approvedOperation(pressed), ms(100)).retries).toBe(3);
   });
 });
 

@@ -11,7 +11,7 @@ import {
 } from '../../../core/features/watch/availability.ts';
 import {
   chooseAlertDestination,
-  findUnnotifiedEvent,
+  findUnpostedEvent,
   getBelievedAvailability,
 } from '../../../core/features/watch/notifications.ts';
 import { findDetectedOutage } from '../../../core/steps/report/detected-outage.ts';
@@ -139,10 +139,10 @@ describe('where people hear of a change', () => {
     expect(chooseAlertDestination(change('not-served'), risk, now(5))).toBe('channel');
   });
   test('later where Slack did not take it, and an outage however late', () => {
-    expect(findUnnotifiedEvent(outage, now(1))).toBeUndefined();
-    expect(findUnnotifiedEvent(outage.slice(0, 1), now(1))).toMatchObject({ service: 'not-served' });
-    expect(findUnnotifiedEvent(outage.slice(0, 1), now(11))).toMatchObject({ service: 'not-served' });
-    expect(findUnnotifiedEvent([changed(0, 'at-risk', 'served')], now(11))).toBeUndefined();
+    expect(findUnpostedEvent(outage, now(1))).toBeUndefined();
+    expect(findUnpostedEvent(outage.slice(0, 1), now(1))).toMatchObject({ service: 'not-served' });
+    expect(findUnpostedEvent(outage.slice(0, 1), now(11))).toMatchObject({ service: 'not-served' });
+    expect(findUnpostedEvent([changed(0, 'at-risk', 'served')], now(11))).toBeUndefined();
   });
   test('in the channel again if the message of a move has said since that users are served', () => {
     expect(getBelievedAvailability(outage, { isDown: false }, 'not-served')).toBe('served');

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ApplicationLoad } from '../../../core/aws/load.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import { type ReadAws, ReadError } from '../../../core/checks/check.ts';
-import { listHeldMinimums } from '../../../core/engine/held-minimums.ts';
+import { listMinimumsToRelease } from '../../../core/engine/held-minimums.ts';
 import { sampleFleetLoad } from '../../../core/features/readiness/load.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 import { planAgain } from '../../../lambdas/steps/plan-again.ts';
@@ -83,14 +83,18 @@ describe('the minimum returns to active.min', () => {
 
   test('15 minutes after verify', () => {
     const holder = moved([raised(1, 20)]);
-    expect(listHeldMinimums(holder, [holder], at(1_099))).toEqual([]);
-    expect(listHeldMinimums(holder, [holder], at(1_100))).toEqual([{ service: 'web', heldMin: 20, min: 4 }]);
+    expect(listMinimumsToRelease(holder, [holder], at(1_099))).toEqual([]);
+    expect(listMinimumsToRelease(holder, [holder], at(1_100))).toEqual([{ service: 'web', heldMin: 20, min: 4 }]);
   });
 
   test('also if an expired request had another count', () => {
     const [more, less] = [moved([raised(12, 20)]), moved([])];
-    expect(listHeldMinimums(more, [more, expired(12)], at(1_100))).toEqual([{ service: 'web', heldMin: 20, min: 4 }]);
-    expect(listHeldMinimums(less, [less, expired(22)], at(1_100))).toEqual([{ service: 'web', heldMin: 22, min: 4 }]);
+    expect(listMinimumsToRelease(more, [more, expired(12)], at(1_100))).toEqual([
+      { service: 'web', heldMin: 20, min: 4 },
+    ]);
+    expect(listMinimumsToRelease(less, [less, expired(22)], at(1_100))).toEqual([
+      { service: 'web', heldMin: 22, min: 4 },
+    ]);
   });
 });
 

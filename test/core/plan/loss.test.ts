@@ -3,13 +3,13 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import {
   computeReportedLoss,
   currentLossBound_s,
+  estimateForcedLoss_s,
   type ForcedMoveFacts,
   findHomeSilentSince,
   getReplicatedUntil,
   lossBound_s,
   type PlanObservation,
   pickLatestReplicatedUntil,
-  plannedLoss_s,
 } from '../../../core/plan/loss.ts';
 import { later, START } from '../fixture.ts';
 
@@ -43,20 +43,20 @@ describe('the copied data', () => {
 
 describe('a plan', () => {
   test('of a silent home bounds the loss by lag, age and the look itself', () => {
-    expect(plannedLoss_s('lost', point(1_500, 90), START)).toEqual(known(94.5));
+    expect(estimateForcedLoss_s('lost', point(1_500, 90), START)).toEqual(known(94.5));
   });
   test('of a home that answers leaves the minute until the next data point', () => {
-    expect(plannedLoss_s('impaired', point(1_500, 90), START)).toEqual(known(151.5));
+    expect(estimateForcedLoss_s('impaired', point(1_500, 90), START)).toEqual(known(151.5));
   });
   test('of a home that answers and sends no data points any more leaves the time that people take', () => {
-    expect(plannedLoss_s('impaired', point(1_500, 181), START)).toEqual(known(482.5));
+    expect(estimateForcedLoss_s('impaired', point(1_500, 181), START)).toEqual(known(482.5));
   });
 });
 
 describe('after the approval', () => {
   test('a home that is silent again has written until the first look, however long people thought', () => {
     expect(findHomeSilentSince(lost, second(600, 'silent'))).toBe(later(3));
-    expect(currentLossBound_s(lost, second(600, 'silent'))).toEqual(plannedLoss_s('lost', lost.lag, START));
+    expect(currentLossBound_s(lost, second(600, 'silent'))).toEqual(estimateForcedLoss_s('lost', lost.lag, START));
   });
   test.each(['answered', 'not-asked'] as const)('a home that is %s may have written until now', (home) => {
     expect(findHomeSilentSince(lost, second(600, home))).toBeUndefined();
@@ -77,7 +77,7 @@ describe('after the approval', () => {
     expect(currentLossBound_s(lost, second(60, 'silent', point(200, 90)))).toEqual(known(33.2));
   });
   test('while data points come, the bound of a home that answers grows no further than was planned', () => {
-    const planned = plannedLoss_s('impaired', point(200, 60), START);
+    const planned = estimateForcedLoss_s('impaired', point(200, 60), START);
     for (let seconds = 0; seconds < 600; seconds += 7) {
       const now = currentLossBound_s(
         { ...impaired, lag: point(200, 60) },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import {
-  continuePlacementHistory,
+  createNextPlacementRecord,
   isPlacementCurrent,
   isWorthRecording,
   type RecordedPlacement,
@@ -71,9 +71,9 @@ test('a region is lost only if its load balancer and all its APIs are silent', (
 describe('the history', () => {
   const play = (...scenes: readonly Scene[]): RecordedPlacement =>
     scenes.reduce<RecordedPlacement | undefined>(
-      (last, one) => continuePlacementHistory(last, placementOf(one)),
+      (last, one) => createNextPlacementRecord(last, placementOf(one)),
       undefined,
-    ) ?? continuePlacementHistory(undefined, placementOf());
+    ) ?? createNextPlacementRecord(undefined, placementOf());
   const lost = (seconds: number): Scene => ({ home: 'lost', seconds });
 
   test('keeps when an outage and a silence began', () => {

@@ -4,7 +4,7 @@ import { known, unknown } from '../../../core/base/observed.ts';
 import { ECS_SUSPEND_FLAGS } from '../../../core/compute/ecs/scaling.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findDueScaleIn } from '../../../core/reconciler/due.ts';
-import { findBake, planScaleIn } from '../../../core/slack/bake.ts';
+import { findBake, planIdleCapacity } from '../../../core/slack/bake.ts';
 import { acted } from '../../lambdas/steps/fixture.ts';
 import { notAdjusted, setCapacity } from '../acts.ts';
 import { approvedOperation, HOME, later, planned, service, shop, timed } from '../fixture.ts';
@@ -58,7 +58,7 @@ test('only capacity above idle is lowered; unseen services are left alone', () =
   const [web, orders] = app.services;
   if (web === undefined || orders === undefined) throw new Error('the example has two services');
   const seen = [known(service({ region: HOME, min: 4, desired: 6, max: 24 })), unknown('no answer')];
-  expect(planScaleIn(moved(), app, seen)).toEqual([
+  expect(planIdleCapacity(moved(), app, seen)).toEqual([
     {
       kind: 'service',
       role: 'idle',
@@ -72,7 +72,7 @@ test('only capacity above idle is lowered; unseen services are left alone', () =
       },
     },
   ]);
-  expect(planScaleIn(moved(), app, [known(service({ region: HOME, min: 0, desired: 0, max: 1 }))])).toEqual([]);
+  expect(planIdleCapacity(moved(), app, [known(service({ region: HOME, min: 0, desired: 0, max: 1 }))])).toEqual([]);
 });
 
 test('a service that had to stop writing stands by again, with its scaling as it was; a worker stays off', () => {
@@ -89,16 +89,16 @@ test('a service that had to stop writing stands by again, with its scaling as it
   });
   const off = [...ECS_SUSPEND_FLAGS];
   const seen = [known(service({ region: HOME, min: 0, desired: 0, max: 24, suspended: off }))];
-  expect(planScaleIn(moved(stopped), app, seen).map(({ change }) => change.before)).toEqual([
+  expect(planIdleCapacity(moved(stopped), app, seen).map(({ change }) => change.before)).toEqual([
     { ...web.idle, suspended: ['ScheduledScalingSuspended'] },
   ]);
   const worker = { ...app, services: [{ ...web, worker: true }] };
-  expect(planScaleIn(moved(stopped), worker, seen).map(({ change }) => change.before)).toEqual([
+  expect(planIdleCapacity(moved(stopped), worker, seen).map(({ change }) => change.before)).toEqual([
     { min: 0, desired: 0, max: web.idle.max },
   ]);
   // Without idle tasks its scaling must still work.
   const none = { ...app, services: [{ ...web, idle: { min: 0, desired: 0, max: 2 } }] };
   const standing = { min: 0, desired: 0, max: 2, suspended: ['ScheduledScalingSuspended'] };
-  expect(planScaleIn(moved(stopped), none, seen).map(({ change }) => change.before)).toEqual([standing]);
-  expect(planScaleIn(moved(stopped), none, [known(service({ region: HOME, ...standing }))])).toEqual([]);
+  expect(planIdleCapacity(moved(stopped), none, seen).map(({ change }) => change.before)).toEqual([standing]);
+  expect(planIdleCapacity(moved(stopped), none, [known(service({ region: HOME, ...standing }))])).toEqual([]);
 });

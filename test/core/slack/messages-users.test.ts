@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Act } from '../../../core/aws/acts.ts';
 import { readMessageClaims } from '../../../core/engine/claims.ts';
-import { formatAbortLimit, formatPointOfNoReturn } from '../../../core/engine/format/text.ts';
+import { formatNoAbortNotice, formatPointOfNoReturn } from '../../../core/engine/format/text.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { renderRootMessage } from '../../../core/slack/messages/root.ts';
 import { describeRemainingOutage, describeUsers } from '../../../core/slack/messages/users.ts';
@@ -65,7 +65,7 @@ test('without a database the move of users is the point of no return, as the ste
   const { plan } = approved('proposed').operation();
   const stateless = { ...plan, database: { method: 'none' } } as typeof plan;
   expect(formatPointOfNoReturn(stateless)).toMatch(/^once users begin to move to us-west-2, it cannot be aborted/);
-  expect(formatAbortLimit(stateless)).toBe('*No abort* once users begin to move to us-west-2. You can move back.');
+  expect(formatNoAbortNotice(stateless)).toBe('*No abort* once users begin to move to us-west-2. You can move back.');
 });
 
 test('follows a home that comes back while people read, and is lost again', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
-import { continuePlacementHistory } from '../../../core/engine/placement-history.ts';
+import { createNextPlacementRecord } from '../../../core/engine/placement-history.ts';
 import type { Outage, Report } from '../../../core/engine/report.ts';
 import { summarizeUsers } from '../../../core/plan/users.ts';
 import { formatLossSentence, formatOutageSentence } from '../../../core/slack/messages/measured.ts';
@@ -20,8 +20,8 @@ const whole = ({ deciding_s, approval_s, muster_s }: Outage): number => deciding
 
 /** The watch's records of these scenes, in their order. */
 function watched(...scenes: readonly Scene[]) {
-  const records: ReturnType<typeof continuePlacementHistory>[] = [];
-  for (const one of scenes) records.push(continuePlacementHistory(records.at(-1), placementOf(one)));
+  const records: ReturnType<typeof createNextPlacementRecord>[] = [];
+  for (const one of scenes) records.push(createNextPlacementRecord(records.at(-1), placementOf(one)));
   return records;
 }
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { isWriterDisputed } from '../../../lambdas/reconciler/disputed-writer.ts';
+import { isWriterDisputedWithUsersHome } from '../../../lambdas/reconciler/disputed-writer.ts';
 import { HOME, STANDBY, shop } from '../../core/fixture.ts';
 import { AWAY, placed } from '../../core/placed.ts';
 import { type Call, fakeAws } from '../aws.ts';
@@ -28,7 +28,7 @@ test.each([
         ],
       }),
     });
-    expect(await isWriterDisputed(shop(), placed({ ...AWAY, users: [users] }))).toBe(isDisputed);
+    expect(await isWriterDisputedWithUsersHome(shop(), placed({ ...AWAY, users: [users] }))).toBe(isDisputed);
   },
 );
 
@@ -36,5 +36,5 @@ test('a home that a detach has left behind disputes nothing', async () => {
   const home = { DBClusterArn: `arn:aws:rds:${HOME}:111122223333:cluster:shop`, IsWriter: true };
   const GlobalClusterMembers = [{ ...home, SynchronizationStatus: 'connected' }];
   fakeAws({ DescribeGlobalClusters: () => ({ GlobalClusters: [{ Status: 'available', GlobalClusterMembers }] }) });
-  expect(await isWriterDisputed(shop(), placed({ ...AWAY, users: [HOME] }))).toBe(false);
+  expect(await isWriterDisputedWithUsersHome(shop(), placed({ ...AWAY, users: [HOME] }))).toBe(false);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { ListenerObservation } from '../../../core/aws/block-rules.ts';
+import type { ListenerBlockState } from '../../../core/aws/block-rules.ts';
 import type { ServiceObserved } from '../../../core/aws/topology.ts';
-import { evaluateFencedServices } from '../../../core/engine/fence/decide.ts';
+import { evaluateServicesFence } from '../../../core/engine/fence/decide.ts';
 import type { FenceObservation } from '../../../core/engine/fence/observation.ts';
 import {
   decideFenceStep,
@@ -37,7 +37,7 @@ describe('the state of home', () => {
     // No task runs yet, but ECS is starting one.
     ['unknown', [ok({ desired: 1, running: 0 }), stopped('orders')]],
     ['unknown', [{ ok: false, failure: throttled }, no]],
-  ])('is %s', (verdict, seen) => expect(evaluateFencedServices(seen)).toBe(verdict));
+  ])('is %s', (verdict, seen) => expect(evaluateServicesFence(seen)).toBe(verdict));
 });
 
 describe('a forced plan', () => {
@@ -91,7 +91,7 @@ describe('a home whose load balancer may be closed', () => {
       raw.applications.shop['fence'] = { listeners: [LISTENER] };
     }),
   );
-  const door = (change: Partial<ListenerObservation> = {}): FenceObservation['listeners'][number] => ({
+  const door = (change: Partial<ListenerBlockState> = {}): FenceObservation['listeners'][number] => ({
     ok: true,
     value: { arn: LISTENER, isClosed: false, blocker: undefined, ...change },
   });

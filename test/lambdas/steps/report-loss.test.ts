@@ -6,7 +6,7 @@ import type { Operation } from '../../../core/engine/operation.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
 import {
   assessStoreLoss,
-  computeTotalDataLoss,
+  computeLargestLoss,
   findConfirmedHomeSilentSince,
   observeStoreLoss,
 } from '../../../lambdas/steps/report/loss.ts';
@@ -110,11 +110,11 @@ describe('the loss of the whole application', () => {
     ['is the largest of any store', [store('up-to', 20), store('up-to', 600), store('none', 0)], 600],
     ['is unknown if a store was not measured', [store('none', 0), store('not-measured', null)], null],
   ])('%s', (_, data, rpo_s) => {
-    expect(computeTotalDataLoss(move('healthy'), switched, 'not-asked', data)).toMatchObject({ rpo_s, data });
+    expect(computeLargestLoss(move('healthy'), switched, 'not-asked', data)).toMatchObject({ rpo_s, data });
   });
   test('is unknown if that of the database is, and still names the stores', () => {
     const data = [store('up-to', 20)];
-    expect(computeTotalDataLoss(move('lost'), undefined, 'silent', data)).toMatchObject({ rpo_s: null, data });
+    expect(computeLargestLoss(move('lost'), undefined, 'silent', data)).toMatchObject({ rpo_s: null, data });
   });
 });
 
@@ -122,14 +122,14 @@ describe('a failover', () => {
   const failed = { by: 'failover', copiedUntil: later(-57), why: '' } as const;
   const silent = ended('preflight', 70, 'done', { home: 'silent', silentSince: later(3) });
   test('loses what home wrote between the last copy and its silence', () => {
-    expect(computeTotalDataLoss(move('lost', [silent]), failed, 'silent', undefined).rpo_s).toBe(60);
+    expect(computeLargestLoss(move('lost', [silent]), failed, 'silent', undefined).rpo_s).toBe(60);
   });
   test.each([
     ['answers at the end', [silent], 'answered', failed],
     ['answered in between', [silent, answered], 'silent', failed],
     ['sent data after it fell silent', [silent], 'silent', { ...failed, copiedUntil: later(30) }],
   ] as const)('has no bound if home %s', (_, events, home, database) => {
-    expect(computeTotalDataLoss(move('lost', events), database, home, undefined)).toMatchObject({
+    expect(computeLargestLoss(move('lost', events), database, home, undefined)).toMatchObject({
       rpo_s: null,
       isUnbounded: true,
     });

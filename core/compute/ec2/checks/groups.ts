@@ -37,7 +37,6 @@ const TemplateVersion = v.object({
   }),
 });
 
-/** The Auto Scaling group of a service, on one side. */
 export interface RegionalAutoScalingGroup {
   readonly service: ServiceOfKind<'ec2'>;
   readonly side: Side;
@@ -77,7 +76,6 @@ export async function readAutoScalingGroup(
   return found;
 }
 
-/** What a group launches. */
 export interface LaunchSettings {
   readonly image: string | undefined;
   /** In the group's order of preference. Empty if the group chooses types by their attributes. */

@@ -33,11 +33,11 @@ export const ecsQuotasCheck: ReadinessCheck = {
   ...QUOTAS_CHECK,
   run: async (context) => {
     const services = listAppsSharingQuotas(context).flatMap((app) => listEcsServices(app, ['standby']));
-    const vcpuNeeds = services.map(async (regionalService) => {
+    const pendingVcpuNeeds = services.map(async (regionalService) => {
       const vcpus = await readVcpusPerTask(context.read, regionalService);
       return { desired: vcpus * regionalService.config.active.desired, max: vcpus * regionalService.config.active.max };
     });
-    return checkVcpuQuota(context, FARGATE_VCPU_QUOTA, await Promise.all(vcpuNeeds));
+    return checkVcpuQuota(context, FARGATE_VCPU_QUOTA, await Promise.all(pendingVcpuNeeds));
   },
 };
 

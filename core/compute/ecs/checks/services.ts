@@ -46,7 +46,6 @@ const EcsServiceSchema = v.object({
 });
 export type EcsService = v.InferOutput<typeof EcsServiceSchema>;
 
-/** An ECS service of the application, on one side. */
 export interface RegionalEcsService {
   /** `web@us-west-2` */
   readonly id: string;
@@ -73,7 +72,6 @@ export const listEcsServices = (
     config.kind === 'ecs' ? sides.map((side) => toRegionalService(app, config, side)) : [],
   );
 
-/** Each ECS service of the application with itself in the other region. */
 export const listEcsServicePairs = (app: ApplicationConfig): readonly Readonly<Record<Side, RegionalEcsService>>[] =>
   app.services.flatMap((config) =>
     config.kind === 'ecs'

@@ -34,10 +34,10 @@ export const userPoolsCheck: ReadinessCheck = {
           activateCommand,
         );
       }
-      const userCount = floorToFirstDigit(UserPool.EstimatedNumberOfUsers);
-      const what = `the user pool ${UserPoolId} has no replica in ${app.standby}: ${formatUserCount(userCount)} would have to set a new password`;
+      const roundedUserCount = floorToFirstDigit(UserPool.EstimatedNumberOfUsers);
+      const what = `the user pool ${UserPoolId} has no replica in ${app.standby}: ${formatUserCount(roundedUserCount)} would have to set a new password`;
       return fail(
-        `absent ${UserPoolId} ${userCount}`,
+        `absent ${UserPoolId} ${roundedUserCount}`,
         what,
         `aws cognito-idp create-user-pool-replica ${replicaArguments}`,
       );

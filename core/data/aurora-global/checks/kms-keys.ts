@@ -22,12 +22,12 @@ export const kmsKeys: ReadinessCheck = {
     const region = app.standby;
     const key = await ignoreAbsent(read({ action: 'kms:DescribeKey', region, input: { KeyId }, answer: KeyResponse }));
     if (key === undefined) {
-      const fix = `aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${cluster.DBClusterIdentifier}`;
+      const command = `aws rds describe-db-clusters --region ${region} --db-cluster-identifier ${cluster.DBClusterIdentifier}`;
       return [
         fail(
           `absent ${KeyId}`,
           `the key ${KeyId} of ${cluster.DBClusterIdentifier} is gone`,
-          `make the standby again from home: ${fix}`,
+          `make the standby again from home: ${command}`,
         ),
       ];
     }
@@ -42,11 +42,11 @@ export const kmsKeys: ReadinessCheck = {
     });
     // Aurora works with a customer's key through grants (Aurora User Guide, "AWS KMS key management").
     const what = `the key ${KeyId} has no grant, and Aurora uses it through one`;
-    const fix = `aws kms get-key-policy --region ${region} --key-id ${KeyId} --policy-name default`;
+    const command = `aws kms get-key-policy --region ${region} --key-id ${KeyId} --policy-name default`;
     return [
       grants.length > 0
         ? PASS
-        : warn(`no-grant ${KeyId}`, what, `see who may create grants, then stop and start the cluster: ${fix}`),
+        : warn(`no-grant ${KeyId}`, what, `see who may create grants, then stop and start the cluster: ${command}`),
     ];
   },
 };

@@ -21,16 +21,16 @@ import {
 import { listStoresOfKind } from '../../../data/stores.ts';
 
 const OptionalString = v.optional(v.string());
-const Status = v.optional(v.object({ Status: OptionalString }));
+const StatusSchema = v.optional(v.object({ Status: OptionalString }));
 const Selection = v.object({ Prefix: OptionalString, Tags: v.optional(v.array(v.object({}))) });
 const Rule = v.object({
   Status: v.string(),
   Priority: v.optional(v.number()),
   Prefix: OptionalString,
   Filter: v.optional(v.object({ Prefix: OptionalString, Tag: v.optional(v.object({})), And: v.optional(Selection) })),
-  SourceSelectionCriteria: v.optional(v.object({ SseKmsEncryptedObjects: Status })),
-  Destination: v.object({ Bucket: v.string(), Metrics: Status, StorageClass: OptionalString }),
-  DeleteMarkerReplication: Status,
+  SourceSelectionCriteria: v.optional(v.object({ SseKmsEncryptedObjects: StatusSchema })),
+  Destination: v.object({ Bucket: v.string(), Metrics: StatusSchema, StorageClass: OptionalString }),
+  DeleteMarkerReplication: StatusSchema,
 });
 const Rules = v.pipe(
   v.object({ ReplicationConfiguration: v.object({ Rules: v.array(Rule) }) }),
@@ -39,7 +39,7 @@ const Rules = v.pipe(
 const EncryptionRule = v.object({
   ApplyServerSideEncryptionByDefault: v.optional(v.object({ SSEAlgorithm: v.string() })),
 });
-const UsesKms = v.pipe(
+const UsesKmsResponse = v.pipe(
   v.object({ ServerSideEncryptionConfiguration: v.object({ Rules: v.array(EncryptionRule) }) }),
   v.transform(({ ServerSideEncryptionConfiguration: { Rules: allRules } }) =>
     allRules.some((rule) => isKmsAlgorithm(rule.ApplyServerSideEncryptionByDefault?.SSEAlgorithm)),
@@ -64,23 +64,25 @@ export const bucketsCheck: ReadinessCheck = {
 
 /** Checks one direction. `reportMissing` makes the finding if objects are not copied. */
 async function checkReplication(
-  copy: BucketReplicationPair,
+  pair: BucketReplicationPair,
   region: string,
   read: CheckContext['read'],
   reportMissing: typeof fail,
 ): Promise<readonly CheckOutcome[]> {
-  const { source, destination } = copy;
+  const { source, destination } = pair;
   const input = { Bucket: source };
   const allRules =
     (await ignoreAbsent(read({ action: 's3:GetReplicationConfiguration', region, input, answer: Rules }))) ?? [];
-  const rules = listDecidingRules(allRules, copy);
+  const rules = listDecidingRules(allRules, pair);
   const fix = `aws s3api put-bucket-replication --region ${region} --bucket ${source} --replication-configuration file://...`;
   if (rules.length === 0) {
     return [reportMissing(`not-replicated ${source}`, `${source} is not replicated to ${destination}`, fix)];
   }
-  const usesKms = await ignoreAbsent(read({ action: 's3:GetEncryptionConfiguration', region, input, answer: UsesKms }));
+  const usesKms = await ignoreAbsent(
+    read({ action: 's3:GetEncryptionConfiguration', region, input, answer: UsesKmsResponse }),
+  );
   const problems = [
-    ...findReplicationGaps(allRules, copy, usesKms === true).map((gap) =>
+    ...findReplicationGaps(allRules, pair, usesKms === true).map((gap) =>
       lacksObjects(gap)
         ? reportMissing(`${gap.kind} ${source}`, `replication of ${source}: ${gap.says}`, FIX_BY_COPY_FAULT[gap.kind])
         : warn(`delete-markers ${source}`, `delete markers of ${source} are not replicated to ${destination}`, fix),

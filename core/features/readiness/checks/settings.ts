@@ -11,7 +11,7 @@ export const targetGroupsCheck: ReadinessCheck = {
   run: ({ app, read }) =>
     checkEach(SIDES, (side) => {
       const targetGroupArns = app.services.flatMap((service) => service[side].targetGroupArn ?? []);
-      return checkEach(targetGroupArns, (group) => checkHasLoadBalancer(read, app[side], group));
+      return checkEach(targetGroupArns, (targetGroupArn) => checkHasLoadBalancer(read, app[side], targetGroupArn));
     }),
 };
 

@@ -7,7 +7,7 @@ import {
 } from '../../../data/dynamodb-table/table.ts';
 import { listStoresOfKind } from '../../../data/stores.ts';
 
-const Table = v.object({
+const TableResponse = v.object({
   Table: v.object({
     TableStatus: v.string(),
     Replicas: v.optional(
@@ -25,7 +25,7 @@ export const tablesCheck: ReadinessCheck = {
     const { home, standby } = app;
     return checkEach(listStoresOfKind(app, 'dynamodb-table'), async ({ name: TableName }) => {
       const response = await ignoreAbsent(
-        read({ action: 'dynamodb:DescribeTable', region: standby, input: { TableName }, answer: Table }),
+        read({ action: 'dynamodb:DescribeTable', region: standby, input: { TableName }, answer: TableResponse }),
       );
       const createCommand = formatCreateReplicaCommand(TableName, { from: home, to: standby });
       if (response === undefined)

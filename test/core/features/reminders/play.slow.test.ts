@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { addDays, type Day, isInQuietHours, toLocalTime } from '../../../../core/base/calendar.ts';
-import type { DrillsConfig } from '../../../../core/base/config/schema.ts';
+import type { DrillRemindersConfig } from '../../../../core/base/config/schema.ts';
 import { seeded } from '../../../../simulator/random.ts';
 import { config } from '../../fixture.ts';
 import { type Fate, type Got, Play } from './play.ts';
@@ -9,7 +9,7 @@ const HOUR_MS = 3_600_000;
 const START_MS = Date.parse('2026-12-18T00:20:00Z');
 const ROTA = ['ana', 'bo', 'chen'];
 
-const playOf = (drills: Partial<DrillsConfig> = {}, names = ['shop'], start_ms = START_MS): Play =>
+const playOf = (drills: Partial<DrillRemindersConfig> = {}, names = ['shop'], start_ms = START_MS): Play =>
   new Play(
     config((raw) => {
       raw['drills'] = { rota: ROTA, ...drills };

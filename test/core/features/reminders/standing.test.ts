@@ -3,7 +3,7 @@ import type { Day } from '../../../../core/base/calendar.ts';
 import type { NewEvent } from '../../../../core/engine/ledger.ts';
 import type { Operation } from '../../../../core/engine/operation.ts';
 import {
-  findAwayFromHomeIssue,
+  findLastMoveIssue,
   findLastPassedDrill,
   listFindingIssues,
   listLockIssues,
@@ -50,7 +50,7 @@ test('people are reminded of a lock after a day, three days, a week, and then we
 
 describe('an application that is not home', () => {
   const promoted = moved('promote', 'us-west-2', '2026-12-18T09:00:00Z');
-  const away = (...recent: readonly Operation[]) => findAwayFromHomeIssue('shop', shop(), recent, ZONE, '2026-12-20');
+  const away = (...recent: readonly Operation[]) => findLastMoveIssue('shop', shop(), recent, ZONE, '2026-12-20');
 
   test('has a reminder from the next day on, weekly, with the command that brings it home', () => {
     const standing = away(promoted);
