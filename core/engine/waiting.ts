@@ -109,3 +109,6 @@ export function getLastDecisionTime(operation: Operation, state: StepState | und
   const resumedAt = state?.resumedAt ?? '';
   return resumedAt > approvedAt ? resumedAt : approvedAt;
 }
+
+/** A call without an answer may have had its effect. RDS shows that effect within this many seconds. */
+export const EFFECT_VISIBLE_S = 30;

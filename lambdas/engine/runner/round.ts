@@ -6,7 +6,7 @@ import { getCurrentRound, type Operation } from '../../../core/engine/operation.
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
-import { secondsSince } from '../../../core/engine/waiting.ts';
+import { EFFECT_VISIBLE_S, secondsSince } from '../../../core/engine/waiting.ts';
 import { deriveIntent } from '../../../core/plan/intent.ts';
 import { hashPlan, isMove } from '../../../core/plan/plan.ts';
 import { digest } from '../../base/digest.ts';
@@ -82,12 +82,17 @@ export async function askAgainIfStale<Observation, Action, Data>(
   const { id } = step.definition;
   const { outcome, endedAt } = operation.steps.get('preflight') ?? {};
   const isPreflightRecent = outcome === 'done' && secondsSince(endedAt, deps.now_ms()) <= RECENT_CHECK_S;
-  const why =
-    findApprovalStaleness(operation, getApprovalRule(operation).valid_minutes, now_ms) ??
-    (await findArmedObjection(context, isPreflightRecent))?.why;
+  const findStaleness = (at_ms: number): string | undefined =>
+    findApprovalStaleness(operation, getApprovalRule(operation).valid_minutes, at_ms);
+  const staleness = findStaleness(now_ms);
+  const why = staleness ?? (await findArmedObjection(context, isPreflightRecent))?.why;
   if (why === undefined) return undefined;
   // People are still deciding another question. Wait for that first.
   if (getCurrentRound(operation)?.decision === undefined) return repeatIn(2);
+  // Only a first try is recorded. The last one may have been just before the approval aged, and not show yet.
+  const wasTried = state?.acts.some((entry) => entry.noReturn === true && entry.acceptedAt === undefined) === true;
+  if (wasTried && staleness !== undefined && findStaleness(now_ms - EFFECT_VISIBLE_S * 1000) === undefined)
+    return repeatIn(2);
   // The call had no effect in all that time, so it no longer prevents an abort.
   for (const act of calls) {
     const actEntry = state?.acts.find((entry) => isSameAct(entry.act, act));

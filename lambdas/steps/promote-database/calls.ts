@@ -2,13 +2,11 @@ import type { MoveMethod } from '../../../core/aws/acts.ts';
 import type { DatabaseMethod, DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
+import { EFFECT_VISIBLE_S } from '../../../core/engine/waiting.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { secondsSince } from './stuck.ts';
 
 type StepStateContext = Pick<StepContext, 'state'>;
-
-/** A call without an answer may have had its effect. RDS shows that effect within this many seconds. */
-const EFFECT_VISIBLE_S = 30;
 
 export const getCallMethod = (recordedCall: RecordedAct | undefined): MoveMethod | undefined =>
   recordedCall?.act.kind === 'move-writer' ? recordedCall.act.method : undefined;

@@ -1,51 +1,14 @@
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { createTerms, type Terms } from '../../../../core/engine/terms.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
-import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
-import { runStep } from '../../../../lambdas/engine/runner/run.ts';
-import type { Decision, Step, StepChange, StepContext } from '../../../../lambdas/engine/runner/step.ts';
+import type { Decision, Step, StepContext } from '../../../../lambdas/engine/runner/step.ts';
 import { FAILOVER, PUT_FLAG } from '../../../core/acts.ts';
-import { config, digest, ID, later, opening, planned, shop, termsWith, timed, vote } from '../../../core/fixture.ts';
-import { ended, remembered } from '../../steps/fixture.ts';
+import { config, digest, later, opening, planned, shop, termsWith, timed, vote } from '../../../core/fixture.ts';
+import { ended } from '../../steps/fixture.ts';
 import { ledgerWith } from './ledger-with.ts';
 
-const from = planned();
-const CHANGE: StepChange<string> = { action: 'x', act: FAILOVER, noReturn: true };
-const performed: string[] = [];
-afterEach(() => {
-  performed.length = 0;
-});
-
-/** A step whose change is still to be made; making it fails with `ends`, or succeeds. */
-function step(
-  decision: Decision<string>,
-  ends: Error | undefined,
-  atLimit: 'pause' | 'go-on' = 'pause',
-): Step<null, string> {
-  return {
-    definition,
-    limit_s: () => 600,
-    atLimit,
-    observe: async () => null,
-    // What was accepted is under way when it looks again.
-    decide: () => (performed.length > 0 && ends === undefined ? { do: 'wait', why: 'it moves' } : decision),
-    perform: async (action) => {
-      performed.push(action);
-      if (ends !== undefined) throw ends;
-    },
-  };
-}
-const changes: Decision<string> = { do: 'change', changes: [CHANGE] };
-const failing = (name: string, httpStatusCode: number, attempts: number): Error =>
-  Object.assign(new Error('no'), { name, $metadata: { httpStatusCode, attempts } });
-const began = timed(
-  { type: 'step-started', by: 'step:scale-out', data: { step: 'scale-out', region: 'us-west-2' } },
-  100,
-);
-const tried = [began, ...remembered('scale-out', changes, 101)];
-const run = (of: Step<null, string>, world: StepDependencies) =>
-  runStep(of, { operation: ID, step: 'scale-out' }, world);
+import { began, changes, failing, from, performed, run, step, tried } from './one-change.ts';
 
 test('a step that does not apply to the plan observes nothing, and ends with the reason that people have read', async () => {
   const terms = termsWith({ ...shop(), services: [] });
@@ -301,69 +264,6 @@ test('a move that AWS cancelled during a pause is withdrawn too, and people read
   const { world, told } = ledgerWith([...final, paused], 300);
   await run(looking({ do: 'pause', why: 'stuck as before' }), world);
   expect(told()).toEqual([]);
-});
-
-describe('an approval that has grown too old', () => {
-  const { plan, facts } = from;
-  const renewing = (decision = changes, ends?: Error): Step<null, string> => ({
-    ...step(decision, ends),
-    limit_s: () => 9_000,
-    replan: async () => ({ ok: true, value: { plan, facts } }),
-  });
-  const asked = (more: object) => ({
-    round: 2,
-    planHash: hashPlan(plan, digest),
-    deadline: later(9_000),
-    why: 'old',
-    ...more,
-    nonce: 'n',
-  });
-  const renewal = timed({ type: 'approval-asked', by: 'step:scale-out', data: asked({ isRenewal: true }) }, 1_850);
-
-  test('asks people again instead of calling what cannot be undone, and does not count as a round', async () => {
-    const { world, told, outcome } = ledgerWith([began], 1_900);
-    expect(await run(renewing(), world)).toMatchObject({ status: 'again' });
-    expect([told(), performed]).toEqual([['approval-asked'], []]);
-    expect(outcome()).toMatchObject({ round: 2, isRenewal: true, why: expect.stringContaining('31 minutes') });
-  });
-  test('does not delay a change that can be undone', async () => {
-    const { world } = ledgerWith([began], 1_900);
-    await run(renewing({ do: 'change', changes: [{ action: 'x', act: PUT_FLAG }] }), world);
-    expect(performed).toEqual(['x']);
-  });
-  test('withdraws a call that never had an effect, so that an abort is possible', async () => {
-    const before = [began, ...remembered('scale-out', changes, 101, true)];
-    const { world, told, aborts } = ledgerWith(before, 1_900);
-    await run(renewing(), world);
-    expect(told()).toEqual(['step-refused', 'approval-asked']);
-    expect(aborts()).toEqual(['no-return', 'no-return-withdrawn']);
-  });
-  test.each(['declined', 'expired'] as const)('is not asked for again by itself once that was %s', async (decision) => {
-    const said = timed(
-      { type: 'approval-decided', by: 'muster', data: { round: 2, decision, by: [], votes: { seq: 0, mac: '' } } },
-      1_880,
-    );
-    const { world, told } = ledgerWith([began, renewal, said], 1_900);
-    await run(renewing(), world);
-    expect([told(), performed]).toEqual([['step-paused'], []]);
-  });
-  test('is asked for again when a person presses Retry', async () => {
-    const said = timed(
-      {
-        type: 'approval-decided',
-        by: 'muster',
-        data: { round: 2, decision: 'expired', by: [], votes: { seq: 0, mac: '' } },
-      },
-      1_880,
-    );
-    const retried = timed(
-      { type: 'step-resumed', by: 'bo', data: { step: 'scale-out', choice: 'retry', by: 'bo' } },
-      1_890,
-    );
-    const { world, told } = ledgerWith([began, renewal, said, retried], 1_900);
-    await run(renewing(), world);
-    expect(told()).toEqual(['approval-asked']);
-  });
 });
 
 describe('a paused step that looks on', () => {

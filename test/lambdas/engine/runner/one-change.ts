@@ -1,0 +1,45 @@
+import { afterEach } from 'vitest';
+import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
+import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
+import { runStep } from '../../../../lambdas/engine/runner/run.ts';
+import type { Decision, Step, StepChange } from '../../../../lambdas/engine/runner/step.ts';
+import { FAILOVER } from '../../../core/acts.ts';
+import { ID, planned, timed } from '../../../core/fixture.ts';
+import { remembered } from '../../steps/fixture.ts';
+
+export const from = planned();
+export const CHANGE: StepChange<string> = { action: 'x', act: FAILOVER, noReturn: true };
+export const performed: string[] = [];
+afterEach(() => {
+  performed.length = 0;
+});
+
+/** A step whose change is still to be made; making it fails with `ends`, or succeeds. */
+export function step(
+  decision: Decision<string>,
+  ends: Error | undefined,
+  atLimit: 'pause' | 'go-on' = 'pause',
+): Step<null, string> {
+  return {
+    definition,
+    limit_s: () => 600,
+    atLimit,
+    observe: async () => null,
+    // What was accepted is under way when it looks again.
+    decide: () => (performed.length > 0 && ends === undefined ? { do: 'wait', why: 'it moves' } : decision),
+    perform: async (action) => {
+      performed.push(action);
+      if (ends !== undefined) throw ends;
+    },
+  };
+}
+export const changes: Decision<string> = { do: 'change', changes: [CHANGE] };
+export const failing = (name: string, httpStatusCode: number, attempts: number): Error =>
+  Object.assign(new Error('no'), { name, $metadata: { httpStatusCode, attempts } });
+export const began = timed(
+  { type: 'step-started', by: 'step:scale-out', data: { step: 'scale-out', region: 'us-west-2' } },
+  100,
+);
+export const tried = [began, ...remembered('scale-out', changes, 101)];
+export const run = (of: Step<null, string>, world: StepDependencies) =>
+  runStep(of, { operation: ID, step: 'scale-out' }, world);

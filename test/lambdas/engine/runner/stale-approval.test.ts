@@ -1,0 +1,76 @@
+import { describe, expect, test } from 'vitest';
+import { hashPlan } from '../../../../core/plan/plan.ts';
+import type { Step } from '../../../../lambdas/engine/runner/step.ts';
+import { PUT_FLAG } from '../../../core/acts.ts';
+import { digest, later, timed } from '../../../core/fixture.ts';
+import { remembered } from '../../steps/fixture.ts';
+import { ledgerWith } from './ledger-with.ts';
+import { began, changes, from, performed, run, step } from './one-change.ts';
+
+describe('an approval that has grown too old', () => {
+  const { plan, facts } = from;
+  const renewing = (decision = changes, ends?: Error): Step<null, string> => ({
+    ...step(decision, ends),
+    limit_s: () => 9_000,
+    replan: async () => ({ ok: true, value: { plan, facts } }),
+  });
+  const asked = (more: object) => ({
+    round: 2,
+    planHash: hashPlan(plan, digest),
+    deadline: later(9_000),
+    why: 'old',
+    ...more,
+    nonce: 'n',
+  });
+  const renewal = timed({ type: 'approval-asked', by: 'step:scale-out', data: asked({ isRenewal: true }) }, 1_850);
+
+  test('asks people again instead of calling what cannot be undone, and does not count as a round', async () => {
+    const { world, told, outcome } = ledgerWith([began], 1_900);
+    expect(await run(renewing(), world)).toMatchObject({ status: 'again' });
+    expect([told(), performed]).toEqual([['approval-asked'], []]);
+    expect(outcome()).toMatchObject({ round: 2, isRenewal: true, why: expect.stringContaining('31 minutes') });
+  });
+  test('does not delay a change that can be undone', async () => {
+    const { world } = ledgerWith([began], 1_900);
+    await run(renewing({ do: 'change', changes: [{ action: 'x', act: PUT_FLAG }] }), world);
+    expect(performed).toEqual(['x']);
+  });
+  test('first waits until the last try would show', async () => {
+    const { world, told } = ledgerWith([began, ...remembered('scale-out', changes, 101, true)], 1_810);
+    await run(renewing(), world);
+    expect([told(), performed]).toEqual([[], []]);
+  });
+  test('withdraws a call that never had an effect, so that an abort is possible', async () => {
+    const before = [began, ...remembered('scale-out', changes, 101, true)];
+    const { world, told, aborts } = ledgerWith(before, 1_900);
+    await run(renewing(), world);
+    expect(told()).toEqual(['step-refused', 'approval-asked']);
+    expect(aborts()).toEqual(['no-return', 'no-return-withdrawn']);
+  });
+  test.each(['declined', 'expired'] as const)('is not asked for again by itself once that was %s', async (decision) => {
+    const said = timed(
+      { type: 'approval-decided', by: 'muster', data: { round: 2, decision, by: [], votes: { seq: 0, mac: '' } } },
+      1_880,
+    );
+    const { world, told } = ledgerWith([began, renewal, said], 1_900);
+    await run(renewing(), world);
+    expect([told(), performed]).toEqual([['step-paused'], []]);
+  });
+  test('is asked for again when a person presses Retry', async () => {
+    const said = timed(
+      {
+        type: 'approval-decided',
+        by: 'muster',
+        data: { round: 2, decision: 'expired', by: [], votes: { seq: 0, mac: '' } },
+      },
+      1_880,
+    );
+    const retried = timed(
+      { type: 'step-resumed', by: 'bo', data: { step: 'scale-out', choice: 'retry', by: 'bo' } },
+      1_890,
+    );
+    const { world, told } = ledgerWith([began, renewal, said, retried], 1_900);
+    await run(renewing(), world);
+    expect(told()).toEqual(['approval-asked']);
+  });
+});
