@@ -43,7 +43,13 @@ export function measureOutage(operation: Operation, watchRecords: WatchRecords =
   const observedStart = findOutageStart(operation, userObservations, watchRecords.placements);
   if (verifiedWriteAt == null || observedStart === undefined || verifiedWriteAt < observedStart.since) return null;
   const isEndObserved = !wereUsersUnobservedAtEnd(operation, userObservations);
-  const outageStart = isEndObserved ? observedStart : toUpperBound(observedStart);
+  const hasUnobservedRecovery = userObservations.some(
+    (observation, index) =>
+      observation.at > observedStart.since && isUnobservedRecovery(operation, userObservations[index - 1], observation),
+  );
+  const outageStart: OutageStart = !isEndObserved
+    ? toUpperBound(observedStart)
+    : { ...observedStart, ...(hasUnobservedRecovery && observedStart.bound === 'seen' && { bound: 'at-least' }) };
   const { since, bound } = outageStart;
   const isUpperBound = bound === 'at-most';
   const duringOutage = userObservations.filter(({ at }) => at >= since);
@@ -172,6 +178,19 @@ function wereUsersUnobservedAtEnd(operation: Operation, userObservations: readon
   );
 }
 
+/** Returns whether users were found served after a time in which Muster could not see them. */
+function isUnobservedRecovery(
+  operation: Operation,
+  previous: Pick<UsersObserved, 'at' | 'canWrite'> | undefined,
+  next: Pick<UsersObserved, 'at' | 'canWrite'>,
+): boolean {
+  if (previous === undefined || !isOutage(previous) || isOutage(next)) return false;
+  return listUsersObserved(operation).some(
+    ({ at, canWrite }) =>
+      canWrite === 'unknown' && at > previous.at && Date.parse(next.at) - Date.parse(at) > OBSERVATION_INTERVAL_MS,
+  );
+}
+
 /** The watch's schedule fires at any second of its minute, so the observation before may be two intervals older. */
 const getEarliestStart = (observedAt: string): string =>
   new Date(Date.parse(observedAt) - 2 * OBSERVATION_INTERVAL_MS).toISOString();
@@ -230,10 +249,11 @@ function listServedSpans(
   const spans: TimeSpan[] = [];
   let lastDownAt_ms = Date.parse(since);
   let servedFrom_ms: number | undefined;
-  for (const observation of [...userObservations, { at: until, canWrite: 'none' } as const]) {
+  for (const [index, observation] of [...userObservations, { at: until, canWrite: 'none' } as const].entries()) {
     const at_ms = Date.parse(observation.at);
     if (!isOutage(observation)) {
       const likelyServedFrom_ms = observation.at < firstImpactAt ? (lastDownAt_ms + at_ms) / 2 : at_ms;
+      if (isUnobservedRecovery(operation, userObservations[index - 1], observation)) servedFrom_ms = lastDownAt_ms;
       servedFrom_ms ??=
         bound === 'at-least' ? Math.max(lastDownAt_ms, at_ms - OBSERVATION_INTERVAL_MS) : likelyServedFrom_ms;
       continue;
