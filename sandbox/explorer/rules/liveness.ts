@@ -102,6 +102,15 @@ export const LIVENESS: Readonly<Record<string, Rule>> = {
       const since_ms = requestedAt_ms(operation);
       const isTroubled = stage.faults.size > 0 || stage.hasTroubleSince(since_ms) || stage.isChangedByHand();
       if (isTroubled || !stage.serves(app.config.home) || hampersCopies(setup)) return;
+      // `steps-die` hits a function's next invocations, which may come in a later operation.
+      const wasKilled = world.lambda.logs.some(
+        ({ at_ms, level, functionName, message }) =>
+          at_ms >= since_ms &&
+          level === 'PLATFORM' &&
+          functionName.endsWith(paused.step) &&
+          message.includes('signal: killed'),
+      );
+      if (wasKilled) return;
       const call = world.ownCalls.findLast(
         (one) => one.operation === operation.id && one.do === 'run' && `own-${one.point}` === paused.step,
       );
