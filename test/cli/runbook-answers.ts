@@ -23,6 +23,7 @@ export const SILENT = '!Connect timeout on endpoint URL: "https://rds.us-east-1.
 /**
  * The output of `aws` for an operation, or for one in a region. With `!` before it, the command fails with this text.
  * `OPERATION.changes` is what the global cluster shows after that call, and `INTERRUPT` presses Ctrl-C during a call.
+ * `OPERATION.then` is its output from the second call on. `dig.NAME` is the address of one name.
  */
 export type Answers = Readonly<Record<string, string>>;
 const WELL: Answers = {
@@ -37,6 +38,7 @@ const WELL: Answers = {
   'describe-scalable-targets': '4\t24\tFalse',
   'describe-target-health': '6',
   curl: '000',
+  dig: '203.0.113.10',
 };
 
 interface Played {
@@ -61,7 +63,7 @@ export function play(script: string, args: readonly string[], typed: string, ans
   for (const [name, text] of Object.entries({ ...WELL, ...answers })) writeFileSync(join(folder, name), text);
   put('aws', AWS);
   put('curl', 'cat curl');
-  put('dig', 'echo 203.0.113.10');
+  put('dig', 'if [ -f "dig.$5" ]; then cat "dig.$5"; else cat dig; fi');
   put('sleep', ':');
   put(
     'date',
@@ -98,6 +100,7 @@ answer=$2.$region
 [ -f "$answer" ] || answer=$2
 [ -f "$answer" ] || exit 0
 text=$(<"$answer")
+[ ! -f "$answer.then" ] || cp "$answer.then" "$answer"
 [ ! -f "$2.changes" ] || cp "$2.changes" describe-global-clusters
 [ "$text" != INTERRUPT ] || kill -INT "$(<pid)"
 case $text in '!'*) echo "\${text#!}" >&2; exit 255 ;; esac

@@ -203,6 +203,18 @@ describe('failback.sh', () => {
     'describe-global-clusters.us-east-1': `available\tNone\t${STANDBY}\t${HOME}\tconnected`,
   };
 
+  const homeWrites = `available\tNone\t${HOME}\t${HOME}\tconnected`;
+
+  test('adopts a move that both regions show', () => {
+    const agreed = {
+      'describe-global-clusters.us-east-1': homeWrites,
+      'describe-global-clusters.us-west-2.then': HOME,
+    };
+    const { said, changes } = play('failback.sh', [], 'shop', { ...away, ...agreed });
+    expect(said).toContain('the writer is in us-east-1 already');
+    expect(changes).toContain('delete-object us-west-2');
+  });
+
   test('waits until home has everything, then asks before the writer moves', () => {
     const { said, changes } = play('failback.sh', [], 'no', away);
     expect(said).toContain('us-east-1 is ready. A SWITCHOVER of shop brings writer and users home');
@@ -211,6 +223,16 @@ describe('failback.sh', () => {
 
   test.each([
     ['home’s database went its own way', { 'describe-global-clusters.us-west-2': 'None' }, 'is STALE'],
+    [
+      'home woke up and names itself as the writer, as the standby does',
+      { 'describe-global-clusters.us-east-1': homeWrites },
+      `RDS in us-west-2 does not agree (${STANDBY})`,
+    ],
+    [
+      'home names itself as the writer, and the standby names none',
+      { 'describe-global-clusters.us-east-1': homeWrites, 'describe-global-clusters.us-west-2.then': SILENT },
+      'does not agree (no answer)',
+    ],
     ['the lag is not measured', { 'get-metric-statistics': 'None' }, 'After a day it is not in step'],
     ['home lags behind', { 'get-metric-statistics': '5000.0' }, 'After a day it is not in step'],
   ])('moves nothing where %s', (_, answers, words) => {

@@ -72,6 +72,24 @@ test.each<[string, Answers]>([
   expect([code, said]).toEqual([1, expect.stringContaining('did not start there')]);
 });
 
+test('promote-dr.sh moves users before it waits for a service marked as a worker', () => {
+  const answers = { 'describe-services.us-west-2': '6\t0\tACTIVE' };
+  const { code, said } = promote(answers, withWorkerService, 'failover');
+  expect([code, said]).toEqual([1, expect.stringMatching(/users are served[\s\S]*did not start there/)]);
+});
+
+test.each<[string, Answers, readonly string[]]>([
+  ['before the failover if home answers', {}, ['disable-rule us-east-1', 'failover-global-cluster us-west-2']],
+  [
+    'during the failover if home is silent',
+    { 'describe-services.us-east-1': SILENT },
+    ['failover-global-cluster us-west-2', 'disable-rule us-east-1'],
+  ],
+])('a forced promote switches home’s crons off %s, even if the writer never comes', (_, answers, order) => {
+  const { code, changes } = play('promote-dr.sh', ['failover'], 'us-west-2', answers, withCron);
+  expect([code, changes.filter((change) => order.includes(change))]).toEqual([1, order]);
+});
+
 test('a forced promote needs no answer from home’s workers, and advises the fence even if it fails', () => {
   expect(promote({ 'disable-rule': SILENT }, withCron, 'failover').code).toBe(0);
   const { code, said } = promote({ 'enable-rule': SILENT }, withCron, 'failover');

@@ -10,7 +10,8 @@ ec2_restart() { :; }
 ec2_read_count() {
   local output
   output=$(aws autoscaling describe-auto-scaling-groups --region "$REGION" --auto-scaling-group-names "$SERVICE" \
-    --query "AutoScalingGroups[0].[DesiredCapacity,sum(Instances[?LifecycleState=='InService'].to_number(WeightedCapacity||'1')),length(Instances[?LifecycleState=='InService'])]" 2>&1) || return 1
+    --query "AutoScalingGroups[0].[DesiredCapacity,sum(Instances[?LifecycleState=='InService'].to_number(WeightedCapacity||'1')),length(Instances[?LifecycleState=='InService'])]" 2>&1) ||
+    { READ_ERROR=$output; return 1; }
   read -r COUNT HEALTHY INSTANCES <<<"$output"
   HEALTHY=$\{HEALTHY%.*}
 }
@@ -27,7 +28,7 @@ ec2_set_capacity() {
       --scaling-processes AZRebalance AlarmNotification Launch ScheduledActions || return 1
   fi
   aws autoscaling update-auto-scaling-group --region "$REGION" --auto-scaling-group-name "$SERVICE" \
-    --min-size "$1" --desired-capacity "$2" --max-size "$3" || return 1
+    --min-size "$1" --desired-capacity "$2" $\{3:+--max-size "$3"} || return 1
   [ "$4" = true ] || aws autoscaling resume-processes --region "$REGION" --auto-scaling-group-name "$SERVICE"
 }
 `;

@@ -12,7 +12,8 @@ ecs_list_target_groups() {
 ecs_read_count() {
   local output state
   output=$(aws ecs describe-services --region "$REGION" --cluster "$CLUSTER" --services "$SERVICE" \
-    --query 'services[0].[desiredCount,runningCount,status,schedulingStrategy]' 2>&1) || return 1
+    --query 'services[0].[desiredCount,runningCount,status,schedulingStrategy]' 2>&1) ||
+    { READ_ERROR=$output; return 1; }
   read -r COUNT HEALTHY state STRATEGY <<<"$output"
   [ "$state" = ACTIVE ] || COUNT=None
 }
@@ -29,7 +30,7 @@ ecs_set_capacity() {
   if [ "$SCALING_MIN" != None ]; then
     aws application-autoscaling register-scalable-target --region "$REGION" --service-namespace ecs \
       --resource-id "service/$CLUSTER/$SERVICE" --scalable-dimension ecs:service:DesiredCount \
-      --min-capacity "$1" --max-capacity "$3" \
+      --min-capacity "$1" $\{3:+--max-capacity "$3"} \
       --suspended-state "DynamicScalingInSuspended=$4,DynamicScalingOutSuspended=$4,ScheduledScalingSuspended=$4" >/dev/null ||
       log "the scaling of $NAME in $REGION could not be set"
   fi

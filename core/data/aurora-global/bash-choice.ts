@@ -59,11 +59,23 @@ export const renderFailbackBash = (): string => bash`
 ADVICE_IF_REFUSED="Users are still served in $FROM. Look at both clusters in the RDS console, then run this script again."
 ADVICE_IF_CANCELLED="Users are still served in $FROM. Run this script again."
 
+# A region that has just woken up may still name itself as the writer, and lack everything since a failover.
+require_agreed_writer() {
+  local writer
+  writer=$(aws rds describe-global-clusters --region "$FROM" --global-cluster-identifier "$GLOBAL" \
+    --query 'GlobalClusters[0].GlobalClusterMembers[?IsWriter]|[0].DBClusterArn') || writer='no answer'
+  [ "$writer" = "$TO_ARN" ] || die "$TO_CLUSTER names itself as the writer, and RDS in $FROM does not agree ($writer).
+A cluster that has just woken up may be STALE. Nothing was changed. Run this script again when both regions name the same writer."
+}
+
 # Connected, available, with an instance, and its lag below the limit; an unknown lag is not zero.
 is_in_sync() {
   local lag
   read_cluster && read_global_cluster || return 1
-  [ "$WRITER" = "$TO_ARN" ] && return 0
+  if [ "$WRITER" = "$TO_ARN" ]; then
+    require_agreed_writer
+    return
+  fi
   [ "$MEMBER" != None ] || die "$TO_CLUSTER is no longer in $GLOBAL."
   lag=$(read_lag_ms 3)
   PROGRESS="$SYNC, $TO_STATUS, lag $lag ms"

@@ -4,8 +4,9 @@ import { bash } from '../../../base/shell.ts';
  * The services, by the rules of core/aws/capacity.ts: bounds before counts. It never lowers the side that takes over, and
  * never raises the side that is left. The script of each kind defines five functions:
  * - `KIND_read_count` sets COUNT (None: no such service) and HEALTHY. It may set STRATEGY, and INSTANCES if HEALTHY counts weights.
+ *   If the call fails, it sets READ_ERROR.
  * - `KIND_read_bounds` prints min, max and whether scaling is suspended.
- * - `KIND_set_capacity MIN COUNT MAX SUSPENDED` and `KIND_restart` change the service.
+ * - `KIND_set_capacity MIN COUNT MAX SUSPENDED` and `KIND_restart` change the service. An empty MAX leaves the maximum as it is.
  * - `KIND_list_target_groups` prints the groups between which deployments move it.
  */
 export const CAPACITY_BASH = bash`
@@ -27,7 +28,7 @@ count_targets() {
 # What is wanted of it now (COUNT), and how many of it run and are healthy (HEALTHY).
 read_service() {
   local target_arn healthy=0
-  STRATEGY='' INSTANCES=''
+  STRATEGY='' INSTANCES='' READ_ERROR=''
   "$KIND"_read_count || return 1
   if [ "$COUNT" = None ]; then
     log "$NAME is not there in $REGION"
@@ -96,20 +97,26 @@ start_user_services() {
     die "After 15 minutes too little runs: $PROGRESS. The events of the service in the console say why."
 }
 
-# Nothing of it runs any more: count and minimum 0, scaling suspended. Best effort; SOURCE_SILENT keeps the others from waiting.
+# Nothing of it runs any more: count and minimum 0, scaling suspended. Best effort.
+# SOURCE_SILENT keeps the others from waiting for a region that has given no answer at all. An error is an answer.
+SOURCE_ANSWERED=no
 stop_service() {
+  local failure
   [ "$SOURCE_SILENT" = no ] || return 1
   if ! with_short_timeout read_service; then
-    SOURCE_SILENT=yes
-    log "$NAME in $REGION does not answer: NOT FENCED"
+    failure=$(classify_error "$READ_ERROR")
+    [ -n "$READ_ERROR" ] || failure='not there'
+    if [ "$failure" = silent ] && [ "$SOURCE_ANSWERED" = no ]; then SOURCE_SILENT=yes; else SOURCE_ANSWERED=yes; fi
+    log "$NAME in $REGION is NOT FENCED ($failure)"
     return 1
   fi
+  SOURCE_ANSWERED=yes
   if [ "$STRATEGY" = DAEMON ]; then
     [ "$RUNNING" != 0 ] || return 0
     log "$NAME in $REGION is a DAEMON service, which takes no count: stop it by hand"
     return 1
   fi
-  with_short_timeout read_scaling_bounds || SCALING_MIN=None
+  with_short_timeout read_scaling_bounds || SCALING_MIN='' SCALING_MAX=''
   with_short_timeout "$KIND"_set_capacity 0 0 "$SCALING_MAX" true || return 1
   log "$NAME in $REGION was told to stop: $RUNNING run"
 }

@@ -6,7 +6,7 @@ export const FAILBACK_MAIN_BASH = bash`
 METHOD=switchover
 check_caller
 if [ "$ACTION" = idle ]; then
-  has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
+  require_source_unused
   each_from_service scale_in_service
   exit
 fi

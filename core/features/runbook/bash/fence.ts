@@ -14,14 +14,19 @@ list_fence_rules() {
     && (contains(to_string(Actions), '$FENCE_MARKER $HOST)') || !contains(to_string(Actions), '$FENCE_MARKER '))].RuleArn"
 }
 count_target_groups() {
-  aws elbv2 describe-rules --region "$HOME_REGION" --listener-arn "$1" \
-    --query 'Rules[].Actions[].TargetGroupArn' | tr -s '[:space:]' '\n' | sort -u | grep -c targetgroup
+  local groups
+  groups=$(aws elbv2 describe-rules --region "$HOME_REGION" --listener-arn "$1" --query 'Rules[].Actions[].TargetGroupArn') || return 1
+  echo "$groups" | tr -s '[:space:]' '\n' | sort -u | grep -c targetgroup || true
 }
 close_listener() {
-  local rules
-  rules=$(with_short_timeout list_fence_rules "$1") && [ -z "$rules" ] || return 0
+  local rules group_count
+  if ! rules=$(with_short_timeout list_fence_rules "$1") || ! group_count=$(with_short_timeout count_target_groups "$1"); then
+    log "the rules of $1 could not be read: no user is turned away there"
+    return 0
+  fi
+  [ -z "$rules" ] || return 0
   # This rule answers everybody. Muster itself closes one application of several.
-  if [ "$(with_short_timeout count_target_groups "$1")" -gt 1 ] 2>/dev/null; then
+  if [ "$group_count" -gt 1 ]; then
     log "$1 leads to several target groups, perhaps of other applications: no user is turned away there"
     return 0
   fi
@@ -43,6 +48,14 @@ are_services_stopped() {
 are_workers_stopped() {
   PROGRESS=''
   each_from_service is_worker_stopped
+}
+
+# A database that has just woken up may still name itself as the writer, so DNS must agree.
+require_source_unused() {
+  local risk="what runs in $FROM may be what serves users."
+  has_moved || die "$APP is not seen to run in $TO: $risk"
+  is_dns_switched || confirm "$RECORD is NOT SEEN to lead to $TO ($\{PROGRESS# }): $risk
+Go on only if you know that users are in $TO." "$FROM"
 }
 
 # Everything in the region that is left. FENCED says whether nothing is seen to run there.

@@ -20,7 +20,7 @@ $override"
 METHOD=failover ALREADY_MOVED=no WARNING=''
 check_caller
 if [ "$ACTION" = fence ]; then
-  has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
+  require_source_unused
   fence_source
   each_from_worker try_switch_worker_off
   exit

@@ -73,7 +73,7 @@ wait_for() {
   [ -z "$PROGRESS" ] || log "$what: $PROGRESS"
 }
 
-# read_status CALL...: prints the answer of a region that may be lost, or why there is none. A refusal is no lost region.
+# read_status CALL...: prints the answer of a region that may be lost, or why there is none.
 read_status() {
   local output
   if output=$(with_short_timeout "$@" 2>&1); then
@@ -81,10 +81,14 @@ read_status() {
     return
   fi
   clear_denial
-  case $output in
+  classify_error "$output"
+}
+# classify_error TEXT: prints throttled, refused or silent. Only silence may be a lost region.
+classify_error() {
+  case $1 in
     *Throttl* | *RequestLimitExceeded*) echo throttled ;;
     *'(5'??')'* | *ServiceUnavailable* | *InternalFailure*) echo silent ;;
-    *'An error occurred ('* | *[Ee]xpired*) echo "refused: $output" ;;
+    *'An error occurred ('* | *[Ee]xpired*) echo "refused: $1" ;;
     *) echo silent ;;
   esac
 }

@@ -24,12 +24,15 @@ move_forced() {
   confirm "A $\{MOVE_NOUN:-$METHOD} of $APP: $TO takes over BY FORCE. What was not copied from $FROM is lost." "$TO"
   print_heading "Fence $FROM, as far as it answers"
   fence_source
+  [ "$SOURCE_SILENT" = yes ] || each_from_worker try_switch_worker_off || true
   if [ "$METHOD" = detach ] && [ "$FENCED" = no ] && [ "$SOURCE_SILENT" = no ]; then
     confirm "NOT CONFIRMED that nothing runs in $FROM: TWO REGIONS MAY WRITE after a $\{MOVE_NOUN:-detach}. Stop it there first, unless you cannot." "$FROM"
   fi
   print_heading "Move the writer, and start the capacity in $TO meanwhile"
   start_database_move "$METHOD"
   each_to_service scale_out_unless_worker || true
+  # In a silent region each try takes 3 seconds, so they are made while the writer moves.
+  [ "$SOURCE_SILENT" = no ] || each_from_worker try_switch_worker_off || true
   start_worker_services
   run_own_capacity
   await_database_move
@@ -37,7 +40,7 @@ move_forced() {
 
 finish_promote() {
   print_heading "Capacity in $TO"
-  wait_for 900 "$TO" are_services_up || die "After 15 minutes too little runs: $PROGRESS. Look at the events of the service in the console."
+  wait_for 900 "$TO" are_user_services_up || die "After 15 minutes too little runs: $PROGRESS. Look at the events of the service in the console."
   print_heading 'Workers and listener'
   # After a forced move, the region that is left need not answer.
   each_from_worker try_switch_worker_off || [ "$METHOD" != switchover ] || WORKERS_STOPPED=no
@@ -62,7 +65,7 @@ finish_promote() {
 check_caller
 case $ACTION in
   fence | idle)
-    has_moved || die "$APP is not seen to run in $TO: what runs in $FROM may be what serves users."
+    require_source_unused
     if [ "$ACTION" = fence ]; then fence_source; each_from_worker try_switch_worker_off; else each_from_service scale_in_service; fi
     exit
     ;;

@@ -1,0 +1,82 @@
+import { describe, expect, test } from 'vitest';
+import type { ApplicationConfig, ServiceConfig } from '../../core/base/config/schema.ts';
+import { type Answers, HOME, play, SILENT, STANDBY, shop } from './runbook-answers.ts';
+
+const THROTTLED = '!An error occurred (ThrottlingException) when calling the operation: Rate exceeded';
+
+describe.each([
+  ['promote-dr.sh', 'fence', STANDBY, 'us-east-1'],
+  ['promote-dr.sh', 'idle', STANDBY, 'us-east-1'],
+  ['failback.sh', 'idle', HOME, 'us-west-2'],
+  ['force-home.sh', 'fence', HOME, 'us-west-2'],
+])('%s %s', (script, action, writer, source) => {
+  const moved: Answers = {
+    'describe-db-clusters.us-east-1': `${HOME}\tavailable\tshop-use1.example`,
+    'describe-global-clusters': `available\tNone\t${writer}\t${writer}\tNone\tconnected\tNone\t2`,
+  };
+  const ledElsewhere = { ...moved, [`dig.${shop.traffic.record}`]: '198.51.100.10' };
+
+  test('asks nothing if the database and DNS agree', () => {
+    expect(play(script, [action], '', moved).changes).toContain(`update-service ${source}`);
+  });
+
+  test('acts only after a confirmation if DNS leads elsewhere', () => {
+    const { code, said, changes } = play(script, [action], '', ledElsewhere);
+    expect([code, said, changes]).toEqual([1, expect.stringContaining('is NOT SEEN to lead to'), []]);
+    expect(play(script, [action], source, ledElsewhere).changes).toContain(`update-service ${source}`);
+  });
+});
+
+describe('the fence before a detach', () => {
+  const capacity = { min: 2, desired: 2, max: 2 };
+  const batch: ServiceConfig = {
+    kind: 'ec2',
+    name: 'batch',
+    home: { group: 'b1' },
+    standby: { group: 'b2' },
+    active: capacity,
+    idle: capacity,
+  };
+  const app: ApplicationConfig = {
+    ...shop,
+    services: [...shop.services, batch],
+    fence: { listeners: ['arn:listener'] },
+  };
+  const detach = (answers: Answers): ReturnType<typeof play> =>
+    play('promote-dr.sh', ['detach'], 'us-west-2', { 'describe-auto-scaling-groups': '2\t2\t2', ...answers }, app);
+
+  test.each<[string, Answers]>([
+    ['is throttled', { 'describe-services.us-east-1': THROTTLED }],
+    ['is deleted', { 'describe-services.us-east-1': '0\t0\tINACTIVE' }],
+    ['is silent after another has answered', { 'describe-services.then': SILENT }],
+  ])('stops the rest, closes the listener and asks if a service %s', (_, answers) => {
+    const { said, changes } = detach(answers);
+    expect(said).toMatch(/is NOT FENCED[\s\S]*TWO REGIONS MAY WRITE/);
+    expect(changes.slice(-2)).toEqual(['update-auto-scaling-group us-east-1', 'create-rule us-east-1']);
+  });
+
+  test('waits for one service only if home is silent', () => {
+    const { calls, changes } = detach({ 'describe-services.us-east-1': SILENT });
+    expect(calls.match(/^\S+ \S+ us-east-1/gm)).toEqual(['ecs describe-services us-east-1']);
+    expect(changes[0]).toBe('remove-from-global-cluster us-west-2');
+  });
+
+  test('suspends scaling and leaves the maximum alone if it cannot read the bounds', () => {
+    const { calls } = detach({
+      'describe-scalable-targets': THROTTLED,
+      'describe-auto-scaling-groups.then': THROTTLED,
+    });
+    expect(calls).toContain('--min-capacity 0 --suspended-state DynamicScalingInSuspended=true');
+    expect(calls).toContain('--min-size 0 --desired-capacity 0');
+    expect(calls).not.toContain('--max-');
+  });
+
+  test.each([
+    ['cannot be read', THROTTLED],
+    ['are several', 'arn:targetgroup/shop\tarn:targetgroup/blog'],
+  ])('closes no listener whose target groups %s', (_, groups) => {
+    const { said, changes } = detach({ 'describe-rules': '', 'describe-rules.then': groups });
+    expect(said).toContain('no user is turned away there');
+    expect(changes).not.toContain('create-rule us-east-1');
+  });
+});
