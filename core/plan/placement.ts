@@ -1,4 +1,4 @@
-import { known, type Observed, unknown } from '../base/observed.ts';
+import { known, lacksCredentials, type Observed, unknown } from '../base/observed.ts';
 
 /** An observation with the time at which it began. UTC, ISO 8601. */
 export type TimedObservation<T> = Observed<T> & { readonly at: string };
@@ -69,14 +69,21 @@ export function getRegionPlacement({ regions }: Placement, region: string): Regi
   return found;
 }
 
+const listApiObservations = ({ cluster, services, workers }: RegionPlacement): readonly Observed<unknown>[] => [
+  ...(cluster === undefined ? [] : [cluster]),
+  ...Object.values(services),
+  ...Object.values(workers),
+];
+
+/** Returns whether Muster had credentials to ask the region's APIs. Without them, only its load balancer tells of it. */
+export const wereApisAsked = (placement: Placement, region: string): boolean =>
+  !listApiObservations(getRegionPlacement(placement, region)).some(lacksCredentials);
+
 /** Returns whether nothing in the region answered: neither its load balancer nor any of its APIs. */
 export function isRegionLost(placement: Placement, region: string): boolean {
-  const { frontDoor, cluster, services, workers } = getRegionPlacement(placement, region);
-  const apiObservations = [
-    ...(cluster === undefined ? [] : [cluster]),
-    ...Object.values(services),
-    ...Object.values(workers),
-  ];
+  const regionPlacement = getRegionPlacement(placement, region);
+  const { frontDoor } = regionPlacement;
+  const apiObservations = listApiObservations(regionPlacement);
   // Behind a CDN, or without a resolver, only the APIs tell.
   const isLoadBalancerSilent = frontDoor.known ? frontDoor.value.result === 'silent' : apiObservations.length > 0;
   return isLoadBalancerSilent && apiObservations.every((observed) => !observed.known && observed.code === 'silent');

@@ -1,4 +1,5 @@
 import type { ApplicationConfig } from '../base/config/schema.ts';
+import { lacksCredentials } from '../base/observed.ts';
 import { getComputeRules } from '../compute/kinds.ts';
 import { getDatabaseRules } from '../data/kinds.ts';
 import type { Probe } from './home.ts';
@@ -69,6 +70,7 @@ export const toFrontDoorProbe = (what: string, answer: Placement['users']): Prob
 
 function toApiProbe(what: string, field: TimedObservation<unknown>): Probe {
   if (field.known) return { part: 'controlPlane', what, result: 'ok', detail: 'answers' };
+  if (lacksCredentials(field)) return { part: 'controlPlane', what, result: 'untold', detail: field.why };
   const result = field.code === 'silent' || field.code === 'throttled' ? field.code : 'failing';
   return { part: 'controlPlane', what, result, detail: field.why };
 }

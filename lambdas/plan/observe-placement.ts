@@ -1,6 +1,6 @@
 import type { ClusterObserved } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
-import { unknown } from '../../core/base/observed.ts';
+import { NO_CREDENTIALS_CODE, unknown } from '../../core/base/observed.ts';
 import { SIDES, type Side } from '../../core/base/side.ts';
 import { isUnpromotable, NO_GLOBAL_CLUSTER } from '../../core/data/database-state.ts';
 import { getDatabaseRules } from '../../core/data/kinds.ts';
@@ -36,7 +36,7 @@ export async function observePlacement(
   const assumeResult = await tryCall(preloadAccountCredentials(app));
   const at = new Date().toISOString();
   const read: PlacementReader['read'] = async (call) => {
-    if (!assumeResult.ok) return { ...unknown(assumeResult.failure.text), at };
+    if (!assumeResult.ok) return { ...unknown(assumeResult.failure.text, NO_CREDENTIALS_CODE), at };
     const result = await tryCall(call());
     return {
       ...toObserved(result),

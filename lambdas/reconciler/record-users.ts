@@ -5,7 +5,7 @@ import type { Operation } from '../../core/engine/operation.ts';
 import { getApprovedAppOr } from '../../core/engine/terms.ts';
 import { getCurrentUsersObserved } from '../../core/engine/users.ts';
 import { evaluateHomeProbes, HOME_SAMPLE_INTERVAL_S, type HomeVerdict } from '../../core/plan/home.ts';
-import { isRegionLost, type Placement, withEndpointVerified } from '../../core/plan/placement.ts';
+import { isRegionLost, type Placement, wereApisAsked, withEndpointVerified } from '../../core/plan/placement.ts';
 import { isMove } from '../../core/plan/plan.ts';
 import { isOutage, listRegionProbes, summarizeUsers } from '../../core/plan/users.ts';
 import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
@@ -57,16 +57,22 @@ export function listPlacementEvents(
   const areUsersUnchanged =
     toCanonicalJson({ ...getCurrentUsersObserved(operation), at: '' }) === toCanonicalJson({ ...users, at: '' });
   const probes = listRegionProbes(placement, app, app.home).filter(({ result }) => result !== 'untold');
-  const verdict =
-    operation.plan.forced && probes.length > 0 ? evaluateHomeProbes(probes) : getLastHomeVerdict(operation);
+  const lastVerdict = getLastHomeVerdict(operation);
+  // A load balancer alone proves neither loss nor health. Its answer only ends a silence.
+  const isFullyObserved = wereApisAsked(placement, app.home);
+  const hasAnswered = probes.some(({ result }) => result !== 'silent');
+  const partialVerdict = hasAnswered && lastVerdict === 'lost' ? 'impaired' : lastVerdict;
+  const observedVerdict = isFullyObserved ? evaluateHomeProbes(probes) : partialVerdict;
+  const verdict = operation.plan.forced && probes.length > 0 ? observedVerdict : lastVerdict;
   const summary = probes.map(({ what, result, detail }) => `${what}: ${result} (${detail})`).join('; ');
   const homeLoss = { region: app.home, isLost: isRegionLost(placement, app.home) };
-  const isRegionLossUpToDate = operation.plan.forced || homeLoss.isLost === (operation.lostRegion !== undefined);
+  const isRegionLossUpToDate =
+    operation.plan.forced ||
+    !(isFullyObserved || hasAnswered) ||
+    homeLoss.isLost === (operation.lostRegion !== undefined);
   return [
     ...(isRegionLossUpToDate ? [] : [{ type: 'region-observed', by, data: homeLoss } as const]),
-    ...(verdict === getLastHomeVerdict(operation)
-      ? []
-      : [{ type: 'home-observed', by, data: { verdict, says: summary } } as const]),
+    ...(verdict === lastVerdict ? [] : [{ type: 'home-observed', by, data: { verdict, says: summary } } as const]),
     ...(areUsersUnchanged ? [] : [{ type: 'users-observed', by, data: users } as const]),
   ];
 }

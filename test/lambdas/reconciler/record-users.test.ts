@@ -1,4 +1,8 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { NO_CREDENTIALS_CODE, unknown } from '../../../core/base/observed.ts';
+import type { Operation } from '../../../core/engine/operation.ts';
+import { getRegionPlacement, type Placement } from '../../../core/plan/placement.ts';
+import { listRegionProbes } from '../../../core/plan/users.ts';
 import { listPlacementEvents } from '../../../lambdas/reconciler/record-users.ts';
 import { approvedOperation, later, planned, shop, timed } from '../../core/fixture.ts';
 import { HOME, placementOf, type Scene, STANDBY } from '../../core/placements.ts';
@@ -46,4 +50,35 @@ test('a planned move learns once that home is lost, and once that it is back', (
     );
   expect([recorded({}, []), recorded({ home: 'lost' }, [])]).toEqual([[], [data]]);
   expect([recorded({ home: 'lost' }, [lost]), recorded({}, [lost])]).toEqual([[], [{ ...data, isLost: false }]]);
+});
+
+describe('without credentials for the application’s account', () => {
+  function observe(result: 'ok' | 'silent'): Placement {
+    const placement = placementOf({ seconds: 200, home: result === 'ok' ? 'ok' : 'lost' });
+    const notAsked = { ...unknown('STS fails', NO_CREDENTIALS_CODE), at: placement.at };
+    const home = { ...getRegionPlacement(placement, HOME), cluster: notAsked, services: { web: notAsked } };
+    return { ...placement, writer: notAsked, regions: { ...placement.regions, [HOME]: home } };
+  }
+  const listHomeChanges = (result: 'ok' | 'silent', operation: Operation) =>
+    listPlacementEvents(operation, shop(), observe(result)).filter(({ type }) => type !== 'users-observed');
+  const data = { region: HOME, isLost: true };
+  const lostWhilePlanned = approvedOperation(
+    [timed({ type: 'region-observed', by: 'muster:reconciler', data }, 100)],
+    planned('healthy'),
+  );
+
+  test('no API of home counts as failing', () => {
+    const probes = listRegionProbes(observe('ok'), shop(), HOME);
+    expect(new Set(probes.map(({ result }) => result))).toEqual(new Set(['ok', 'untold']));
+  });
+
+  test('a silent load balancer changes nothing that is known of home', () => {
+    for (const operation of [operationWith(), operationWith([seen('impaired', 60)]), lostWhilePlanned])
+      expect(listHomeChanges('silent', operation)).toEqual([]);
+  });
+
+  test('a load balancer that answers ends the silence, and proves no health', () => {
+    expect(listHomeChanges('ok', operationWith())).toMatchObject([{ data: { verdict: 'impaired' } }]);
+    expect(listHomeChanges('ok', lostWhilePlanned)).toMatchObject([{ data: { isLost: false } }]);
+  });
 });
