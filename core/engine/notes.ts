@@ -36,6 +36,8 @@ export type Note =
   | ({ readonly kind: 'scaling-bounds-refused'; readonly service: string } & FailureCause)
   /** The workers that the step could not start. */
   | { readonly kind: 'workers-started' }
+  /** Those of them that were seen switched on while others were not, by their names in muster.yaml. */
+  | { readonly kind: 'some-workers-started'; readonly workers: readonly string[]; readonly services: readonly string[] }
   /** The minimum of each service is the approved one again. */
   | { readonly kind: 'minimum-released' }
   /** A headless standby has an instance now. */

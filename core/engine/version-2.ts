@@ -164,6 +164,7 @@ type NoteKindAfterVersion2 =
   | 'records-moved'
   | 'minimum-released'
   | 'workers-started'
+  | 'some-workers-started'
   | `instance-${string}`
   | 'scaling-bounds-set'
   | 'scaling-bounds-refused';

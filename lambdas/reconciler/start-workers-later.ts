@@ -1,9 +1,13 @@
 import { planCapacityRaise } from '../../core/aws/capacity.ts';
+import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { getSide } from '../../core/base/side.ts';
 import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
+import type { Operation } from '../../core/engine/operation.ts';
+import { getStepData } from '../../core/engine/step-result.ts';
 import { isWorkerService } from '../../core/plan/capacity-calls.ts';
 import { getRegionPlacement } from '../../core/plan/placement.ts';
 import { hasUnstartedWorkers } from '../../core/reconciler/due.ts';
+import { switchWorkers } from '../../core/steps/switch-workers/definition.ts';
 import { createWorkerClient } from '../aws/workers.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffortRetry } from '../base/clients.ts';
@@ -16,8 +20,8 @@ import { recordNoteOnce } from './rollback-log.ts';
 const CALL_TIMEOUT_MS = 3_000;
 
 /**
- * Starts the workers that a move went on without, because users wait for none. It ends once all were seen switched on,
- * so people may switch one off afterwards.
+ * Starts the workers that a move went on without, because users wait for none. It leaves each alone once it was seen
+ * switched on, so people may switch it off afterwards.
  */
 export async function retryWorkerStart(
   { app, recent }: ApplicationHistory,
@@ -33,17 +37,26 @@ export async function retryWorkerStart(
     getSide(app, region),
     getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS)),
   ] as const;
-  const unstartedWorkers = app.workers.filter(({ name }) => {
+  const pending = listPendingWorkers(operation, app);
+  const unstartedWorkers = pending.workers.filter(({ name }) => {
     const observation = regionPlacement.workers[name];
     return observation?.known !== true || !observation.value.isEnabled;
   });
-  const unstartedServices = app.services.filter((service) => {
-    const observation = regionPlacement.services[service.name];
-    return isWorkerService(service) && (observation?.known !== true || observation.value.desired === 0);
+  const unstartedServices = pending.services.filter(({ name }) => {
+    const observation = regionPlacement.services[name];
+    return observation?.known !== true || observation.value.desired === 0;
   });
   if (unstartedWorkers.length + unstartedServices.length === 0) {
     return recordNoteOnce(deps.ledger, operation.id, 'switch-workers', { kind: 'workers-started' });
   }
+  const workers = pending.workers.filter((worker) => !unstartedWorkers.includes(worker)).map(({ name }) => name);
+  const services = pending.services.filter((service) => !unstartedServices.includes(service)).map(({ name }) => name);
+  if (workers.length + services.length > 0)
+    await recordNoteOnce(deps.ledger, operation.id, 'switch-workers', {
+      kind: 'some-workers-started',
+      workers,
+      services,
+    });
   const canStart = async (section: 'services' | 'workers', name: string): Promise<boolean> =>
     (await guard.check({ kind: 'start-worker', region, target: section, name })) === undefined;
   for (const worker of unstartedWorkers) {
@@ -63,4 +76,20 @@ export async function retryWorkerStart(
     if (capacity !== undefined && (await canStart('services', service.name)))
       await tryCall(createCapacityClient(...clientArguments).set(service, capacity));
   }
+}
+
+/** Returns the workers that no one has seen switched on. A step that ended at its limit names none, so all count. */
+function listPendingWorkers(
+  operation: Operation,
+  app: ApplicationConfig,
+): Pick<ApplicationConfig, 'services' | 'workers'> {
+  const idleNames = getStepData(operation, switchWorkers)?.idle.map(({ worker }) => worker);
+  const wasSeenStarted = (section: 'services' | 'workers', name: string): boolean =>
+    operation.notes.some(({ note }) => note.kind === 'some-workers-started' && note[section].includes(name));
+  return {
+    workers: app.workers.filter(({ name }) => (idleNames?.includes(name) ?? true) && !wasSeenStarted('workers', name)),
+    services: app.services.filter(
+      (service) => idleNames === undefined && isWorkerService(service) && !wasSeenStarted('services', service.name),
+    ),
+  };
 }

@@ -55,7 +55,9 @@ export function formatNote(note: Note): string {
     case 'scaling-bounds-refused':
       return `AWS refuses the scaling bounds of ${note.service} (${note.says}). Muster tries again every minute`;
     case 'workers-started':
-      return 'every worker is switched on in the new region now';
+      return 'the remaining workers are switched on in the new region now';
+    case 'some-workers-started':
+      return `switched on in the new region now: ${[...note.workers, ...note.services].join(', ')}`;
     case 'minimum-released':
       return 'Muster no longer holds the minimum at the count: scaling follows the load from now on';
     case 'instance-serves':

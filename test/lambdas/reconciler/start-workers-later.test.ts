@@ -44,3 +44,18 @@ test.each<[string, Timed, Where]>([
 ])('none is started if %s', async (_, step, where) => {
   expect(await started(step, where)).toEqual([]);
 });
+
+test('only the workers that the step left idle are started', async () => {
+  const leftIdle = (worker: string) =>
+    ended('switch-workers', 300, 'unconfirmed', { stranded: [], idle: [{ worker, why: 'Updating' }] });
+  expect(await started(leftIdle('nightly'), AWAY)).toEqual(['us-west-2 nightly']);
+  expect(await started(leftIdle('removed-since'), AWAY)).toEqual(['step-noted']);
+});
+
+test('a worker that was seen switched on stays off, also while another does not start', async () => {
+  expect(await started(GAVE_UP, { ...AWAY, standby: { nightly: true } }, AWAY)).toEqual([
+    'us-west-2 3',
+    'us-west-2 3',
+    'step-noted',
+  ]);
+});
