@@ -15,7 +15,7 @@ import { formatAdjustment, formatFailedAdjustment } from '../../engine/format/re
 import { capitalize, formatSlackDateTime, prefixIfDrill, quoteStepTitle } from '../../engine/format/text.ts';
 import { getPauseDeadline } from '../../engine/gate.ts';
 import type { EventData, LedgerEvent } from '../../engine/ledger.ts';
-import type { Operation } from '../../engine/operation.ts';
+import { foldOperation, type Operation } from '../../engine/operation.ts';
 import { withPendingPlan } from '../../engine/rounds.ts';
 import type { StepId } from '../../engine/steps.ts';
 import type { OperationHistory } from '../../engine/stored.ts';
@@ -68,7 +68,7 @@ export function buildThreadUpdate(
   const events = history.events.filter((event) => event.seq > cursor.opSeq);
   const votes = history.votes.filter((event) => event.seq > cursor.voteSeq);
   const lines = sortByTime([...events, ...votes]).flatMap((event) => {
-    const line = formatEvent(event, operation, config);
+    const line = formatEvent(event, operation, history, config);
     return line === undefined ? [] : `${formatSlackDateTime(event.at)} ${line}`.split('\n');
   });
   const nextCursor = {
@@ -139,7 +139,12 @@ const formatApprovalClosedNote = ({ at }: LedgerEvent, { rounds }: Operation): s
     ? '. *No approval is needed any more.*'
     : '';
 
-function formatEvent(event: LedgerEvent, operation: Operation, config: Config): string | undefined {
+function formatEvent(
+  event: LedgerEvent,
+  operation: Operation,
+  history: OperationHistory,
+  config: Config,
+): string | undefined {
   switch (event.type) {
     case 'operation-requested':
       return [
@@ -212,7 +217,7 @@ function formatEvent(event: LedgerEvent, operation: Operation, config: Config): 
     case 'home-observed':
       return event.data.verdict === 'impaired' && hasMusterStoppedHome(operation, event.at)
         ? undefined
-        : formatHomeChange(event.data, event.at, operation);
+        : formatHomeChange(event, operation, history);
     case 'region-observed':
       return event.data.isLost
         ? `*${event.data.region} does not answer any more.* Muster asks you if the move cannot go on without it`
@@ -362,23 +367,32 @@ const hasMusterStoppedHome = ({ home, plan, steps }: Operation, byTime: string):
       at <= byTime && act.kind === 'set-capacity' && act.region === plan.from && act.capacity.desired === 0,
   );
 
-/** Returns what changed at home while people wait, and what that means for them. */
-function formatHomeChange({ verdict, says }: EventData['home-observed'], at: string, operation: Operation): string {
-  const { facts, home, plan, noReturn } = operation;
-  const wasHealthy = (home.states.findLast((state) => state.at < at)?.state ?? facts.verdict) === 'healthy';
+/**
+ * Returns what changed at home, and what that means for people. It goes by the events before this one, so that the line
+ * is the same whenever it is posted.
+ */
+function formatHomeChange(
+  { data: { verdict, says }, seq }: Extract<LedgerEvent, { type: 'home-observed' }>,
+  operation: Operation,
+  { events }: OperationHistory,
+): string {
+  const earlierEvents = events.filter((event) => event.seq < seq);
+  const { facts, home, noReturn, plan, steps } = foldOperation(operation.id, earlierEvents, [], []) ?? operation;
+  const isPastNoReturn =
+    noReturn !== undefined || [...steps.values()].some(({ acts }) => acts.some((act) => act.noReturn === true));
+  const wasHealthy = (home.states.at(-1)?.state ?? facts.verdict) === 'healthy';
   const partialChangeText = wasHealthy ? `Part of ${plan.from} fails now` : `${plan.from} answers in part again`;
   const detail = capitalize(quoteText(says, 400).replace(/\.$/, ''));
+  const noReturnText = 'The move is past its point of no return';
   switch (verdict) {
     case 'lost':
-      return `*${plan.from} does not answer any more.* ${detail}. No action is needed. The move does not need it`;
+      return `*${plan.from} does not answer any more.* ${detail}. The move does not need it`;
     case 'impaired':
-      return noReturn === undefined
-        ? `*${partialChangeText}.* ${detail}. Abort is still possible`
-        : `*${partialChangeText}.* ${detail}. It stays fenced while the database moves`;
+      return `*${partialChangeText}.* ${detail}. ${isPastNoReturn ? noReturnText : 'Abort is still possible'}`;
     case 'healthy':
-      return noReturn === undefined
-        ? `*${plan.from} is healthy again.* ${detail}. Abort if it stays healthy. This forced move may lose the writes that it takes now`
-        : `*${plan.from} is healthy again.* ${detail}. It stays fenced while the database moves`;
+      return isPastNoReturn
+        ? `*${plan.from} is healthy again.* ${detail}. ${noReturnText}`
+        : `*${plan.from} is healthy again.* ${detail}. Abort if it stays healthy. This forced move may lose the writes that it takes now`;
   }
 }
 

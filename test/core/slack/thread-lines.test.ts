@@ -134,7 +134,11 @@ describe('the thread says', () => {
       of('home-observed', { verdict: 'impaired', says: 'x' }),
       /answers in part again\.\*.*Abort is still possible$/,
     ],
-    ['that home is gone again', of('home-observed', { verdict: 'lost', says: 'x' }), /does not answer any more\.\*/],
+    [
+      'that home is gone again',
+      of('home-observed', { verdict: 'lost', says: 'x' }),
+      /does not answer any more\.\* X\. The move does not need it$/,
+    ],
     [
       'that the fence was lifted by a person',
       of('fence-lifted', { cause: 'said-so', why: 'ours', restores: true }, 'bo'),
@@ -154,13 +158,26 @@ describe('the thread says', () => {
     expect(line(event)).toMatch(expected);
   });
 
-  test('after the point of no return that home stays fenced, and no longer that Abort is possible', () => {
+  test('after the point of no return nothing of a fence, and no longer that Abort is possible', () => {
     const gone = timed(of('database-observed', { step, writer: 'us-west-2', movement: 'settled', says: '' }), 90);
     for (const verdict of ['healthy', 'impaired'] as const) {
       const said = line(of('home-observed', { verdict, says: 'x' }), [gone]);
-      expect(said).toMatch(/It stays fenced while the database moves$/);
+      expect(said).toMatch(/\.\* X\. The move is past its point of no return$/);
       expect(said).not.toContain('Abort');
     }
+  });
+  test('of home what was true at the time, however late the line is posted', () => {
+    const back = of('home-observed', { verdict: 'impaired', says: 'x' });
+    const act = { kind: 'move-writer', method: 'failover', globalCluster: 'shop-global', target: 'shop-west' } as const;
+    const called = of('step-acting', { step: 'promote-database', act, noReturn: true });
+    const moved = of('database-observed', { step, writer: 'us-west-2', movement: 'settled', says: '' });
+    const events = [...before, ...[back, called, back, moved].map((event, nth) => timed(event, 100 + nth))];
+    const history = { events: chain(`op#us-west-2#${ID}`, events).map(({ event }) => event), votes: [], head: 'h' };
+    const { lines } = buildThreadUpdate(fold(events), history, { opSeq: before.length, voteSeq: 0 }, config());
+    expect([lines[0], lines[2]]).toEqual([
+      expect.stringMatching(/Abort is still possible$/),
+      expect.stringMatching(/past its point of no return$/),
+    ]);
   });
   test('that a home which worked fails in part, unless Muster has stopped it', () => {
     const seen = (verdict: 'healthy' | 'impaired') => of('home-observed', { verdict, says: 'HTTP 503' });
