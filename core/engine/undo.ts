@@ -131,7 +131,7 @@ const toTrafficTarget = (change: Change): RestoreTarget => ({ kind: 'traffic', s
 /**
  * If the oldest change lacks a value because scaling did not answer, the first later change that has it fills the gap.
  */
-function fillMissingValues(oldest: Change, { before }: Change): Change {
+export function fillMissingValues(oldest: Change, { before }: Change): Change {
   if (!isObject(oldest.before) || !isObject(before)) return oldest;
   const definedEntries = Object.entries(oldest.before).filter(([, value]) => value !== undefined);
   return { ...oldest, before: { ...before, ...Object.fromEntries(definedEntries) } };

@@ -2,13 +2,14 @@ import { type Capacity, planCapacityReduction, toCapacity } from '../aws/capacit
 import type { ServiceObserved } from '../aws/topology.ts';
 import type { ApplicationConfig, ServiceConfig } from '../base/config/schema.ts';
 import type { Observed } from '../base/observed.ts';
+import { compareByTime } from '../base/order.ts';
 import { isSameResource } from '../base/resources.ts';
 import { isSameIgnoringSays } from '../base/same.ts';
 import { getSide } from '../base/side.ts';
 import { getMoveRules } from '../data/kinds.ts';
 import { findIntentHolder } from '../engine/intent.ts';
 import type { Operation } from '../engine/operation.ts';
-import { type DesiredSetting, getPreviousCapacity } from '../engine/undo.ts';
+import { type DesiredSetting, fillMissingValues, getPreviousCapacity } from '../engine/undo.ts';
 import { isWorkerService } from '../plan/capacity-calls.ts';
 
 /** The old side still has its capacity, so that a move back needs no scale-out. */
@@ -62,15 +63,18 @@ export function planIdleCapacity(
  * Returns the idle capacity of a service that the move stopped, with its scaling as it was before. Workers stay off.
  */
 function getRestartCapacity(
-  { steps }: Operation,
+  { home, plan, steps }: Operation,
   service: ServiceConfig,
   observed: ServiceObserved,
 ): Capacity | undefined {
-  const change = (['fence', 'stop-writes'] as const)
-    .flatMap((step) => steps.get(step)?.acts ?? [])
-    .find((entry) => entry.change !== undefined && isSameResource(entry.change.resource, service))?.change;
-  if (change === undefined || isWorkerService(service) || observed.desired > 0) return undefined;
-  const { min, max, suspended = [] } = getPreviousCapacity(change);
+  const stepActs = (['fence', 'stop-writes'] as const).flatMap((step) => steps.get(step)?.acts ?? []);
+  const changes = [...stepActs, ...home.fenceActs]
+    .toSorted(compareByTime)
+    .flatMap(({ change }) =>
+      change?.region === plan.from && isSameResource(change.resource, service) ? [change] : [],
+    );
+  if (changes.length === 0 || isWorkerService(service) || observed.desired > 0) return undefined;
+  const { min, max, suspended = [] } = getPreviousCapacity(changes.reduce(fillMissingValues));
   const { idle } = service;
   const nextCapacity: Capacity = {
     min: min === undefined ? undefined : idle.min,

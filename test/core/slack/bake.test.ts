@@ -102,3 +102,21 @@ test('a service that had to stop writing stands by again, with its scaling as it
   expect(planIdleCapacity(moved(stopped), none, seen).map(({ change }) => change.before)).toEqual([standing]);
   expect(planIdleCapacity(moved(stopped), none, [known(service({ region: HOME, ...standing }))])).toEqual([]);
 });
+
+test('a service gets its scaling back although the first change could not read it', () => {
+  const [web] = app.services;
+  if (web?.kind !== 'ecs') throw new Error('the example has a service of ECS');
+  const stop = (seconds: number, before: object) =>
+    acted('stop-writes', setCapacity('ecs web', HOME, [0, 0, 24]), seconds, {
+      resource: { kind: web.kind, name: web.name },
+      region: HOME,
+      before,
+      after: { desired: 0 },
+    });
+  const suspended = ['ScheduledScalingSuspended'];
+  const operation = moved(stop(500, { desired: 6 }), stop(510, { min: 4, desired: 0, max: 24, suspended }));
+  const seen = [known(service({ region: HOME, min: 0, desired: 0, max: 24, suspended: [...ECS_SUSPEND_FLAGS] }))];
+  expect(planIdleCapacity(operation, app, seen).map(({ change }) => change.before)).toEqual([
+    { ...web.idle, suspended },
+  ]);
+});
