@@ -28,7 +28,7 @@ function heardOn(standing: OpenIssue, every_days = 0): readonly Day[] {
 
 /** As far as these rules look. */
 const operation = (over: object): Operation =>
-  ({ id: 'x', steps: new Map(), rounds: [], ...over }) as unknown as Operation;
+  ({ id: 'x', steps: new Map(), rounds: [], home: {}, ...over }) as unknown as Operation;
 const moved = (kind: string, to: string, at: string) =>
   operation({
     id: kind,
@@ -66,6 +66,13 @@ describe('an application that is not home', () => {
       away(operation({ ...promoted, ended: { outcome: 'succeeded', at: '2026-12-18T09:00:00Z', report }, home }))?.text;
     expect(said({})).toContain('since Friday 18 December, without a standby.');
     expect(said({ fenceLifted: { cause: 'rejoined' } })).not.toContain('without a standby');
+  });
+
+  test('has none once home was restored without a failback', () => {
+    const lifted = (cause: string, restores: boolean) =>
+      away(operation({ ...promoted, home: { fenceLifted: { cause, restores } } }));
+    expect(lifted('home-writes', true)).toBeUndefined();
+    expect(lifted('rejoined', false)?.text).toContain('It runs in us-west-2');
   });
 
   test('has none once it is back, nor before anything was moved', () => {
