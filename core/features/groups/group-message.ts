@@ -18,7 +18,13 @@ import {
   listPeopleToNotify,
 } from '../../slack/messages/state.ts';
 import { formatGroupSummary, sortByWorstLoss, toMemberPlan } from './lines.ts';
-import { findGroupOutcome, formatMemberStateLines, listAskingMembers, listMembersPausedForWave } from './state.ts';
+import {
+  findGroupOutcome,
+  formatMemberStateLines,
+  hasMemberMoved,
+  listAskingMembers,
+  listMembersPausedForWave,
+} from './state.ts';
 
 export interface GroupView {
   readonly group: GroupRequest;
@@ -79,9 +85,10 @@ export function getGroupStatus(view: GroupView): GroupStatus {
   const outcome = findGroupOutcome(members);
   if (outcome === undefined)
     return { headline: 'IN PROGRESS', lines, buttons: [], peopleToNotify: [], notificationKeys: [] };
-  const movedCount = members.filter(({ ended }) => ended?.outcome === 'succeeded').length;
+  const movedCount = members.filter(hasMemberMoved).length;
   const total = members.length + leftOut.length;
-  const headline = movedCount === total ? 'DONE' : movedCount === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
+  const allMovedHeadline = outcome === 'succeeded' ? 'DONE' : 'MOVED WITH FAILURES';
+  const headline = movedCount === total ? allMovedHeadline : movedCount === 0 ? outcome.toUpperCase() : 'PARTLY MOVED';
   const firstLine = `${movedCount} of ${formatCount(total, 'application')} moved to ${members[0]?.plan.to}.`;
   const lastLine = 'The thread has the loss of each, and what is left to do.';
   return {

@@ -2,9 +2,11 @@ import type { Config } from '../../base/config/schema.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { findPauseDecision } from '../../engine/approvals.ts';
 import { formatList } from '../../engine/format/block-kit.ts';
+import { hasReachedGoal } from '../../engine/goal-state.ts';
 import { hasTargetServedUsers, isAwaitingWave, isGroupRound, isPausedForWave } from '../../engine/groups.ts';
 import type { OperationOutcome } from '../../engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../engine/operation.ts';
+import { isWriterBackInOldRegion } from '../../engine/writer-back.ts';
 import { findOpenApproval, getPhase } from '../../slack/messages/state.ts';
 
 /** Returns the members that people are asked to approve now. */
@@ -28,6 +30,15 @@ export function findGroupOutcome(members: readonly Operation[]): OperationOutcom
   return outcomes.includes(undefined)
     ? undefined
     : (outcomes.find((outcome) => outcome !== 'succeeded') ?? 'succeeded');
+}
+
+/** Returns whether a member has moved its writer and its users, however it ended afterwards. */
+export function hasMemberMoved(member: Operation): boolean {
+  if (member.ended?.outcome === 'succeeded') return true;
+  const hasWriterMoved =
+    member.plan.database.method === 'none' ||
+    (hasReachedGoal(member, 'promote-database') && !isWriterBackInOldRegion(member));
+  return hasWriterMoved && hasReachedGoal(member, 'switch-traffic') && member.abort === undefined;
 }
 
 function describeState(member: Operation, config: Config, now: string): string {

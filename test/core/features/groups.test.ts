@@ -129,3 +129,14 @@ describe('commands', () => {
     expect(['shop', 'promote-shop-20261120-2314-7f3a', ''].map(find)).toEqual([undefined, undefined, undefined]);
   });
 });
+
+test('the end counts an application as moved if it failed after its writer and its users had moved', () => {
+  const group = { ...createGroup(['shop']), leftOut: [] };
+  const renderFailed = (streams: Streams) => {
+    const members = [toMember(streams.op('operation-ended', { outcome: 'failed', why: '' }), 'shop', group)];
+    return renderGroupMessage({ group, members, config, now: streams.now }).text;
+  };
+  const moved = underWay().done('promote-database', 'moved').start('switch-traffic').done('switch-traffic', 'moved');
+  expect(renderFailed(moved)).toMatch(/^MOVED WITH FAILURES.*1 of 1 application moved.*FAILED: 1/s);
+  expect(renderFailed(underWay())).toMatch(/^FAILED.*0 of 1 application moved/s);
+});
