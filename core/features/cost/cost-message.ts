@@ -29,7 +29,7 @@ export interface ApplicationCost {
 }
 
 /**
- * `since` is the time since when users are not served, or undefined if they are. `moves_s` are the durations of earlier
+ * `since` is the time since when users are not served, or undefined if no outage is known. `moves_s` are the durations of earlier
  * moves. Pure.
  */
 export function computeApplicationCost(
@@ -73,7 +73,7 @@ function formatApplicationCost(
     const lostSoFar = `*${application}: about ${formatMoney(ongoing.soFar)} lost so far*, in ${formatDuration(getElapsed_s(ongoing.since, now))} since ${formatSlackDateTime(ongoing.since)}; ${formatMoney(perHour)} with each further hour.`;
     return `${lostSoFar} ${formatAdvice(ongoing.move_s, perHour)}`;
   }
-  const summary = `*${application}:* users are served. An outage costs about ${formatMoney(outage.total)}, ${formatMoney(perHour)} an hour.`;
+  const summary = `*${application}:* Muster knows of no outage. One costs about ${formatMoney(outage.total)}, ${formatMoney(perHour)} an hour.`;
   return standby === null ? summary : `${summary} ${formatStandbyCase(standby)}`;
 }
 

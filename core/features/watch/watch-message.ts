@@ -131,12 +131,11 @@ function formatFailuresByReason(fails: readonly string[]): string {
   return formatList(reasonTexts, 5);
 }
 
-const formatEarlierOutage = (
-  name: string,
-  { service, since, fails }: AvailabilityChange,
-  showsRegions: boolean,
-): string =>
-  `*Before:* ${service === 'not-served' ? `${name} was down` : 'a part failed'} from ${formatSlackTime(since)}: ${formatProbes(fails, formatFailuresByReason, showsRegions)}.`;
+function formatEarlierOutage(name: string, change: AvailabilityChange, showsRegions: boolean): string {
+  const { fails, isPartial, since } = change;
+  const outageText = `${name} ${isPartial ? 'failed for some users' : 'was down'}`;
+  return `*Before:* ${areUsersAffected(change) ? outageText : 'a part failed'} from ${formatSlackTime(since)}: ${formatProbes(fails, formatFailuresByReason, showsRegions)}.`;
+}
 
 function formatHeadline(name: string, app: ApplicationConfig, change: AvailabilityChange): string {
   const { service, was, since, isPartial, movedTo, users, isAway } = change;

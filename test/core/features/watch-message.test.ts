@@ -48,3 +48,11 @@ test('a message about one region names it only in its headline', () => {
     ]
   `);
 });
+
+test.each(['not-served', 'at-risk'] as const)(
+  'an outage of some users (%s) is not called down afterwards',
+  (service) => {
+    const lines = listEvidenceLines(toChange('served', BOTH), { ...partlyDown, service, isPartial: true });
+    expect(lines.at(-1)).toMatch(/^\*Before:\* shop failed for some users from 23:14 UTC/);
+  },
+);

@@ -53,6 +53,7 @@ test('on quiet days it says what the standby is worth', async () => {
   const { data, text } = await asked(seen('served', '2026-11-20T02:30:00.000Z'));
   expect(data).toMatchObject({ applications: [{ now: null, standby: { recommendation: 'invest' } }] });
   expect(text).toContain('4,000');
+  expect(text).toContain('Muster knows of no outage.');
 });
 
 test('figures that are missing or absurd are refused where the configuration is read', () => {
