@@ -14,7 +14,7 @@ module "muster" {
   region = "us-west-2"
 }
 
-# Optional: Aurora's own events from home. No operation needs it.
+# Optional: a copy of the runbooks in home, and Aurora's own events from there. No operation needs it.
 module "muster_home" {
   source     = "./muster"
   region     = "us-east-1"

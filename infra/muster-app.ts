@@ -3,7 +3,6 @@ import { getAccessStackName, listOtherAccounts } from '../core/base/access.ts';
 import type { Config } from '../core/base/config/schema.ts';
 import { DEFAULT_PREFIX } from '../core/base/names.ts';
 import { listStopApplications } from '../core/traffic/stop/rules.ts';
-import { listAuroraClustersIn } from './constructs/topic.ts';
 import { applyContextFlags, getContextFlag } from './context-flags.ts';
 import { createDeploymentTarget, type DeploymentTarget, listHomeRegions, scopeToAccount } from './deployment-target.ts';
 import { AccessStack } from './stacks/access-stack.ts';
@@ -15,7 +14,7 @@ export interface MusterStacks {
   readonly muster: MusterStack;
   /** Undefined when no application uses the strategy `stop`. */
   readonly stop: StopStack | undefined;
-  /** One a home region that has an Aurora cluster. */
+  /** One for each home region, all in Muster's own account. */
   readonly homes: readonly HomeStack[];
   /** The stacks in other accounts, where applications live. */
   readonly otherAccounts: readonly { readonly access: AccessStack; readonly stop: StopStack | undefined }[];
@@ -79,11 +78,12 @@ export function addMusterStacks(app: Stage, config: Config): MusterStacks {
           terminationProtection,
         });
   const stop = addStopStack('Stop', { deployment: musterAccountDeployment, env });
-  const homes = listAuroraHomes(musterAccountDeployment).map(
+  const homes = listHomeRegions(deployment).map(
     (home) =>
       new HomeStack(app, `Home-${home}`, {
         stackName: `${deployment.prefix}-home`,
-        description: 'Muster: forwards events of Aurora from the home region to the standby region. Optional',
+        description:
+          'Muster: keeps the runbooks in the home region, and forwards events of Aurora to the standby. Optional',
         env: { ...env, region: home },
         deployment: musterAccountDeployment,
         home,
@@ -122,7 +122,3 @@ export const listMusterStacks = ({ muster, stop, homes, otherAccounts }: MusterS
     ...homes,
     ...otherAccounts.map(({ access }) => access),
   ].filter((stack) => stack !== undefined);
-
-/** Home regions with an Aurora cluster: where there is none, there is nothing to hear. */
-const listAuroraHomes = (deployment: DeploymentTarget): readonly string[] =>
-  listHomeRegions(deployment).filter((region) => listAuroraClustersIn(deployment, region).length > 0);

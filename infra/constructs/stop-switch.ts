@@ -1,4 +1,4 @@
-import { CfnDeletionPolicy, CfnResource, Duration, Fn, RemovalPolicy } from 'aws-cdk-lib';
+import { CfnResource, Duration, Fn, RemovalPolicy } from 'aws-cdk-lib';
 import type { IFunction } from 'aws-cdk-lib/aws-lambda';
 import { CfnHealthCheck, CfnRecordSet } from 'aws-cdk-lib/aws-route53';
 import { BlockPublicAccess, Bucket, BucketEncryption, type IBucket } from 'aws-cdk-lib/aws-s3';
@@ -103,11 +103,9 @@ export class StopSwitch extends Construct {
             healthCheckTags: [{ key: 'Name', value: `${deployment.prefix} ${name}: home is healthy and to be served` }],
           });
     if (primaryCheck !== flagCheck) primaryCheck.addResourceDependency(awaitDataResource);
-    if (traffic.recordsInStack === false) {
-      // Records outside the stack use the old check until `muster adopt-record` gives them its replacement.
-      flagCheck.cfnOptions.updateReplacePolicy = CfnDeletionPolicy.RETAIN;
-      return;
-    }
+    // Records outlive the stack, or were never in it. Without its pinned check, PRIMARY would send users home.
+    for (const check of [flagCheck, primaryCheck]) check.applyRemovalPolicy(RemovalPolicy.RETAIN_ON_UPDATE_OR_DELETE);
+    if (traffic.recordsInStack === false) return;
     const recordSets = buildFailoverPairSets(traffic, primaryCheck.attrHealthCheckId);
     const addRecords = (failoverRole: string) =>
       recordSets.filter(({ Failover }) => Failover === failoverRole).map((set) => this.#addRecord(set, traffic));

@@ -2,14 +2,14 @@ import type { StackProps } from 'aws-cdk-lib';
 import { CfnSubscription } from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
 import { RunbookBucket } from '../constructs/runbook-bucket.ts';
-import { AlarmTopic, subscribeToAuroraEvents } from '../constructs/topic.ts';
+import { AlarmTopic, listAuroraClustersIn, subscribeToAuroraEvents } from '../constructs/topic.ts';
 import { type DeploymentTarget, functionArn, homeTopicName } from '../deployment-target.ts';
 import { MusterBaseStack } from './own-stack.ts';
 
 /**
  * Everything that Muster deploys into a home region. It is optional, and no operation needs it.
  *
- * It forwards Aurora's events of home's clusters to the standby, and keeps the runbooks for a loss of the standby.
+ * It keeps the runbooks for a loss of the standby. If home has Aurora clusters, it forwards their events to the standby.
  */
 export class HomeStack extends MusterBaseStack {
   constructor(
@@ -19,6 +19,7 @@ export class HomeStack extends MusterBaseStack {
   ) {
     super(scope, id, props);
     new RunbookBucket(this, props.deployment, props.home);
+    if (listAuroraClustersIn(props.deployment, props.home).length === 0) return;
     const { topic } = new AlarmTopic(this, 'Aurora', homeTopicName(props.deployment));
     subscribeToAuroraEvents(this, props.deployment, props.home, topic);
     new CfnSubscription(this, 'Relay', {

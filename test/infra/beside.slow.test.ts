@@ -11,8 +11,11 @@ import type { Config } from '../../core/base/config/schema.ts';
 import { ALARM_DOC_HEADINGS, toHeadingAnchor } from '../../infra/constructs/alarms.ts';
 import { createDeploymentTarget } from '../../infra/deployment-target.ts';
 import { createMusterApp } from '../../infra/muster-app.ts';
+import { inAnotherAccount } from '../../sandbox/rehearsal/scenarios/accounts.ts';
 import { ROOT } from '../contract/sources.ts';
 import { everyTemplate, type Resource, synthesize, type Template, type Templates } from './template.ts';
+
+const RETAINED = { DeletionPolicy: 'RetainExceptOnCreate', UpdateReplacePolicy: 'Retain' };
 
 let config: Config;
 let templates: Templates;
@@ -121,7 +124,12 @@ describe('the switch of the strategy stop', () => {
   test('leaves the records to adopt-record if muster.yaml says so, and keeps a check that they may use', async () => {
     const template = await withTraffic({ recordsInStack: false });
     expect(template.ofType('AWS::Route53::RecordSet')).toEqual([]);
-    expect(template.ofType('AWS::Route53::HealthCheck')).toMatchObject([{ UpdateReplacePolicy: 'Retain' }]);
+    expect(template.ofType('AWS::Route53::HealthCheck')).toMatchObject([RETAINED]);
+  });
+
+  test('keeps the checks that its records name when the application or the stack goes', async () => {
+    const template = await withTraffic({ homeCheckId: 'own' });
+    expect(template.ofType('AWS::Route53::HealthCheck')).toMatchObject([RETAINED, RETAINED]);
   });
 
   test('keeps the flag when the stack goes', () => {
@@ -145,6 +153,20 @@ test('home has a topic, Aurora’s events, their way to the standby and a bucket
     ]);
     expect(home.ofType('AWS::SNS::Subscription')[0]?.Properties.Endpoint).toContain('lambda:us-west-2:');
   }
+});
+
+test('a home without Aurora, or with it in another account, has the bucket for the runbook and nothing else', async () => {
+  const moved = inAnotherAccount(config);
+  const { blog } = moved.applications;
+  if (blog === undefined) throw new Error('muster.yaml has no application blog');
+  const applications = { ...moved.applications, blog: { ...blog, database: { kind: 'none' as const } } };
+  const { homes } = await synthesize({ ...moved, applications });
+  expect(homes.map((home) => home.ofType('AWS::S3::Bucket')[0]?.Properties.BucketName)).toEqual([
+    'muster-runbooks-111122223333-us-east-1',
+    'muster-runbooks-111122223333-us-east-2',
+  ]);
+  for (const home of homes)
+    expect(Object.values(home.resources).map(({ Type }) => Type)).toEqual(['AWS::S3::Bucket', 'AWS::S3::BucketPolicy']);
 });
 
 describe('alarms', () => {
