@@ -1,16 +1,16 @@
 import { relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { packagePath } from '../infra/package-path.ts';
-import { writePackage } from '../infra/terraform/package.ts';
+import { listForeignPaths, writePackage } from '../infra/terraform/package.ts';
 import { ensureBuilt } from './built.ts';
 import { readConfig } from './config-file.ts';
-import { withUsageErrors } from './usage.ts';
+import { UsageError, withUsageErrors } from './usage.ts';
 
 const USAGE = `usage: muster package [--out DIR] [--config muster.yaml] [--deploy-during-operation OPERATION]
 
   Writes the deployment of muster.yaml as files: templates, the functions' code, the state machines and a Terraform
   module. With them you can deploy Muster without installing it and without CDK (docs/deploy.md). It does not call AWS.
-  --out DIR         the folder to write to (default package); its folders templates and code are replaced
+  --out DIR         the folder to write to (default package); an earlier package there is replaced
   --config FILE     another muster.yaml
   --deploy-during-operation OPERATION
                     deploys although this operation is running
@@ -33,6 +33,13 @@ export function packageCommand(args: readonly string[]): Promise<number> {
       return 0;
     }
     const config = await readConfig(values.config);
+    const foreignPaths = listForeignPaths(values.out);
+    if (foreignPaths.length > 0) {
+      throw new UsageError(
+        `it would replace ${foreignPaths.join(', ')}, and that folder holds no earlier package`,
+        'Nothing was changed. Name a new or empty folder with --out.',
+      );
+    }
     await ensureBuilt('wire');
     const overriddenOperationId = values['deploy-during-operation'];
     const context = overriddenOperationId === undefined ? {} : { deployDuringOperation: overriddenOperationId };

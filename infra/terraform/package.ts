@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { CfnParameter, DefaultStackSynthesizer, type IReusableStackSynthesizer, type Stack } from 'aws-cdk-lib';
@@ -12,6 +12,10 @@ import { createZip } from './zip.ts';
 /** The one parameter of the templates: the bucket that the functions' code was uploaded to. */
 const BUCKET_PARAMETER = 'CodeBucket';
 
+const REPLACED_FOLDERS = ['templates', 'code'];
+/** In the head of main.tf. It must stay, because the packages of earlier versions are known by it. */
+const PACKAGE_MARK = '# Written by `npx muster package`';
+
 /** One stack, for whatever deploys it: main.tf, or a script. */
 export interface PackagedStack {
   readonly name: string;
@@ -23,6 +27,15 @@ export interface PackagedStack {
   readonly code: readonly string[];
   /** Parameters that take the name of the bucket. */
   readonly bucketParameters: readonly string[];
+}
+
+/** Returns the paths that `writePackage` would replace, unless they belong to an earlier package. */
+export function listForeignPaths(packageFolder: string): readonly string[] {
+  const moduleFile = join(packageFolder, 'main.tf');
+  if (existsSync(moduleFile) && readFileSync(moduleFile, 'utf8').includes(PACKAGE_MARK)) return [];
+  return [...REPLACED_FOLDERS, 'main.tf', 'stacks.json']
+    .map((name) => join(packageFolder, name))
+    .filter((path) => existsSync(path));
 }
 
 /** A deployment as files that need neither Muster nor CDK. Throws TemplateLimitError where CloudFormation would refuse it. */
@@ -53,7 +66,11 @@ export function writePackage(
     const assembly = musterApp.app.synth();
     // Before anything is removed, so that a refusal leaves the last package whole.
     requireWithinTemplateLimits(assembly.stacks);
-    for (const folder of ['templates', 'code']) {
+    mkdirSync(packageFolder, { recursive: true });
+    // First, so that a package that was interrupted has its mark.
+    // Not copied: an installed file may be read-only, and its copy could then not be replaced next time.
+    writeFileSync(join(packageFolder, 'main.tf'), readFileSync(packagePath('infra/terraform/main.tf')));
+    for (const folder of REPLACED_FOLDERS) {
       rmSync(join(packageFolder, folder), { recursive: true, force: true });
       mkdirSync(join(packageFolder, folder), { recursive: true });
     }
@@ -61,8 +78,6 @@ export function writePackage(
       writeStack(assembly, stack, stacksWithCode.has(stack), config, packageFolder),
     );
     writeFileSync(join(packageFolder, 'stacks.json'), `${JSON.stringify({ stacks: packagedStacks }, null, 2)}\n`);
-    // Not copied: an installed file may be read-only, and its copy could then not be replaced next time.
-    writeFileSync(join(packageFolder, 'main.tf'), readFileSync(packagePath('infra/terraform/main.tf')));
     return packagedStacks;
   } finally {
     rmSync(synthFolder, { recursive: true });

@@ -1,13 +1,14 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { loadArtifacts, loadConfigOrExample } from '../../cli/artifacts.ts';
+import { packageCommand } from '../../cli/package.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import { OPERATION_KINDS } from '../../core/base/kinds.ts';
 import { AWAIT_CHECK_FUNCTION, FLAG_ENDPOINT_FUNCTION, MAIN_FUNCTIONS } from '../../core/operations/functions.ts';
-import { type PackagedStack, writePackage } from '../../infra/terraform/package.ts';
+import { listForeignPaths, type PackagedStack, writePackage } from '../../infra/terraform/package.ts';
 import { ROOT } from '../contract/sources.ts';
 import { unzip } from './unzip.ts';
 
@@ -31,6 +32,29 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const templateOf = ({ template }: PackagedStack) => JSON.parse(readFileSync(join(out, template), 'utf8'));
+
+describe('the folder of a package', () => {
+  test.each(['main.tf', 'stacks.json', 'templates/page.html', 'code/app.js'])(
+    'is refused, and stays as it is, if it has a team’s own %s',
+    async (file) => {
+      const printed = vi.spyOn(console, 'error').mockImplementation(() => {});
+      onTestFinished(() => printed.mockRestore());
+      const own = mkdtempSync(join(folder, 'own-'));
+      mkdirSync(dirname(join(own, file)), { recursive: true });
+      writeFileSync(join(own, file), 'ours');
+      const [name] = file.split('/');
+      expect(await packageCommand(['--config', join(ROOT, 'muster.yaml'), '--out', own])).toBe(2);
+      expect(printed).toHaveBeenCalledWith(expect.stringContaining(`it would replace ${own}/${name}, and`));
+      expect([readdirSync(own), readFileSync(join(own, file), 'utf8')]).toEqual([[name], 'ours']);
+    },
+  );
+
+  test('may be new, hold an earlier package, or hold other files', () => {
+    const own = mkdtempSync(join(folder, 'own-'));
+    writeFileSync(join(own, 'muster.yaml'), 'ours');
+    expect([join(own, 'new'), out, own].flatMap(listForeignPaths)).toEqual([]);
+  });
+});
 
 describe('a package', () => {
   test('has every stack of the deployment, each with its region', () => {
