@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { type CodeVariable, listChangingCodeVariables } from '../../core/plan/infrastructure-code.ts';
-import { observeTraffic } from '../../lambdas/aws/traffic.ts';
+import { isRoutedByLocation, observeTraffic } from '../../lambdas/aws/traffic.ts';
 import { readConfig } from '../config-file.ts';
 import { UsageError, withUsageErrors } from '../usage.ts';
 import { readCodeFiles } from './checkout.ts';
@@ -15,7 +15,8 @@ const USAGE = `usage: muster drift DIR [--app NAME] [--active REGION] [--config 
 
   DIR              a checkout of the infrastructure code
   --app NAME       only this application
-  --active REGION  the region where it is active (default: the one that DNS shows)
+  --active REGION  the region where it is active (default: the one that DNS shows; needed with latency or geolocation
+                   records)
   --config FILE    the configuration (default muster.yaml)
 
 exit status: 0 nothing differs, 1 something differs, 2 wrong usage`;
@@ -99,9 +100,12 @@ async function findActiveRegion(
       `${name} is never active in ${requestedRegion}: write --active ${app.home} or --active ${app.standby}`,
     );
   }
+  const refuse = (why: string): UsageError =>
+    new UsageError(`it is unknown where ${name} is active (${why}): name the region with --active REGION`);
+  if (isRoutedByLocation(app.traffic)) throw refuse('its records answer by location, so DNS may differ elsewhere');
   const traffic = await observeTraffic(app);
   const answer = traffic.known ? traffic.value.answer : undefined;
   if (answer === 'home' || answer === 'standby') return app[answer];
   const why = traffic.known ? `DNS leads to ${answer === 'mixed' ? 'both regions' : 'neither region'}` : traffic.why;
-  throw new UsageError(`it is unknown where ${name} is active (${why}): name the region with --active REGION`);
+  throw refuse(why);
 }

@@ -28,7 +28,8 @@ export async function observeTraffic(app: ApplicationConfig): Promise<Observed<T
   });
 }
 
-const isRoutedByLocation = (traffic: ApplicationConfig['traffic']): boolean =>
+/** Whether the answer of DNS depends on where the resolver is. */
+export const isRoutedByLocation = (traffic: ApplicationConfig['traffic']): boolean =>
   'routing' in traffic && (traffic.routing === 'latency' || traffic.routing === 'geolocation');
 
 interface ResolverView {

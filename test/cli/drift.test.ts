@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { Resolver } from 'node:dns/promises';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -83,6 +84,33 @@ describe('the patch', () => {
     const { status, out, err } = await drift();
     expect([status, out]).toEqual([1, '']);
     expect(err).toContain('terraform.tfvars: active_region is eu-west-1, and must be us-east-1');
+  });
+});
+
+describe('the active region', () => {
+  /** Runs `muster drift` while DNS shows home. */
+  async function driftWithRouting(routing: string, args: readonly string[] = []) {
+    const config = (await readFile(CONFIG, 'utf8')).replace(
+      /strategy: stop\n(.*?) {6}flag:.*?threshold: 3\n/s,
+      `strategy: record\n      routing: ${routing}\n$1`,
+    );
+    await write({
+      'muster.yaml': config.replaceAll(/resolvers: .*/g, 'resolvers: [127.0.0.1]'),
+      'terraform.tfvars': 'active_region = "us-west-2"\n',
+    });
+    const resolve = async (name: string) => [name.includes('us-west-2') ? '192.0.2.2' : '192.0.2.1'];
+    vi.spyOn(Resolver.prototype, 'resolve4').mockImplementation(resolve as never);
+    return drift([folder, '--config', join(folder, 'muster.yaml'), ...args]);
+  }
+  const PATCHED = { status: 1, out: expect.stringContaining('+active_region = "us-east-1"') };
+
+  test('is the one that DNS shows', async () => {
+    expect(await driftWithRouting('weighted')).toMatchObject(PATCHED);
+  });
+  test.each(['latency', 'geolocation'])('must be named with %s records', async (routing) => {
+    const refused = { status: 2, out: '', err: expect.stringMatching(/answer by location.*--active REGION/) };
+    expect(await driftWithRouting(routing)).toEqual(refused);
+    expect(await driftWithRouting(routing, ['--active', HOME])).toMatchObject(PATCHED);
   });
 });
 
