@@ -61,6 +61,18 @@ export async function readCallerIdentity(region: string): Promise<AwsIdentity> {
   }
 }
 
+/** Returns why `readCallerIdentity` failed, and what to do about it. */
+export function describeIdentityFailure(
+  error: unknown,
+  region: string,
+): { readonly what: string; readonly todo: string } {
+  if (error instanceof NoCredentials) return { what: error.message, todo: error.todo };
+  return {
+    what: `STS in ${region} failed: ${describeAwsError(error).text}`,
+    todo: "check this machine's network and status.aws",
+  };
+}
+
 /** The SDK parses an endpoint of the environment or the profile at the first call. */
 function toEndpointError(error: unknown): UsageError | undefined {
   const { code, input } = (error ?? {}) as { code?: string; input?: string };

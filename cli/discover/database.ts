@@ -33,7 +33,6 @@ export function findDatabase(
   inventory: Inventory,
   { nameStems, isOnlyApplication }: DatabaseHints,
 ): SearchResult<DatabaseDraft> {
-  const globalClusters = listGlobalClusters(inventory);
   const usableDatabases = listUsableDatabases(inventory);
   const nameMatches = findDatabasesNamedAfter(nameStems, inventory);
   const [draft, ...others] = nameMatches.length === 0 && isOnlyApplication ? usableDatabases : nameMatches;
@@ -41,7 +40,11 @@ export function findDatabase(
     const homeCluster = findCluster(draft.home, inventory.home);
     return toKnownResult(homeCluster?.instances === undefined ? draft : { ...draft, instances: homeCluster.instances });
   }
-  return toSearchResult<DatabaseDraft>(undefined, globalClusters, listUsableNames(inventory));
+  const { home, standby } = inventory;
+  // Instances outside a cluster, such as read replicas, are listed in `unmoved`.
+  const listings = [listGlobalClusters(inventory), home.clusters, standby.clusters, home.unmoved, standby.unmoved];
+  const isComplete = listings.every((listing) => listing.isComplete);
+  return toSearchResult<DatabaseDraft>(undefined, { isComplete }, listUsableNames(inventory));
 }
 
 const listUsableNames = memoize((inventory: Inventory) => listUsableDatabases(inventory).map(formatDatabaseName));

@@ -1,9 +1,9 @@
 import { parseArgs } from 'node:util';
-import { NoCredentials, readCallerIdentity } from '../aws-account.ts';
+import { type AwsIdentity, describeIdentityFailure, readCallerIdentity } from '../aws-account.ts';
 import { requireWritableOutput } from '../files.ts';
 import { type RegionPair, requireRegionPair, UsageError, withUsageErrors } from '../usage.ts';
 import { draftApplications } from './draft.ts';
-import { createEmptyInventory, type Inventory, mergeInventories } from './inventory.ts';
+import { createEmptyInventory, mergeInventories } from './inventory.ts';
 import { readAccount } from './read-account.ts';
 import { AccountReader } from './reader.ts';
 import { writeDraftFile } from './schema-link.ts';
@@ -87,36 +87,37 @@ export async function runDiscovery(scope: DiscoveryScope, answers: InitAnswers):
   const { pair, files, offline } = scope;
   if (offline && files.length === 0) throw new UsageError('--offline needs at least one --tfstate');
   const stateInventory = files.length === 0 ? undefined : await readTerraform(files, pair);
+  const identity = offline ? undefined : await identifyCaller(pair);
+  if (typeof identity === 'number') return identity;
   const reader = new AccountReader();
-  try {
-    const { account: accountInventory, callerArn } = offline
-      ? { account: createEmptyInventory(pair), callerArn: undefined }
-      : await readSignedInAccount(pair, reader);
-    const inventory =
-      stateInventory === undefined ? accountInventory : mergeInventories(accountInventory, stateInventory);
-    const rendered = renderConfig(draftApplications(inventory), answers, {
-      pair,
-      account: accountInventory.account,
-      callerArn,
-      inventory,
-      failedReads: listDistinctFailures(reader),
-      files,
-    });
-    return { ...rendered, failedReadCount: reader.failedReads.length, callerArn };
-  } catch (error) {
-    if (!(error instanceof NoCredentials)) throw error;
-    console.error(`muster: ${error.message}\n  What to do: ${error.todo}`);
-    return 1;
-  }
+  const accountInventory =
+    identity === undefined ? createEmptyInventory(pair) : await readAccount(pair, identity.account, reader);
+  const inventory =
+    stateInventory === undefined ? accountInventory : mergeInventories(accountInventory, stateInventory);
+  const callerArn = identity?.arn;
+  const rendered = renderConfig(draftApplications(inventory), answers, {
+    pair,
+    account: accountInventory.account,
+    callerArn,
+    inventory,
+    failedReads: listDistinctFailures(reader),
+    files,
+  });
+  return { ...rendered, failedReadCount: reader.failedReads.length, callerArn };
 }
 
-async function readSignedInAccount(
-  pair: RegionPair,
-  reader: AccountReader,
-): Promise<{ account: Inventory; callerArn: string }> {
-  const { account, arn } = await readCallerIdentity(pair.standby);
-  console.error(`Reading account ${account} as ${arn}: ${pair.home} and ${pair.standby}.`);
-  return { account: await readAccount(pair, account, reader), callerArn: arn };
+/** Prints who reads the account. If STS does not tell, it prints why and returns the exit status. */
+async function identifyCaller({ home, standby }: RegionPair): Promise<AwsIdentity | number> {
+  try {
+    const identity = await readCallerIdentity(standby);
+    console.error(`Reading account ${identity.account} as ${identity.arn}: ${home} and ${standby}.`);
+    return identity;
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    const { what, todo } = describeIdentityFailure(error, standby);
+    console.error(`muster: ${what}\n  What to do: ${todo}`);
+    return 1;
+  }
 }
 
 /** One line an action and region, however many clusters it was asked about. */

@@ -307,7 +307,11 @@ function mergeRegions(account: RegionInventory, terraform: RegionInventory, merg
       'uuid' in trigger ? trigger.uuid : `${trigger.bus}/${trigger.name}`,
     ),
     gateways: merge(account.gateways, terraform.gateways, (gateway) => gateway.host),
-    unmoved: merge(account.unmoved, terraform.unmoved, (each) => `${each.kind} ${each.name}`),
+    unmoved: {
+      ...merge(account.unmoved, terraform.unmoved, (each) => `${each.kind} ${each.name}`),
+      // The account lists only database instances here, so a queue that only the state has is no gap in that list.
+      isComplete: account.unmoved.isComplete,
+    },
     tables: merge(account.tables, terraform.tables, identity),
     secrets: merge(account.secrets, terraform.secrets, identity),
   };

@@ -5,7 +5,7 @@ import { DEFAULT_PREFIX } from '../../core/base/names.ts';
 import { withSlashCommand } from '../../core/base/slash-command.ts';
 import type { ConfigResult } from '../../core/config/parse.ts';
 import { formatSingleApproverWarning } from '../../core/engine/approvals.ts';
-import { type AwsIdentity, describeAwsError, NoCredentials, readCallerIdentity } from '../aws-account.ts';
+import { type AwsIdentity, describeIdentityFailure, readCallerIdentity } from '../aws-account.ts';
 import { checkConfigAndPrintWarnings, readConfig } from '../config-file.ts';
 import { connectToMuster } from '../remote.ts';
 import { withUsageErrors } from '../usage.ts';
@@ -214,13 +214,7 @@ async function checkCredentials(
     return { account: identity.account, findings };
   } catch (error) {
     const means = 'nothing in AWS can be checked';
-    const problem =
-      error instanceof NoCredentials
-        ? { what: error.message, todo: error.todo }
-        : {
-            what: `STS in ${region} failed: ${describeAwsError(error).text}`,
-            todo: "check this machine's network and status.aws",
-          };
+    const problem = describeIdentityFailure(error, region);
     return { account: undefined, findings: [bad(area, { ...problem, means })] };
   }
 }

@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { VERSION } from '../../core/base/version.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { arcHomeLost } from '../../sandbox/rehearsal/scenarios/arc.ts';
@@ -211,6 +213,16 @@ describe('parts without a right to read them', () => {
     expect(out).toMatch(/active: # FILL IN: .*its scaling target was not seen/);
   });
 
+  test.each(['DescribeDBInstances', 'DescribeDBClusters'])(
+    'without %s, the database is to be filled in',
+    async (denied) => {
+      cli.deny = ({ action }) => action === denied;
+      const { out } = await cli.muster(['discover', '--home', 'eu-west-1', '--standby', 'eu-central-1', '--out', '-']);
+      expect(problemsOf(out)).toContain('applications.app.database.globalCluster');
+      expect(out).not.toMatch(/^ +database: \{ kind: none \}/m);
+    },
+  );
+
   test('services that could not be read are to be filled in, not left out', async () => {
     cli.deny = ({ service }) => service === 'ecs';
     const { out } = await cli.muster(['discover', ...PAIR, '--out', '-']);
@@ -306,4 +318,14 @@ test.each([
   expect(said.err).toMatch(sentence);
   expect(said.err).toContain('What to do:');
   expect(said.err).not.toMatch(/\n\s+at /);
+});
+
+test('an STS that drops the connection is named, with what to do', async () => {
+  const server = createServer((socket) => socket.resetAndDestroy()).listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const said = await cli.muster(['discover', ...PAIR, '--out', '-'], { AWS_ENDPOINT_URL: endpoint });
+  expect(said).toMatchObject({ status: 1, out: '' });
+  expect(said.err).toMatch(/^muster: STS in us-west-2 failed: .*\n {2}What to do: check this machine's network.*\n$/);
 });

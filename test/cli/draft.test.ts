@@ -6,6 +6,7 @@ import {
   type EcsService,
   type GlobalCluster,
   type Inventory,
+  mergeInventories,
   type RegionInventory,
 } from '../../cli/discover/inventory.ts';
 import { completeListing, type Listing, partialListing, type SearchResult } from '../../cli/discover/search-result.ts';
@@ -248,6 +249,23 @@ describe('bounds', () => {
 describe('the database', () => {
   const databaseOf = (globalClusters: Listing<GlobalCluster>, more: Partial<Inventory> = {}) =>
     only(draftApplications(inventory(['shop'], { globalClusters, ...more }))).database;
+
+  test.each([
+    ['home', 'clusters'],
+    ['home', 'unmoved'],
+    ['standby', 'clusters'],
+    ['standby', 'unmoved'],
+  ] as const)('is not called absent if the list %s.%s could not be read', (side, list) => {
+    const unread = { ...inventory(['shop'])[side], [list]: partialListing([]) };
+    expect(databaseOf(completeListing([]), { [side]: unread }).kind).toBe('not seen');
+  });
+
+  test('is absent although Terraform state has a queue, which the account is not asked for', () => {
+    const account = inventory(['shop'], { globalClusters: completeListing([]) });
+    const unmoved = partialListing([{ kind: 'aws_sqs_queue' as const, name: 'jobs' }]);
+    const merged = mergeInventories(account, { ...account, home: { ...account.home, unmoved } });
+    expect(only(draftApplications(merged)).database.kind).toBe('absent');
+  });
 
   test('with an unclear name is left to a person, with the candidates', () => {
     const globalClusters = completeListing([global('alpha'), global('beta')]);
