@@ -4,9 +4,9 @@ import { formatNamesById } from '../../core/base/people.ts';
 import { type Refusal, refuse } from '../../core/base/refusals.ts';
 import { err, ok, type Result } from '../../core/base/result.ts';
 import { checkConfirmation } from '../../core/engine/approvals.ts';
-import { isAwaitingRecheck, STAY_CHOICE } from '../../core/engine/drafts.ts';
+import { isAwaitingRecheck, readDraft, STAY_CHOICE } from '../../core/engine/drafts.ts';
 import type { GroupRequest } from '../../core/engine/group-request.ts';
-import type { EventData, PersonLock } from '../../core/engine/ledger.ts';
+import { type EventData, type PersonLock, toEvents } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getOperationConfig } from '../../core/engine/self-test.ts';
 import { createTerms, isSameTerms } from '../../core/engine/terms.ts';
@@ -24,6 +24,8 @@ const DRAFT_TTL_S = 15 * 60;
 const SECOND_SAMPLE_WITHIN_S = 20;
 /** The function that checks home has ended by then (core/operations/functions.ts). */
 const HOME_CHECKS_TIMEOUT_S = 60;
+
+const PLAN_CHANGED_REASON = 'its plan changed at the moment of the request';
 
 export interface RequestInput {
   /** The caller has proved this identity and its role. */
@@ -99,9 +101,17 @@ export async function requestOperation(
     ...(notCounted && { notCounted }),
     ...(input.group && { group: input.group }),
   };
-  await ledger.append(ledger.op(id), (records) =>
-    records.some((r) => r.event.type === 'operation-requested') ? undefined : { type: 'operation-requested', by, data },
-  );
+  const { records } = await ledger.append(ledger.op(id), (currentRecords) => {
+    const events = toEvents(currentRecords);
+    if (events.some(({ type }) => type === 'operation-requested' || type === 'operation-ended')) return undefined;
+    // A check of home may have replaced the plan since it was loaded. The draft holds the lock by now, and only its end
+    // releases that.
+    return readDraft(events)?.revision === input.shownRevision
+      ? { type: 'operation-requested', by, data }
+      : { type: 'operation-ended', by, data: { outcome: 'refused', why: PLAN_CHANGED_REASON } };
+  });
+  if (!records.some(({ event }) => event.type === 'operation-requested'))
+    return rejectStaleDraft(operation, PLAN_CHANGED_REASON);
   const isExecutionClosed = (await startExecution(deps.environment, id)) === 'closed';
   return isExecutionClosed ? rejectStaleDraft(operation, 'its operation is already over') : { kind: 'started' };
 }

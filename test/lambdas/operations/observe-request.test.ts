@@ -280,6 +280,19 @@ describe('the lock of an application', () => {
       'operation-requested',
     ]);
   });
+  test('is released, and nothing is requested, if the plan changes during the request', async () => {
+    let isChanged = false;
+    const { request, ledger, context } = world((point) => {
+      if (isChanged || point !== 'append') return;
+      isChanged = true;
+      const choices = [{ choice: 'proposed', plan: lost.plan, planHash: 'another', facts: lost.facts }] as const;
+      ledger.put(ledger.op(OTHER), { type: 'draft-seen-again', by: 'muster', data: { choices, isNews: true } });
+    });
+    const calls = fakeAws({ StartExecution: {} });
+    expect(await request(OTHER)).toMatchObject({ kind: 'refused', refusal: { code: 'draft-gone' } });
+    expect((await loadOperation(ledger, OTHER))?.request.requestedAt).toBeUndefined();
+    expect([calls, await findLockHolder(context, 'shop')]).toEqual([[], undefined]);
+  });
   test('that another holds starts nothing', async () => {
     const { request, held } = world();
     held(ID);
