@@ -15,7 +15,13 @@ interface ReplicationEvents {
   /** Written when the list changes. */
   'copies-read': { readonly behind: readonly LaggingReplica[] };
   /** The one message in the channel. With `isOver`, it says that the standby follows again. */
-  'copies-told': { readonly channel: string; readonly ts: string; readonly isOver: boolean };
+  'copies-told': {
+    readonly channel: string;
+    readonly ts: string;
+    readonly isOver: boolean;
+    /** The `what` of each copy that it names. Left out before version 4 of the ledger. */
+    readonly shown?: readonly string[];
+  };
 }
 
 declare module '../../engine/ledger.ts' {
@@ -48,6 +54,13 @@ const CONSECUTIVE_WINDOW_MS = 2.5 * REPLICATION_CHECK_INTERVAL_MINUTES * 60_000;
 
 const joinNames = (list: readonly LaggingReplica[]): string => list.map(({ what }) => what).join('\n');
 
+/** A message of an older version is taken to show the read before it. */
+function joinShownNames(history: readonly LedgerEvent[], message: ReplicationEvents['copies-told']): string {
+  if (message.shown !== undefined) return message.shown.join('\n');
+  const messageIndex = history.findLastIndex(({ type }) => type === 'copies-told');
+  return joinNames(history.slice(0, messageIndex).findLast((event) => event.type === 'copies-read')?.data.behind ?? []);
+}
+
 /**
  * Returns what is new in a read. A copy counts as behind only in the second read in a row, because a peak is over by
  * then. People get one message, which is edited. Pure.
@@ -68,10 +81,11 @@ export function findReplicationUpdate(
   );
   if (openMessage !== undefined) {
     const shouldNotify =
-      laggingReplicas.length === 0 || (isLaggingListChanged && confirmedLagging.length === laggingReplicas.length);
+      laggingReplicas.length === 0 ||
+      (confirmedLagging.length > 0 && joinNames(confirmedLagging) !== joinShownNames(history, openMessage));
     return {
       isLaggingListChanged,
-      notification: shouldNotify ? { behind: laggingReplicas, messageToEdit: openMessage } : undefined,
+      notification: shouldNotify ? { behind: confirmedLagging, messageToEdit: openMessage } : undefined,
     };
   }
   return {

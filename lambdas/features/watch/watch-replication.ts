@@ -55,7 +55,8 @@ export async function watchReplication(target: WatchTarget): Promise<void> {
     return;
   }
   const { channel, ts } = postResult.value;
-  const data = { channel, ts, isOver: notification.behind.length === 0 };
+  const shown = notification.behind.map(({ what }) => what);
+  const data = { channel, ts, isOver: shown.length === 0, shown };
   await ledger.append(stream, () => ({ type: 'copies-told', by: 'muster', data }));
 }
 

@@ -9,6 +9,8 @@ const read = (...behind: LaggingReplica[]) =>
   ({ type: 'copies-read', at: AT, data: { behind } }) as unknown as LedgerEvent;
 const told = (isOver = false) =>
   ({ type: 'copies-told', at: AT, data: { channel: 'C1', ts: '1.2', isOver } }) as unknown as LedgerEvent;
+const showing = (...replicas: LaggingReplica[]) =>
+  ({ ...told(), data: { ...told().data, shown: replicas.map(({ what }) => what) } }) as LedgerEvent;
 
 test.each<[string, LedgerEvent[], LaggingReplica[], boolean, unknown]>([
   ['all is well', [], [], false, undefined],
@@ -17,6 +19,22 @@ test.each<[string, LedgerEvent[], LaggingReplica[], boolean, unknown]>([
   ['a peak that is over', [read(carts)], [], true, undefined],
   ['one that people know', [read(carts), told()], [carts], false, undefined],
   ['a second one, for the first time', [read(carts), told()], [carts, photos], true, undefined],
+  [
+    'a second one, for the second time',
+    [read(carts), told(), read(carts, photos)],
+    [carts, photos],
+    false,
+    { behind: [carts, photos], messageToEdit: { channel: 'C1', ts: '1.2', isOver: false } },
+  ],
+  [
+    'a second one that was not yet confirmed when the message was posted',
+    [read(carts), read(carts, photos), showing(carts)],
+    [carts, photos],
+    false,
+    { behind: [carts, photos], messageToEdit: showing(carts).data },
+  ],
+  ['two that people know', [read(carts, photos), showing(carts, photos)], [carts, photos], false, undefined],
+  ['another one in place of the first', [read(carts), showing(carts)], [photos], true, undefined],
   [
     'it follows again',
     [read(carts), told()],
