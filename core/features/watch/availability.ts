@@ -158,11 +158,15 @@ export interface WatchEvents {
     readonly isAfterMove?: true;
     /** Muster moved the application to this region, which ended the outage. */
     readonly movedTo?: string;
+    /** People are paged for it. Left out before version 4 of the ledger. */
+    readonly needsPage?: true;
   };
   /** An alarm or an incident tool reported it first, and the watch checked once. Written before people are told. */
   'alert-heard': WatchEvidence & Pick<Alert, 'by' | 'says' | 'sentAt'>;
   /** The message in the channel that told people. Set as well if they were told in its thread. */
   'watch-told': { readonly channel: string; readonly ts: string; readonly service: Availability };
+  /** In a stream of its own. SNS has accepted a page for that `service-changed`, or for the application's group. */
+  'outage-paged': { readonly changeSeq: number };
   /** In a stream of the application's group. Written after SNS has accepted the page. */
   'group-paged': { readonly application: string };
 }

@@ -8,21 +8,41 @@ import {
   GROUP_PAGE_WINDOW_MS,
 } from '../../../core/features/watch/notifications.ts';
 import { formatGroupPageLine, formatOutagePage } from '../../../core/features/watch/watch-message.ts';
+import { listAvailabilityChanges } from '../../../core/steps/report/detected-outage.ts';
 import { publishPagerMessage } from '../../aws/pages.ts';
 import type { WatchTarget } from './watch-target.ts';
 
-/**
- * Pages people once, in addition to Slack. People who were just paged are already looking. The applications of a group
- * take turns, so the next one pages only if the page before was not sent.
- */
-export async function pageOutage(
-  { config, ledger, name, app, lastPageAttemptByGroup }: WatchTarget,
+/** People who were just paged are already looking. */
+export const shouldPage = (
+  { config }: WatchTarget,
   change: AvailabilityChange,
   history: readonly LedgerEvent[],
+): boolean =>
+  config.paging !== undefined &&
+  areUsersAffected(change) &&
+  chooseAlertDestination(change, history, Date.now()) === 'channel';
+
+/** Pages for the newest change that needs a page, while users are affected and until SNS has accepted one. */
+export async function pageOutage(target: WatchTarget, history: readonly LedgerEvent[]): Promise<void> {
+  const { config, ledger, name } = target;
+  const changes = listAvailabilityChanges(history);
+  const [newestChange, urgentChange] = [changes.at(-1), changes.findLast(({ data }) => data.needsPage)];
+  if (config.paging === undefined || !newestChange || !urgentChange || !areUsersAffected(newestChange.data)) return;
+  const stream = ledger.watch(`${name}/outage-pages`);
+  // A second page is better than none.
+  const [lastPageRecord] = await ledger.readNewest(stream, 1).catch(() => []);
+  if (lastPageRecord?.event.type === 'outage-paged' && lastPageRecord.event.data.changeSeq >= urgentChange.seq) return;
+  await sendOutagePage(target, config.paging.topicArn, urgentChange.data);
+  const event = { type: 'outage-paged', by: 'muster', data: { changeSeq: urgentChange.seq } } as const;
+  await ledger.append(stream, () => event, 'newest-only');
+}
+
+/** The applications of a group take turns, so the next one pages only if the page before was not sent. */
+async function sendOutagePage(
+  { config, ledger, name, app, lastPageAttemptByGroup }: WatchTarget,
+  topicArn: string,
+  change: AvailabilityChange,
 ): Promise<void> {
-  const { topicArn } = config.paging ?? {};
-  if (topicArn === undefined || !areUsersAffected(change)) return;
-  if (chooseAlertDestination(change, history, Date.now()) !== 'channel') return;
   const send = (subject: string, ...extraLines: readonly string[]): Promise<void> => {
     const text = withSlashCommand(
       [formatOutagePage(name, change, app), ...extraLines].join('\n'),

@@ -25,7 +25,7 @@ import { recordPlacement } from '../../engine/placement-history.ts';
 import { createFleetClients, type ObservationClients } from '../../plan/fleet.ts';
 import { showArmedDecision, watchArmedHome } from './armed.ts';
 import { postWatchMessage } from './notify.ts';
-import { pageOutage } from './page.ts';
+import { pageOutage, shouldPage } from './page.ts';
 import { watchReplication } from './watch-replication.ts';
 import { loadWatchContext, observeWatchTarget, type WatchTarget } from './watch-target.ts';
 
@@ -114,9 +114,16 @@ async function reportAvailability(target: WatchTarget, getSample: GetSample): Pr
   const believedAvailability = getBelievedAvailability(history, isAfterMove ? lastMove : undefined, availability);
   const change = await confirmChange(target, intendedRegion, believedAvailability, firstSample, getSample);
   if (change !== undefined) return recordAndNotify(target, { ...change, ...(isAfterMove && { isAfterMove }) }, history);
-  // The page was sent before the message to Slack, so only the message is missing.
-  if (unpostedEvent !== undefined && (availability ?? believedAvailability) === believedAvailability)
-    await postWatchMessage(target, unpostedEvent, history.slice(0, -1));
+  const isUnchanged = (availability ?? believedAvailability) === believedAvailability;
+  await awaitAllNotifications([
+    availability === 'served' ? undefined : pageOutage(target, history),
+    unpostedEvent && isUnchanged ? postWatchMessage(target, unpostedEvent, history.slice(0, -1)) : undefined,
+  ]);
+}
+
+/** A failure of one does not cut the other short. */
+async function awaitAllNotifications(notifications: readonly (Promise<void> | undefined)[]): Promise<void> {
+  for (const result of await Promise.allSettled(notifications)) if (result.status === 'rejected') throw result.reason;
 }
 
 async function recordAndNotify(
@@ -125,12 +132,12 @@ async function recordAndNotify(
   history: readonly LedgerEvent[],
 ): Promise<void> {
   const { ledger, name } = target;
-  await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data: change }));
-  const results = await Promise.allSettled([
-    pageOutage(target, change, history),
+  const data: AvailabilityChange = { ...change, ...(shouldPage(target, change, history) && { needsPage: true }) };
+  const { records } = await ledger.append(ledger.watch(name), () => ({ type: 'service-changed', by: 'muster', data }));
+  await awaitAllNotifications([
+    pageOutage(target, toEvents(records.slice(-WATCH_HISTORY_LENGTH))),
     postWatchMessage(target, change, history),
   ]);
-  for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
 /** Observes again until the result is certain. Returns undefined if people already know this state. */

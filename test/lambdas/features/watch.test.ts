@@ -101,6 +101,21 @@ test('users who are not served are a page and a message, once', async () => {
   expect(slack.posted).toHaveLength(1);
 });
 
+test('a page that SNS refuses is sent by a later run, once', async () => {
+  net.ask = () => ({ status: 503 });
+  await watched({ Publish: new Error('refused') });
+  expect(String((await watched({ Publish: new Error('refused') })).run.failure)).toContain('refused');
+  expect((await watched()).pages).toHaveLength(1);
+  expect([(await watched()).pages, slack.posted.length]).toEqual([[], 1]);
+});
+
+test('a page that SNS refused is not sent after the outage', async () => {
+  net.ask = () => ({ status: 503 });
+  await watched({ Publish: new Error('refused') });
+  net.ask = () => ({ status: 200 });
+  expect([(await watched()).pages, (await watched()).pages]).toEqual([[], []]);
+});
+
 describe('applications of a group that fail together', () => {
   const NAMES = ['shop', 'blog', 'wiki'];
   beforeEach(() => {
