@@ -79,6 +79,16 @@ const listApiObservations = ({ cluster, services, workers }: RegionPlacement): r
 export const wereApisAsked = (placement: Placement, region: string): boolean =>
   !listApiObservations(getRegionPlacement(placement, region)).some(lacksCredentials);
 
+/** Returns whether a part of the region answered. A region that could not be checked has neither answered nor is lost. */
+export function hasRegionAnswered(placement: Placement, region: string): boolean {
+  const regionPlacement = getRegionPlacement(placement, region);
+  const { frontDoor } = regionPlacement;
+  return (
+    (frontDoor.known && frontDoor.value.result !== 'silent') ||
+    listApiObservations(regionPlacement).some((observed) => observed.known)
+  );
+}
+
 /** Returns whether nothing in the region answered: neither its load balancer nor any of its APIs. */
 export function isRegionLost(placement: Placement, region: string): boolean {
   const regionPlacement = getRegionPlacement(placement, region);

@@ -1,6 +1,7 @@
 import type { VetoPoll, VetoWindow } from '../../engine/armed.ts';
 import { getElapsed_s } from '../../engine/format/text.ts';
 import type { Operation } from '../../engine/operation.ts';
+import { hasRegionAnswered } from '../../plan/placement.ts';
 import {
   type ArmedDecision,
   type ArmedFacts,
@@ -27,14 +28,15 @@ export function decideVetoWindow(
   { hasHomeAnswered, isVetoed }: Omit<VetoPoll, 'armed'> = {},
 ): VetoWindowDecision {
   const { app, now, placements } = facts;
-  const lostSince = placements.at(-1)?.lostSince[app.home];
   if (
-    lostSince === undefined ||
-    lostSince > operation.request.draftedAt ||
+    placements.some(({ placement }) => hasRegionAnswered(placement, app.home)) ||
     operation.home.answeredAt !== undefined ||
     hasHomeAnswered
   )
     return { does: 'stop', reason: `${app.home} is no longer silent` };
+  const lostSince = placements.at(-1)?.lostSince[app.home];
+  if (lostSince === undefined || lostSince > operation.request.draftedAt)
+    return createArmedHold('home-answers', `the watch could not check ${app.home} for a while`);
   if (facts.locks.length + operation.request.locksSinceRequest.length > 0)
     return createArmedHold('locked', 'a person has locked it');
   if (isVetoed) return createArmedHold('needs-people', 'a person has pressed Decline or Abort');

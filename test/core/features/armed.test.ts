@@ -173,7 +173,17 @@ describe('the veto window, which is announced at 7 s and ends at 70 s', () => {
     [
       'stop',
       'if it has answered once',
-      factsAt(70, { placements: row(70, { ...check(67), lostSince: { [HOME]: later(20) } }) }),
+      factsAt(70, { placements: row(70, { ...check(67), lostSince: { [HOME]: later(46) } }).with(1, check(36, 'ok')) }),
+    ],
+    [
+      'home-answers',
+      'after a gap of the watch, in which home gave no answer',
+      factsAt(70, { placements: row(-100, { ...check(67), lostSince: { [HOME]: later(67) } }) }),
+    ],
+    [
+      'home-answers',
+      'if home could not be checked',
+      factsAt(30, { placements: row(30, { ...check(27), lostSince: {} }) }),
     ],
     ['locked', 'at once if a person locks it', factsAt(30, { locks: [LOCK] })],
     ['not-ready', 'if readiness has failed meanwhile', factsAt(70, finding('fail'))],
