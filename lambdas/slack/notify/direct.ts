@@ -1,6 +1,5 @@
 import type { Config } from '../../../core/base/config/schema.ts';
 import { listEligibleApprovers } from '../../../core/engine/approvals.ts';
-import { isArmedRequest } from '../../../core/engine/armed.ts';
 import type { Message } from '../../../core/engine/format/block-kit.ts';
 import type { EventData, LedgerRecord } from '../../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
@@ -18,7 +17,10 @@ interface DirectMessageDependencies {
   readonly config: Config;
 }
 
-/** The conversation of the app with the person who asked takes the place of the channel, with the thread and all. For Muster's own request, that is the first approver. */
+/**
+ * The conversation of the app with the person who asked takes the place of the channel, with the thread and all. If the
+ * requester has no Slack account, that is the first approver.
+ */
 export async function postToRequester(
   { ledger, slack, config }: DirectMessageDependencies,
   id: string,
@@ -29,9 +31,7 @@ export async function postToRequester(
   const account = [
     operation?.request.requesterSlack,
     ...(config.people[operation?.request.requester ?? '']?.slack ?? []),
-    ...(operation && isArmedRequest(operation)
-      ? listEligibleApprovers(config, operation).flatMap(({ slack }) => slack)
-      : []),
+    ...(operation ? listEligibleApprovers(config, operation).flatMap(({ slack }) => slack) : []),
   ].find((candidate) => candidate !== undefined && /^[UW][A-Z0-9]+$/.test(candidate));
   const problemAndFix = findChannelProblem(failedPost.failure);
   if (account === undefined || problemAndFix === undefined) return failedPost;

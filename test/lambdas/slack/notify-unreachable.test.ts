@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { SlackRefusal } from '../../../lambdas/slack/notify/refusal.ts';
 import type { SlackChannel } from '../../../simulator/slack/model.ts';
-import { asked, type Streams, underWay } from '../../core/messages-world.ts';
+import { asked, Streams, underWay } from '../../core/messages-world.ts';
 import { NotifyWorld } from '../notify-world.ts';
 
 afterEach(() => {
@@ -39,6 +39,17 @@ test('each approver but the requester is asked in a message of their own, once a
   await world.draw();
   await world.draw(new Map());
   // The requester has the operation's own message.
+  expect([...asks.keys()]).toEqual(['U0ANA', 'U0BO', 'U0CHEN']);
+  expect([asks.get('U0BO'), asks.get('U0CHEN')]).toEqual([[true], [true]]);
+});
+
+test('approvers are asked directly if the requester has no Slack account', async () => {
+  const [draft] = asked().events();
+  if (draft?.type !== 'operation-drafted') throw new Error('it begins with the draft');
+  const requester = { requester: 'pat', requesterSlack: 'arn:aws:iam::111122223333:user/pat' };
+  const streams = new Streams().op('operation-drafted', { ...draft.data, ...requester });
+  const { world, asks } = archived(streams.request().ask());
+  await world.draw();
   expect([...asks.keys()]).toEqual(['U0ANA', 'U0BO', 'U0CHEN']);
   expect([asks.get('U0BO'), asks.get('U0CHEN')]).toEqual([[true], [true]]);
 });
