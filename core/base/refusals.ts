@@ -191,6 +191,10 @@ const REFUSALS = {
     'This was not counted: the others have time to answer until {at}. After that you can decide alone.',
     'Call them by phone: {others}. If no one answers, type `/dr approve-alone {application}` again then.',
   ],
+  'alone-not-paged': [
+    'This was not counted: Muster could not page the others, and tries again every minute.',
+    'Call them by phone: {others}. Once the thread says that they were paged, type `/dr approve-alone {application}` again.',
+  ],
   'requester-not-alone': [
     'You requested this, so you cannot press {choice} alone.',
     'Another approver must press it: {others}. You can press Abort while that is possible.',

@@ -24,7 +24,7 @@ import { getStepTitle } from './format/text.ts';
 import type { VoteChoice } from './ledger.ts';
 import { findApprovedRound, getCurrentRound, type Operation } from './operation.ts';
 import { getDeclineEffect } from './rounds.ts';
-import { findSoloVote, getSoloApprovalTime } from './solo-approval.ts';
+import { findSoloVote, getSoloApprovalTime, haveAllPagesFailed } from './solo-approval.ts';
 import { getStepRules, type StepId } from './steps.ts';
 import type { HasTerms } from './terms.ts';
 
@@ -333,6 +333,8 @@ function checkRoundVote(ballot: Ballot, identity: Identity, request: VoteRequest
         others: otherApprovers,
         application: operation.application,
       });
+    if (haveAllPagesFailed([operation]))
+      return refuse('alone-not-paged', { others: otherApprovers, application: operation.application });
     return isNonceOutdated ? refuse('request-outdated') : undefined;
   }
   const earlierApproval = round.votes.find((vote) => vote.choice === 'approve' && vote.identity === identity.id);

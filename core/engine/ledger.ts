@@ -106,9 +106,18 @@ export interface EventData {
     /** Left out unless a move was approved, and before version 4. */
     readonly intent?: Intent;
   };
-  /** Written before people are paged out of band, so that no stage is paged twice. Stages count from 1. */
+  /**
+   * Written before people are paged out of band, so that no stage is paged twice. After a failed page it is written only
+   * once SNS has accepted one. Stages count from 1.
+   */
   'approval-paged': { readonly round: number; readonly stage: number; readonly stages: number; readonly why: string };
-  'approval-page-failed': { readonly round: number; readonly stage: number; readonly error: string };
+  'approval-page-failed': {
+    readonly round: number;
+    readonly stage: number;
+    readonly error: string;
+    /** This stage has failed before. */
+    readonly isRetry?: true;
+  };
   /** Slack or the paging topic accepted Muster's announcement at `at`, which starts the veto window (armed.ts). */
   'armed-announced': { readonly via: 'slack' | 'page'; readonly at: string };
   'step-started': { readonly step: StepId; readonly region: string };

@@ -35,6 +35,15 @@ export function listUnansweredRounds(
   return roundsSoFar.slice(lastAnsweredIndex + 1);
 }
 
+/** Returns whether Muster has tried to page for the unanswered requests, and SNS has accepted no page. Pure. */
+export function haveAllPagesFailed(operations: readonly Pick<Operation, 'rounds'>[]): boolean {
+  const unansweredRounds = operations.flatMap(({ rounds }) => listUnansweredRounds(rounds, rounds.at(-1)));
+  return (
+    unansweredRounds.some(({ pageFailedAt }) => pageFailedAt !== undefined) &&
+    unansweredRounds.every(({ sentPageStages = [] }) => sentPageStages.length === 0)
+  );
+}
+
 /**
  * Returns what the approver types to confirm. An approver who decides alone always types the region, because no second
  * person checks the plan.

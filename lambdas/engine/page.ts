@@ -7,7 +7,7 @@ import type { ApprovalRound, Vote } from '../../core/engine/folds/rounds.ts';
 import { isAskingWithGroup, isGroupRound } from '../../core/engine/groups.ts';
 import type { EventData } from '../../core/engine/ledger.ts';
 import { getCurrentRound, type Operation } from '../../core/engine/operation.ts';
-import { findSoloVote, listUnansweredRounds } from '../../core/engine/solo-approval.ts';
+import { findSoloVote, haveAllPagesFailed, listUnansweredRounds } from '../../core/engine/solo-approval.ts';
 import { publishPagerMessage } from '../aws/pages.ts';
 import type { RetryPolicy } from '../base/clients.ts';
 import { toCallFailure } from '../base/errors.ts';
@@ -36,10 +36,12 @@ export interface DuePage {
   readonly why: string;
 }
 
+const PAGE_RETRY_INTERVAL_MS = 60_000;
+
 /**
  * Returns the page that is due for the open round, or undefined if none is. A round that follows an unanswered one
  * pages at once. So does a round that the channel does not show, for the reason `postingProblem`. Missed stages are
- * skipped. Pure.
+ * skipped, and a failed one is due again after a minute. Pure.
  */
 export function findDuePage(
   operation: Operation,
@@ -54,7 +56,9 @@ export function findDuePage(
   const stageMinutes = armedPages?.minutes ?? (isUrgent ? [0, ...rule.page_minutes] : rule.page_minutes);
   const elapsed_minutes = (now_ms - Date.parse(round.askedAt)) / 60_000;
   const stage = stageMinutes.filter((after_minutes) => elapsed_minutes >= after_minutes).length;
-  if (stage <= round.pagedStage) return undefined;
+  const isRetryDue =
+    round.pageFailedAt !== undefined && now_ms - Date.parse(round.pageFailedAt) >= PAGE_RETRY_INTERVAL_MS;
+  if (stage <= (isRetryDue ? 0 : round.pagedStage)) return undefined;
   const after_minutes = stageMinutes[stage - 1] ?? 0;
   const why =
     after_minutes === 0
@@ -105,7 +109,7 @@ async function findPostingProblem(
   { ledger, config, now_ms }: StepDependencies,
 ): Promise<string | undefined> {
   const round = rounds.at(-1);
-  if (round === undefined || round.pagedStage > 0 || now_ms() - Date.parse(round.askedAt) < POST_GRACE_MS)
+  if (round === undefined || round.sentPageStages?.length || now_ms() - Date.parse(round.askedAt) < POST_GRACE_MS)
     return undefined;
   const postedEvent = (await ledger.read(ledger.view(id))).findLast(
     ({ event }) => event.type === 'message-posted',
@@ -114,7 +118,24 @@ async function findPostingProblem(
   return postedEvent.data.channel === config.slack.channel ? undefined : 'Muster cannot write in its Slack channel';
 }
 
-/** Pages the approvers, once per stage. The event is written before sending, so a crash cannot cause a second page. */
+/** Returns false if the ledger already has this stage. A retry is always recorded. */
+async function recordPage({ ledger }: StepDependencies, id: string, page: DuePage, isRetry: boolean): Promise<boolean> {
+  const { appended } = await ledger.append(ledger.op(id), (records) =>
+    !isRetry &&
+    records.some(
+      ({ event }) =>
+        event.type === 'approval-paged' && event.data.round === page.round && event.data.stage >= page.stage,
+    )
+      ? undefined
+      : { type: 'approval-paged', by: 'step:read-approval', data: page },
+  );
+  return appended !== undefined;
+}
+
+/**
+ * Pages the approvers, once per stage. The event is written before sending, so a crash cannot cause a second page.
+ * After a failure it is written afterwards, so a page that is still under way lets no one approve alone.
+ */
 export async function pageIfDue(operation: Operation, deps: PagingDependencies): Promise<void> {
   const topicArn = deps.config.paging?.topicArn;
   // The self-test has an alarm of its own, and perhaps another channel.
@@ -129,17 +150,10 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
   // The first member that waits for the answer pages for its whole group.
   const members = await loadMembersIfGroupRound(operation, deps);
   if (members !== undefined && members.find(isAskingWithGroup)?.id !== operation.id) return;
-  const { appended } = await deps.ledger.append(deps.ledger.op(operation.id), (records) =>
-    records.some(
-      (record) =>
-        record.event.type === 'approval-paged' &&
-        record.event.data.round === duePage.round &&
-        record.event.data.stage >= duePage.stage,
-    )
-      ? undefined
-      : { type: 'approval-paged', by: 'step:read-approval', data: duePage },
-  );
-  if (appended === undefined) return;
+  const { pageFailedAt, pagedStage = 0 } = getCurrentRound(operation) ?? {};
+  const isAfterFailure = pageFailedAt !== undefined || haveAllPagesFailed(members ?? [operation]);
+  const isRetry = duePage.stage <= pagedStage;
+  if (!isAfterFailure && !(await recordPage(deps, operation.id, duePage, isRetry))) return;
   const now = new Date(deps.now_ms()).toISOString();
   const { subject, text } = deps.pageFormatter.formatDue(operation, deps.config, now, duePage.why, members);
   try {
@@ -149,7 +163,12 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
     );
   } catch (error) {
     // The approval continues without the page. Slack still has the request, and the thread says that the page failed.
-    const data = { round: duePage.round, stage: duePage.stage, error: toCallFailure(error).text };
+    const data = {
+      round: duePage.round,
+      stage: duePage.stage,
+      error: toCallFailure(error).text,
+      ...(isRetry && { isRetry }),
+    };
     await deps.ledger.append(deps.ledger.op(operation.id), () => ({
       type: 'approval-page-failed',
       by: 'step:read-approval',
@@ -157,6 +176,7 @@ export async function pageIfDue(operation: Operation, deps: PagingDependencies):
     }));
     return;
   }
+  if (isAfterFailure) await recordPage(deps, operation.id, duePage, isRetry);
   if (findVetoWindow(operation) !== undefined)
     await recordArmedAnnouncement(deps, operation.id, { via: 'page', at: new Date(deps.now_ms()).toISOString() });
 }

@@ -172,7 +172,7 @@ describe('the Slack group that narrows the approvers', () => {
   });
 });
 
-test('a page that SNS refuses is reported in the thread, and sent only once', async () => {
+test('a page that SNS refuses is reported in the thread, and tried again once a minute', async () => {
   const stage = await setStage('page-fails');
   const { world } = stage;
   world.lose(HOME);
@@ -184,7 +184,7 @@ test('a page that SNS refuses is reported in the thread, and sent only once', as
   const { operation } = await askedFor(stage);
   await stage.pass(5 * 60);
   expect(of(world, operation, 'approval-paged')).toHaveLength(1);
-  expect(of(world, operation, 'approval-page-failed')).toHaveLength(1);
+  expect(of(world, operation, 'approval-page-failed')).toHaveLength(2);
   expect(world.services.sns.published()).toEqual([]);
   for (const records of world.ledger().values()) expect(describeChainFault(records)).toBeUndefined();
 });

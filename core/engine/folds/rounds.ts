@@ -35,8 +35,12 @@ export interface ApprovalRound {
   readonly nonce: string;
   /** The newest task token of the waiting state machine. */
   readonly token: string | undefined;
-  /** The newest stage of paging. 0 if people were not paged. */
+  /** The newest stage of paging that Muster tried to send. 0 if there is none. */
   readonly pagedStage: number;
+  /** The stages that did not fail. */
+  readonly sentPageStages?: readonly number[];
+  /** When the newest page failed. Undefined if it did not. */
+  readonly pageFailedAt?: string | undefined;
   readonly votes: readonly Vote[];
   /** When Muster's own request was announced, and why Muster did not vote for it (core/engine/armed.ts). */
   readonly announcedAt?: string;
@@ -91,7 +95,17 @@ export function foldRounds(
     case 'approval-waiting':
       return updateRound(rounds, event.data.round, { token: event.data.token });
     case 'approval-paged':
-      return updateRound(rounds, event.data.round, { pagedStage: event.data.stage });
+    case 'approval-page-failed': {
+      const { round, stage } = event.data;
+      const { sentPageStages = [] } = rounds.find((candidate) => candidate.round === round) ?? {};
+      const otherStages = sentPageStages.filter((sentStage) => sentStage !== stage);
+      const isSent = event.type === 'approval-paged';
+      return updateRound(rounds, round, {
+        pagedStage: stage,
+        sentPageStages: isSent ? [...otherStages, stage] : otherStages,
+        pageFailedAt: isSent ? undefined : event.at,
+      });
+    }
     case 'armed-announced':
       return updateRound(rounds, 1, { announcedAt: event.data.at });
     case 'approval-decided': {

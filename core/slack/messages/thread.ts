@@ -203,6 +203,7 @@ function formatEvent(
       return `*Muster paged the approvers* (${stageText}): ${quoteText(why, 300)}`;
     }
     case 'approval-page-failed':
+      if (event.data.isRetry) return undefined;
       return `Muster could not send page ${event.data.stage}: ${quoteText(event.data.error, 300)}. *Call the approvers by phone.*`;
     case 'operation-revived':
       return `Muster started it again: ${quoteText(event.data.why, 400)}`;

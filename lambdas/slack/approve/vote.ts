@@ -1,4 +1,3 @@
-import type { Config } from '../../../core/base/config/schema.ts';
 import { type Refusal, refuse } from '../../../core/base/refusals.ts';
 import { foldAbort, usesAbortStream } from '../../../core/engine/abort.ts';
 import {
@@ -6,17 +5,20 @@ import {
   createBallot,
   evaluateQuorum,
   evaluateVote,
+  formatRemainingApprovers,
   isStopChoice,
 } from '../../../core/engine/approvals.ts';
 import { isApproval, isVoteTooLate } from '../../../core/engine/folds/rounds.ts';
+import { isGroupRound } from '../../../core/engine/groups.ts';
 import { type EventData, type LedgerRecord, toEvents, type VoteChoice } from '../../../core/engine/ledger.ts';
 import { foldOperation, getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { getOperationConfig } from '../../../core/engine/self-test.ts';
-import { getRequiredConfirmation } from '../../../core/engine/solo-approval.ts';
+import { getRequiredConfirmation, haveAllPagesFailed } from '../../../core/engine/solo-approval.ts';
 import { needsApproverReason } from '../../../core/plan/approval.ts';
 import { getRepeatCommandParts } from '../../../core/plan/live-drill.ts';
 import type { Plan } from '../../../core/plan/plan.ts';
 import { wakeExecution } from '../../aws/executions.ts';
+import { loadGroupOperations } from '../../engine/groups.ts';
 import { loadOperation } from '../../engine/ledger.ts';
 import type { RequestContext } from '../context.ts';
 import type { IncomingVote } from './incoming.ts';
@@ -58,7 +60,7 @@ export async function recordVote(
   const verifyOnce = (): Promise<Refusal | undefined> => (verification ??= verifyVoter(context, incomingVote));
   // The lookup may take seconds, in which the request may be decided or expire. So the vote is judged again before it
   // is written.
-  await evaluateIncomingVote(context.config, loadedOperation, incomingVote, verifyOnce);
+  await evaluateIncomingVote(context, loadedOperation, incomingVote, verifyOnce);
   const abortVerdict = usesAbortStream(incomingVote.choice)
     ? await recordAbort(context, incomingVote, verifyOnce)
     : undefined;
@@ -75,7 +77,7 @@ export async function recordVote(
     ]);
     const operation = foldOperation(incomingVote.operation, toEvents(events), toEvents(votes), toEvents(aborts));
     if (operation === undefined) return undefined;
-    const verdict = abortVerdict ?? (await evaluateIncomingVote(context.config, operation, incomingVote, verifyOnce));
+    const verdict = abortVerdict ?? (await evaluateIncomingVote(context, operation, incomingVote, verifyOnce));
     refusal = verdict.refusal;
     if (refusal !== undefined && isRefusalRecorded(votes, incomingVote, refusal)) return undefined;
     return {
@@ -137,7 +139,7 @@ async function recordAbort(
     const operation = await loadOperation(context.ledger, incomingVote.operation);
     if (operation === undefined) return undefined;
     const { abort, isOperationEnding } = foldAbort(toEvents(records));
-    verdict = await evaluateIncomingVote(context.config, operation, incomingVote, verifyVoter);
+    verdict = await evaluateIncomingVote(context, operation, incomingVote, verifyVoter);
     const { identity, refusal } = verdict;
     if (refusal === undefined && isOperationEnding) {
       const { id, application } = operation;
@@ -178,16 +180,27 @@ const isRefusalRecorded = (votes: readonly LedgerRecord[], incomingVote: Incomin
  * stop needs none.
  */
 async function evaluateIncomingVote(
-  config: Config,
+  context: RequestContext,
   operation: Operation,
   incomingVote: IncomingVote,
   verifyVoter: () => Promise<Refusal | undefined>,
 ): Promise<VoteVerdict> {
-  const operationConfig = getOperationConfig(config, operation.id);
+  const operationConfig = getOperationConfig(context.config, operation.id);
   const verdict = evaluateVote(createBallot(operationConfig, operation), incomingVote, new Date().toISOString());
   const identity = verdict.identity?.id ?? null;
   if (!verdict.accepted) return { identity, refusal: verdict.refusal };
-  return { identity, refusal: isStopChoice(incomingVote.choice) ? undefined : await verifyVoter() };
+  if (isStopChoice(incomingVote.choice)) return { identity, refusal: undefined };
+  const pagingRefusal = incomingVote.choice === 'approve-alone' ? await checkGroupPaged(context, operation) : undefined;
+  return { identity, refusal: pagingRefusal ?? (await verifyVoter()) };
+}
+
+/** One member pages for its whole group, so only its stream says that the pages failed. */
+async function checkGroupPaged({ config, ledger }: RequestContext, operation: Operation): Promise<Refusal | undefined> {
+  const [{ group }, round] = [operation.request, getCurrentRound(operation)];
+  if (group === undefined || round === undefined || !isGroupRound(operation, round)) return undefined;
+  if (!haveAllPagesFailed(await loadGroupOperations(ledger, group))) return undefined;
+  const others = formatRemainingApprovers(createBallot(config, operation), round);
+  return refuse('alone-not-paged', { others, application: group.name });
 }
 
 /** All other choices are about a step or the whole operation. */

@@ -62,6 +62,17 @@ describe('one person may approve alone', () => {
     expect(judged(askedTwice(), 1_808)).toBe('request-expired');
   });
 
+  test('not while every page has failed', () => {
+    const paged = (round: number, seconds: number) =>
+      timed({ type: 'approval-paged', by: 'muster', data: { round, stage: 1, stages: 2, why: '' } }, seconds);
+    const failed = (round: number, seconds: number) =>
+      timed({ type: 'approval-page-failed', by: 'muster', data: { round, stage: 1, error: '' } }, seconds);
+    const judgeAfter = (...pages: Events) => judged(askedTwice(alone, 'expired', pages), FROM_S);
+    expect(judgeAfter(paged(2, 910), failed(2, 911))).toBe('alone-not-paged');
+    expect(judgeAfter(paged(2, 910), failed(2, 911), paged(2, 980))).toBe('accepted');
+    expect(judgeAfter(paged(1, 908), paged(2, 910), failed(2, 911))).toBe('accepted');
+  });
+
   test('only where muster.yaml allows it', () => {
     expect(judged(askedTwice(config()), FROM_S, 'U0ANA', config())).toBe(NO);
     // A later deployment that allows it changes nothing for a running operation.

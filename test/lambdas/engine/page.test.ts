@@ -23,8 +23,18 @@ const rule = getApprovalRule(operationWith());
 const minutes = (count: number): number => at_ms(6 + count * 60);
 const paged = (stage: number, seconds: number, round = 1) =>
   timed({ type: 'approval-paged', by: 'step:read-approval', data: { round, stage, stages: 2, why: 'so' } }, seconds);
+const failed = (stage: number, seconds: number) =>
+  timed({ type: 'approval-page-failed', by: 'step:read-approval', data: { round: 1, stage, error: 'no' } }, seconds);
 
 describe('a page is due', () => {
+  test('again a minute after it failed, until SNS accepts it', () => {
+    const refused = [paged(1, 200), failed(1, 201)];
+    expect(findDuePage(operationWith(refused), rule, at_ms(260))).toBeUndefined();
+    expect(findDuePage(operationWith(refused), rule, at_ms(261))).toMatchObject({ stage: 1 });
+    expect(findDuePage(operationWith([...refused, failed(1, 262)]), rule, at_ms(321))).toBeUndefined();
+    expect(findDuePage(operationWith([...refused, paged(1, 262)]), rule, at_ms(400))).toBeUndefined();
+  });
+
   test('after three and after seven minutes without a decision, once each', () => {
     expect(findDuePage(operationWith(), rule, minutes(3) - 1)).toBeUndefined();
     expect(findDuePage(operationWith(), rule, minutes(3))).toMatchObject({ round: 1, stage: 1, stages: 2 });
@@ -115,6 +125,17 @@ describe('people are paged', () => {
       { type: 'approval-paged' },
       { type: 'approval-page-failed', data: { round: 1, stage: 1, error: 'no answer' } },
     ]);
+  });
+  test.each([
+    [{}, { type: 'approval-paged', data: { stage: 1 } }],
+    [silence(), { type: 'approval-page-failed', data: { stage: 1, isRetry: true } }],
+  ])('again after a failure, and the ledger has only the result', async (answer, result) => {
+    const { world, told } = await found([paged(1, 30), failed(1, 31)], 100, []);
+    const calls = fakeAws({ Publish: answer });
+    const operation = operationWith([paged(1, 30), failed(1, 31)]);
+    const deps = { ...world, now_ms: () => at_ms(100), pageFormatter: PAGE_FORMATTERS };
+    await pageIfDue(operation, deps as unknown as PagingDependencies);
+    expect([calls.length, told()]).toMatchObject([1, [result]]);
   });
   test('at once if the channel does not show the request', async () => {
     expect((await page({}, { after_minutes: 0.5 })).calls).toEqual([]);

@@ -3,6 +3,7 @@ import type { NewEvent } from '../../../core/engine/ledger.ts';
 import { formatGroupText, renderGroupMessage } from '../../../core/features/groups/group-message.ts';
 import { loadGroupView } from '../../../lambdas/features/groups/queries.ts';
 import { recordGroupVote, renderGroupVoteModal } from '../../../lambdas/features/groups/vote.ts';
+import { recordVote } from '../../../lambdas/slack/approve/vote.ts';
 import { asked, NONCE, config as single } from '../../core/messages-world.ts';
 import { ENVIRONMENT, memoryLedger } from '../memory-ledger.ts';
 
@@ -20,13 +21,14 @@ beforeEach(() => void vi.setSystemTime(OPENING.now));
 afterAll(() => void vi.useRealTimers());
 
 /** Ana has requested the group. Each member has the first `eventCounts[name]` of: drafted, requested, asked. */
-function requestGroup(eventCounts: Record<string, number> = {}) {
+function requestGroup(eventCounts: Record<string, number> = {}, ruleChange = {}) {
   const ledger = memoryLedger({ now: () => new Date().toISOString() });
   const put = (name: string, type: string, data: object, by = 'muster') =>
     ledger.put(ledger.op(toId(name)), { type, by, data } as NewEvent);
   for (const name of NAMES) {
     for (const { type, by, data } of OPENING.events().slice(0, eventCounts[name])) {
       const own = JSON.parse(JSON.stringify(data).replaceAll('"application":"shop"', `"application":"${name}"`));
+      if (type === 'operation-drafted') own.terms.rule = { ...own.terms.rule, ...ruleChange };
       put(name, type, type === 'operation-requested' ? { ...own, group } : own, by);
     }
   }
@@ -57,7 +59,7 @@ function requestGroup(eventCounts: Record<string, number> = {}) {
   const decide = (name: string) =>
     put(name, 'approval-decided', { round: 1, decision: 'approved', by: ['ana', 'chen'], votes: { seq: 0, mac: '' } });
   const loadView = async () => (await loadGroupView(context, group.id)) ?? expect.unreachable();
-  return { put, ask, decide, openDialog, submit, listVoted, loadView };
+  return { context, put, ask, decide, openDialog, submit, listVoted, loadView };
 }
 
 describe('an approval is bound to the members that its dialog shows', () => {
@@ -150,4 +152,20 @@ test('the message names a member that did not start, and each voter once', async
   await submit('approve', (await openDialog()).proof);
   for (const name of ['identity', 'shop']) decide(name);
   expect(JSON.stringify(renderGroupMessage(await loadView()).blocks).match(/Bo Larsen: approve/g)).toHaveLength(1);
+});
+
+test('no member is approved alone while the pages of its group fail', async () => {
+  const { context, put } = requestGroup({}, { alone_after_minutes: 10 });
+  const page = { round: 1, stage: 1, stages: 2, why: '' };
+  const approveAlone = (click: string) => {
+    const vote = { operation: toId('blog'), slackUser: 'U0BO', round: 1, nonce: NONCE, step: undefined, click };
+    const inputs = { choice: 'approve-alone', reason: 'why', typedConfirmation: 'us-west-2' } as const;
+    return recordVote(context, { ...vote, ...inputs }, async () => undefined);
+  };
+  put('identity', 'approval-paged', page);
+  put('identity', 'approval-page-failed', { round: 1, stage: 1, error: 'no answer' });
+  vi.setSystemTime('2026-11-20T23:26:00.000Z');
+  expect(await approveAlone('first')).toMatchObject({ code: 'alone-not-paged' });
+  put('identity', 'approval-paged', page);
+  expect(await approveAlone('second')).toBeUndefined();
 });
