@@ -131,14 +131,50 @@ function getSetToRestore({ before, after }: RecordSetChange, traffic: TrafficNam
   return wasRoutedHome ? before : withRecordTarget(before ?? after, traffic.standby, traffic);
 }
 
+/** A set that was moved with weight 0 keeps the weight that people have given it since, so that users can come home. */
+function withRaisedWeight(move: RecordSetChange, currentSet: RecordSet | undefined): RecordSetChange {
+  const { before, after } = move;
+  const Weight = currentSet?.Weight;
+  return before?.Weight === 0 && Weight !== undefined
+    ? { before: { ...before, Weight }, after: { ...after, Weight } }
+    : move;
+}
+
+/**
+ * Returns a fault if the weights would keep all users of a name in the region that is left, after `moves` are written.
+ * `traffic` faces the way home. Pure.
+ */
+export function findZeroWeightFault(
+  sets: readonly RecordSet[],
+  moves: readonly RecordSetChange[],
+  traffic: TrafficNames,
+): string | undefined {
+  const restoredSets = sets.map((set) => moves.find(({ after }) => getSetKey(after) === getSetKey(set))?.after ?? set);
+  const faults = restoredSets.flatMap((homeSet) => {
+    if (homeSet.Weight !== 0 || !leadsToDestination(homeSet, traffic)) return [];
+    const usedSets = filterByName(homeSet.Name ?? '', restoredSets).filter(
+      ({ Type, Weight = 0 }) => Type === homeSet.Type && Weight > 0,
+    );
+    const standbySet = usedSets.find((set) => isTargetAtHome(summarizeRecordSet(set).target, traffic));
+    if (standbySet === undefined || usedSets.some((set) => leadsToDestination(set, traffic))) return [];
+    const { name, type, setIdentifier } = summarizeRecordSet(homeSet);
+    const advice = sets.includes(homeSet)
+      ? 'It leads home already, so raise its weight only when the writer is at home'
+      : 'Change only the weights';
+    return `${name} ${type} '${setIdentifier}' has weight 0 and '${standbySet.SetIdentifier}' has ${standbySet.Weight}, so no user would come home. ${advice}`;
+  });
+  return faults.length === 0 ? undefined : faults.join('; ');
+}
+
 function planRestoreFromLedger(
   setsOfName: readonly RecordSet[],
   recordedMoves: readonly RecordSetChange[],
   traffic: TrafficNames,
 ): readonly RecordRestorePlan[] {
-  return recordedMoves.map((move) => {
+  return recordedMoves.map((recordedMove) => {
+    const currentSet = setsOfName.find((set) => getSetKey(set) === getSetKey(recordedMove.after));
+    const move = withRaisedWeight(recordedMove, currentSet);
     const { after } = move;
-    const currentSet = setsOfName.find((set) => getSetKey(set) === getSetKey(after));
     const setToRestore = getSetToRestore(move, traffic);
     // `force-home.sh` has no ledger. It points a set home, and cannot give it its health check back.
     const isHomeButNotRestored =

@@ -31,6 +31,8 @@ export interface SwitchProgress {
 export interface SwitchChange extends PendingChange {
   /** It moves no user, and only holds those who were moved. It is tried once. */
   readonly isBestEffort?: true;
+  /** The reconciler can make it after the operation (`observeDeferredChanges`). */
+  readonly isDeferrable?: true;
   /** Returns what people are told of a refusal that certainly had no effect. Undefined leaves it to the runner. */
   explainRefusal?(failure: AwsCallFailure, elapsed_s: number): string | undefined;
 }

@@ -59,8 +59,9 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
     if (observation.fault !== undefined) return { do: 'pause', why: `${observation.fault}, then choose Retry` };
     if (observation.apiProblem !== undefined && !areUsersFullyRouted(observation))
       return createRoute53WaitDecision(observation.apiProblem);
+    const isDeferred = shouldDeferChanges(observation, context);
     const pendingChanges = observation.changes.filter((change) => !(change.isBestEffort && wasTried(context, change)));
-    if (pendingChanges.length > 0)
+    if (pendingChanges.length > 0 && !isDeferred)
       return { do: 'change', changes: pendingChanges.map((change) => withAbortOrdering(change, context)) };
     if (observation.isSettling) return { do: 'wait', why: 'Route 53 has no new result of the health check yet' };
     if (!observation.routing.known) return { do: 'wait', why: observation.routing.why };
@@ -85,7 +86,7 @@ export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> =
           getTrafficMove(context.operation.plan)?.needsPin === true &&
           observation.isSet &&
           observation.changes.length === 0,
-        ...(observation.apiProblem === undefined ? {} : { recordsLeft: true }),
+        ...(observation.apiProblem === undefined && !isDeferred ? {} : { recordsLeft: true }),
       },
     };
   },
@@ -116,6 +117,15 @@ function formatCurrentRouting(
 
 const areUsersFullyRouted = ({ routing }: SwitchObservation): boolean =>
   routing.known && routing.value.answer === 'standby' && !routing.value.isIncomplete;
+
+const DEFER_AFTER_S = 30;
+
+/** A change that Route 53 does not take must not hold up `verify` and later waves, once a health check has moved the users. */
+const shouldDeferChanges = (observation: SwitchObservation, context: StepContext): boolean =>
+  context.elapsed_s >= DEFER_AFTER_S &&
+  areUsersFullyRouted(observation) &&
+  observation.changes.length > 0 &&
+  observation.changes.every((change) => change.isDeferrable && wasTried(context, change));
 
 /**
  * Without a database that was moved before, only this change decides which region serves. If an abort comes first, home

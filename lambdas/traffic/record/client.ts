@@ -1,5 +1,6 @@
 import { listRecordNames } from '../../../core/aws/alias.ts';
 import {
+  findZeroWeightFault,
   getPreviousTargets,
   planRecordMoves,
   planRecordRestore,
@@ -36,24 +37,33 @@ type WriteRecordSets = (moves: readonly RecordSetChange[]) => Promise<unknown>;
 
 export function createRecordClient(traffic: RecordTraffic, app: ApplicationConfig): TrafficClient {
   const retry = getRoute53Retry(app.home);
-  const toState = (moves: readonly RecordSetChange[], write: WriteRecordSets): SwitchState =>
-    moves.length === 0 ? SETTLED_SWITCH_STATE : pendingSwitchState(toSwitchChange(moves, traffic, write));
+  const toState = (
+    moves: readonly RecordSetChange[],
+    write: WriteRecordSets,
+    traits: Pick<SwitchChange, 'isDeferrable'> = {},
+  ): SwitchState =>
+    moves.length === 0
+      ? SETTLED_SWITCH_STATE
+      : pendingSwitchState({ ...toSwitchChange(moves, traffic, write), ...traits });
 
   function planMoveAway(sets: readonly RecordSet[], write: WriteRecordSets): SwitchState {
     const fault = findUnwritableSetsProblem(traffic, sets.map(summarizeRecordSet));
     return fault === undefined
-      ? toState(planRecordMoves(sets, traffic), write)
+      ? toState(planRecordMoves(sets, traffic), write, { isDeferrable: true })
       : blockedSwitchState(`${fault}: move it by hand`);
   }
 
   /** Writes the record sets again that were there before users left. */
-  const planFailbackRestore = async (sets: readonly RecordSet[], move: UserMove): Promise<RecordRestorePlan> =>
-    planRecordRestore(sets, await move.readEarlierMoves(), traffic);
+  async function planFailbackRestore(sets: readonly RecordSet[], move: UserMove): Promise<RecordRestorePlan> {
+    const plan = planRecordRestore(sets, await move.readEarlierMoves(), traffic);
+    const fault = plan.fault ?? findZeroWeightFault(sets, plan.moves, traffic);
+    return fault === undefined ? plan : { ...plan, fault };
+  }
 
   async function observe(move: UserMove, progress: SwitchProgress): Promise<SwitchState> {
-    const { acceptedAgo_s, attemptedActs } = progress;
-    // The first try needs the API, so no resolver may delay it.
-    if (attemptedActs.length > 0 && (await progress.haveUsersArrived())) return SETTLED_SWITCH_STATE;
+    const { acceptedAgo_s } = progress;
+    // Without an accepted change, a health check may have moved the users. They would return when home recovers.
+    if (acceptedAgo_s !== undefined && (await progress.haveUsersArrived())) return SETTLED_SWITCH_STATE;
     // Once Route 53 has accepted the change, the resolvers decide. The API may be down afterwards, or have no news.
     if (acceptedAgo_s !== undefined && acceptedAgo_s <= traffic.ttl_s + DNS_PROPAGATION_S) return SETTLED_SWITCH_STATE;
     const sets = await tryCall(readRecordSets(app, retry));

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import {
+  findZeroWeightFault,
   isSameRecordSet,
   listNewestRecordMoves,
   planRecordMoves,
@@ -8,6 +9,7 @@ import {
   withRecordTarget,
 } from '../../../core/aws/record-moves.ts';
 import type { RecordSet } from '../../../core/aws/record-sets.ts';
+import { createRecordClient } from '../../../lambdas/traffic/record/client.ts';
 import { config } from '../fixture.ts';
 
 const { blog } = config().applications;
@@ -184,4 +186,40 @@ test('a set that force-home.sh pointed home gets its health check back', () => {
   const moves = planRecordMoves([before], traffic);
   const bare = moves.map(({ after }) => withRecordTarget(after, home, traffic));
   expect(planRecordRestore(bare, moves, back).moves).toEqual([{ before: bare[0], after: before }]);
+});
+
+describe('after people gave home’s set weight 0', () => {
+  const homeSet = alias(home.target, { SetIdentifier: 'home', Weight: 0, HealthCheckId: 'h' });
+  const standbySet = alias(standby.target, { SetIdentifier: 'standby', Weight: 100 });
+  const moves = planRecordMoves([homeSet, standbySet], traffic);
+  const weigh = (home: number, standby: number): RecordSet[] => [
+    { ...moves[0]?.after, Weight: home },
+    { ...standbySet, Weight: standby },
+  ];
+  const preview = (sets: readonly RecordSet[]) => {
+    if (back.strategy !== 'record') throw new Error('blog has another strategy');
+    const move = { operationId: 'op', configuredApp: blog, isWayHome: true, readEarlierMoves: async () => moves };
+    return createRecordClient(back, blog).preview(sets, move);
+  };
+  test('the preview of a failback has a fault', async () => {
+    expect((await preview(weigh(0, 100))).fault).toMatch(/'home' has weight 0 .* only the weights/);
+    expect(findZeroWeightFault([homeSet, standbySet], [], back)).toContain('only when the writer is at home');
+  });
+  test.each([
+    [100, 0],
+    [10, 90],
+    [0, 0],
+  ])('the weights %i and %i end the fault, and stay', async (Weight, standbyWeight) => {
+    const { fault, candidateSets } = await preview(weigh(Weight, standbyWeight));
+    expect([fault, candidateSets]).toEqual([undefined, [{ ...homeSet, Weight }]]);
+  });
+  test('another set with a weight may lead home', () => {
+    const green = alias(home.target, { SetIdentifier: 'green', Weight: 100 });
+    expect(findZeroWeightFault([homeSet, green, standbySet], [], back)).toBeUndefined();
+  });
+  test('an early move is still undone', () => {
+    expect(planRecordRestore(weigh(0, 100), moves, back)).toEqual({
+      moves: [{ before: weigh(0, 100)[0], after: homeSet }],
+    });
+  });
 });

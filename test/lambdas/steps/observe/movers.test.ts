@@ -167,9 +167,21 @@ describe('the record of the strategy record', () => {
     const { decision } = await look(HOME_SET, 115, [acted('switch-traffic', POINT, 110)]);
     expect(decision).toMatchObject({ do: 'change', changes: [{ act: POINT }] });
   });
-  test('that points there is not checked any more, whatever became of the answer to its change', async () => {
-    const { calls, decision } = await look(HOME_SET, 130, [acted('switch-traffic', POINT, 110)]);
+  test('that was accepted is not checked any more once users are there', async () => {
+    const { calls, decision } = await look(HOME_SET, 400, [acted('switch-traffic', POINT, 110), noted(111)]);
     expect([calls, decision]).toMatchObject([[], { do: 'done', outcome: 'done' }]);
+  });
+  test('that was not accepted is repeated although a health check has moved users, then left to the reconciler', async () => {
+    const decideAfter = async (answer: Answer, elapsed_s: number, events = [acted('switch-traffic', POINT, 110)]) =>
+      switchTraffic.decide((await look(answer, 115, events)).seen, { ...context(115, events).context, elapsed_s });
+    const left = { do: 'done', data: { recordsLeft: true } };
+    expect(await decideAfter(HOME_SET, 5)).toMatchObject({ do: 'change', changes: [{ act: POINT }] });
+    expect(await decideAfter(HOME_SET, 30)).toMatchObject(left);
+    expect(await decideAfter(silence(), 5)).toMatchObject(left);
+    expect(await decideAfter(HOME_SET, 30, [])).toMatchObject({ do: 'change' });
+    expect(await decideAfter(at(POINT.target), 30)).toHaveProperty('data', { pinned: false });
+    led('home');
+    expect(await decideAfter(HOME_SET, 30)).toMatchObject({ do: 'change' });
   });
   test('that was accepted long ago and points home is moved again', async () => {
     led('home');
