@@ -1,5 +1,7 @@
+import { KIND_TRAITS } from '../../../core/base/kinds.ts';
 import { isAwaitingWave } from '../../../core/engine/groups.ts';
-import { findDecidingOperation } from '../../../core/engine/intent.ts';
+import { findIntentHolder } from '../../../core/engine/intent.ts';
+import { findApprovedRound, type Operation } from '../../../core/engine/operation.ts';
 import { listNeighbours } from '../../../core/plan/neighbours.ts';
 import { isMove } from '../../../core/plan/plan.ts';
 import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
@@ -20,14 +22,19 @@ export async function findOtherAppWritingToCache(
   for (const { application } of neighbours) {
     const { recent } = await loadOperationsBackTo(ledger, application);
     const [newest] = recent;
-    // One that is on its way takes the cache along. One that waits for its wave still serves where it is.
-    const hasRunningOperation = newest !== undefined && newest.ended === undefined && !isAwaitingWave(newest);
-    const decidingOperation = hasRunningOperation ? newest : findDecidingOperation(recent);
-    const region =
-      decidingOperation === undefined || !isMove(decidingOperation.plan)
-        ? config.applications[application]?.home
-        : decidingOperation.plan.to;
+    // One that is on its way takes the cache along.
+    const decidingOperation = newest !== undefined && isOnItsWay(newest) ? newest : findIntentHolder(recent);
+    const region = decidingOperation?.plan.to ?? config.applications[application]?.home;
     if (region === operation.plan.from) return application;
   }
   return undefined;
+}
+
+/** A move that waits for an approval or for its wave still serves where it is, and may stay there. */
+function isOnItsWay(operation: Operation): boolean {
+  const { abort, ended, plan, steps } = operation;
+  const isApproved = KIND_TRAITS[plan.kind].needsSecondApproval
+    ? steps.get('preflight')?.status === 'done'
+    : findApprovedRound(operation) !== undefined;
+  return isMove(plan) && isApproved && ended === undefined && abort === undefined && !isAwaitingWave(operation);
 }

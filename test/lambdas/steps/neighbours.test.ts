@@ -36,9 +36,26 @@ test('a lost region has no writer', async () => {
 });
 
 test('a neighbour that has left, or is leaving, takes the cache along', async () => {
-  expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', began))).toBeUndefined();
+  expect(
+    await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', [...began, ...approvedBy(60)])),
+  ).toBeUndefined();
   const gone = [...began, ...approvedBy(60), end('succeeded', 600)];
   expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', gone))).toBeUndefined();
   const declined = [...began, end('declined', 600)];
   expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', declined))).toBe('blog');
+});
+
+test('a neighbour keeps the cache while its move is not approved', async () => {
+  expect(await findOtherAppWritingToCache(SHARED.globalDatastore, contextOf('healthy', began))).toBe('blog');
+});
+
+test('a neighbour keeps the cache during an unfence, and until the second approval of its failback', async () => {
+  const { from, to } = moved.plan;
+  const findWriter = (plan: Partial<typeof moved.plan>) =>
+    findOtherAppWritingToCache(
+      SHARED.globalDatastore,
+      contextOf('healthy', [...opening({ ...moved.plan, ...plan }, moved.facts), ...approvedBy(60)]),
+    );
+  expect(await findWriter({ kind: 'unfence', from: to, to })).toBe('blog');
+  expect(await findWriter({ kind: 'failback', from, to })).toBe('blog');
 });
