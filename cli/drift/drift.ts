@@ -1,7 +1,8 @@
 import { parseArgs } from 'node:util';
+import { isRoutedByLocation } from '../../core/aws/record-sets.ts';
 import type { ApplicationConfig, Config } from '../../core/base/config/schema.ts';
 import { type CodeVariable, listChangingCodeVariables } from '../../core/plan/infrastructure-code.ts';
-import { isRoutedByLocation, observeTraffic } from '../../lambdas/aws/traffic.ts';
+import { observeTraffic } from '../../lambdas/aws/traffic.ts';
 import { readConfig } from '../config-file.ts';
 import { UsageError, withUsageErrors } from '../usage.ts';
 import { readCodeFiles } from './checkout.ts';

@@ -82,6 +82,14 @@ export function getRoutingPolicy(set: RecordSet): string | undefined {
   return set.SetIdentifier === undefined ? undefined : 'a routing policy that Muster does not know';
 }
 
+/** Returns whether Route 53 answers by a resolver's place. `routing` is a set's policy, or `traffic.routing`. */
+export const isLocationRouting = (routing: string | undefined): boolean =>
+  /^(latency|geolocation|geoproximity|IP-based)/.test(routing ?? '');
+
+/** Returns whether muster.yaml says that the application's record sets route by location. */
+export const isRoutedByLocation = (traffic: TrafficConfig): boolean =>
+  'routing' in traffic && isLocationRouting(traffic.routing);
+
 export const filterRecordSetsByName = (name: string, sets: readonly RecordSetSummary[]): readonly RecordSetSummary[] =>
   sets.filter((set) => set.name === normalizeHostName(name));
 

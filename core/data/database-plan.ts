@@ -51,6 +51,8 @@ interface DatabasePlanningFacts {
 
 export interface PromoteFacts extends DatabasePlanningFacts {
   readonly proposal: Proposal;
+  /** Unlike `traffic`, it allows for record sets that route by location. */
+  readonly areUsersInStandby: boolean;
   /** Home's largest instance, now or at the last readiness check. */
   readonly homeInstance?: InstanceSize | undefined;
   readonly at: string;

@@ -42,6 +42,12 @@ const isIntentCommitted = (operation: Operation): boolean =>
 export const findIntentHolder = (newestFirst: readonly Operation[]): Operation | undefined =>
   newestFirst.find(isIntentCommitted);
 
+/** Returns where the intent in force has the users, or undefined if the application was never moved. Pure. */
+export function findIntendedRegion(newestFirst: readonly Operation[]): string | undefined {
+  const intentHolder = findIntentHolder(newestFirst);
+  return intentHolder && getIntent(intentHolder).users;
+}
+
 /** Returns whether the steps that users notice have begun and are not over. They then decide what runs where. */
 export const isMoveUnderWay = (operation: Operation): boolean =>
   operation.ended === undefined &&

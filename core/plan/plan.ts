@@ -21,7 +21,7 @@ import { getPlannedCapacity, listLoadNotices, type PlannedLoad, planLoad, toLoad
 import { estimateForcedLoss_s, getLag, hasWriteAfter } from './loss.ts';
 import { listPlanWarnings, listStandardNotices } from './notices.ts';
 import { listWriteStopNotices, planOneRegionTables } from './one-region.ts';
-import { isPromoted } from './promoted.ts';
+import { areUsersInStandby, isPromoted } from './promoted.ts';
 import { findReasonToStay, proposeMethodForTopology } from './proposal.ts';
 import { toPlacement } from './to-placement.ts';
 import type { Topology } from './topology.ts';
@@ -136,7 +136,12 @@ export function planPromote(
   const homeInstance =
     (topology.database?.known ? topology.database.value.homeInstance : undefined) ?? topology.homeInstance;
   const decisionResult = rules.planPromote(
-    { ...topology, homeInstance, proposal: proposeMethodForTopology(topology) },
+    {
+      ...topology,
+      homeInstance,
+      proposal: proposeMethodForTopology(topology),
+      areUsersInStandby: areUsersInStandby(app, topology),
+    },
     choice,
   );
   if (!decisionResult.ok) return decisionResult;

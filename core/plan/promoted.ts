@@ -1,3 +1,4 @@
+import { isLocationRouting, isRoutedByLocation, isTargetAtHome } from '../aws/record-sets.ts';
 import type { ApplicationConfig } from '../base/config/schema.ts';
 import { getWriterKind } from '../data/database-state.ts';
 import { getTrafficRules } from '../traffic/kinds.ts';
@@ -11,6 +12,21 @@ export function isPromoted(app: ApplicationConfig, topology: Topology): boolean 
   });
   const isRoutedToStandby = topology.traffic.known && topology.traffic.value.answer === 'standby';
   return hasCapacity && isRoutedToStandby && !mayUsersReturnHome(app, topology) && hasWriterMoved(topology);
+}
+
+/**
+ * Returns whether users are known to be in the standby. While a set that routes by location leads home, the resolvers
+ * may give the standby every day. They then count only if people have approved the move there.
+ */
+export function areUsersInStandby(
+  app: ApplicationConfig,
+  { intendedRegion, isBegun, recordSets, traffic }: Topology,
+): boolean {
+  if (!traffic.known || traffic.value.answer !== 'standby') return false;
+  const mayOthersReachHome = recordSets?.known
+    ? recordSets.value.some(({ routing, target }) => isLocationRouting(routing) && isTargetAtHome(target, app.traffic))
+    : isRoutedByLocation(app.traffic);
+  return !mayOthersReachHome || isBegun === true || intendedRegion === app.standby;
 }
 
 /**

@@ -68,6 +68,8 @@ export interface TrafficRules {
   readonly propagation_s: number;
   /** Route 53 may move users by itself, and back when home answers again. */
   readonly canFailOverWithoutMuster: boolean;
+  /** Its record sets may answer by a resolver's place. */
+  readonly canRouteByLocation: boolean;
   /** What the plan of a failback stores and says beyond that of any strategy. */
   readonly failback: { readonly fields: Pick<TrafficPlan, 'flag'>; readonly notices: readonly string[] };
   /** Returns whether the switch still leads home. Null if the record sets do not show that. */

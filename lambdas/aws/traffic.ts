@@ -1,4 +1,5 @@
 import { getHealthUrl, getHostToResolve, listAddressTypes, listRecordNames } from '../../core/aws/alias.ts';
+import { isRoutedByLocation } from '../../core/aws/record-sets.ts';
 import type { TrafficObserved } from '../../core/aws/topology.ts';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../core/base/observed.ts';
@@ -27,10 +28,6 @@ export async function observeTraffic(app: ApplicationConfig): Promise<Observed<T
     ...(hasSilentResolver && { hasSilentResolver }),
   });
 }
-
-/** Whether the answer of DNS depends on where the resolver is. */
-export const isRoutedByLocation = (traffic: ApplicationConfig['traffic']): boolean =>
-  'routing' in traffic && (traffic.routing === 'latency' || traffic.routing === 'geolocation');
 
 interface ResolverView {
   /** Where each name and address type leads. They are kept apart, because one of them may lead to neither region. */
@@ -93,6 +90,18 @@ export function findSideByHeader(
 ): TrafficSide | undefined {
   const region = verify.regionHeader === undefined ? undefined : headers[verify.regionHeader.toLowerCase()]?.trim();
   return region === standby ? 'standby' : region === home ? 'home' : undefined;
+}
+
+/** Returns the side of these addresses, by what the fastest resolver gives for each region's target. */
+export async function locateAddresses(
+  addresses: readonly string[],
+  { traffic }: Pick<ApplicationConfig, 'traffic'>,
+  resolvers: readonly string[],
+): Promise<TrafficSide> {
+  const tryResolve = (name: string): Promise<readonly string[]> =>
+    Promise.any(resolvers.map((resolver) => resolveAddresses(resolver, name, RESOLVE_TIMEOUT_MS))).catch(() => []);
+  const [home, standby] = await Promise.all([tryResolve(traffic.home.target), tryResolve(traffic.standby.target)]);
+  return classifyAddresses(addresses, { home, standby });
 }
 
 /**

@@ -1,10 +1,11 @@
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { KIND_TRAITS, type OperationKind } from '../../core/base/kinds.ts';
 import { known } from '../../core/base/observed.ts';
-import { findIntentHolder, getIntent } from '../../core/engine/intent.ts';
+import { findIntendedRegion } from '../../core/engine/intent.ts';
 import type { Topology } from '../../core/plan/topology.ts';
 import { findLastMove } from '../../core/steps/switch-traffic/moved.ts';
 import { isDatabaseEndpointVerified } from '../../core/steps/verify/endpoint.ts';
+import { getTrafficRules } from '../../core/traffic/kinds.ts';
 import { toObserved, tryCall } from '../base/errors.ts';
 import { readBucketCopyFaults } from '../engine/known-faults.ts';
 import type { Ledger } from '../engine/ledger.ts';
@@ -38,8 +39,8 @@ export async function readPlanningHistory(
 }
 
 /**
- * Returns where Muster's newest finished move holds users, and whether the flag still does. A promote needs it only
- * without a database (core/plan/promoted.ts), so with one nothing is read.
+ * Returns where Muster's newest finished move holds users, and whether the flag still does. A promote with a database
+ * needs only the intent, and only if record sets may route by location (core/plan/promoted.ts).
  */
 async function readPriorMoveFacts(
   ledger: Ledger,
@@ -47,12 +48,16 @@ async function readPriorMoveFacts(
   app: ApplicationConfig,
   kind: OperationKind,
 ): Promise<Pick<Topology, 'lastMove' | 'intendedRegion' | 'flag' | 'isEndpointVerified'>> {
-  if (app.database.kind !== 'none' && KIND_TRAITS[kind].moves.to !== 'home') return {};
+  if (app.database.kind !== 'none' && KIND_TRAITS[kind].moves.to !== 'home') {
+    if (!getTrafficRules(app.traffic).canRouteByLocation) return {};
+    // An unreadable ledger entry must not prevent a promote.
+    const operations = await tryCall(loadOperationsBackTo(ledger, application));
+    return operations.ok ? { intendedRegion: findIntendedRegion(operations.value.recent) } : {};
+  }
   const [{ recent }, flag] = await Promise.all([loadOperationsBackTo(ledger, application), observeFlag(app)]);
-  const intentHolder = findIntentHolder(recent);
   return {
     lastMove: findLastMove(recent),
-    intendedRegion: intentHolder && getIntent(intentHolder).users,
+    intendedRegion: findIntendedRegion(recent),
     flag,
     isEndpointVerified: isDatabaseEndpointVerified(recent),
   };

@@ -82,8 +82,12 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
     notices: [...notices, ...listDatabaseNotices(context)],
   });
   const alreadyMovedReason = 'the database was moved before this operation';
+  const { application, home, isBegun } = context.topology;
+  const targetRefusal = checkMoveTarget(application, observed, target.arn);
   switch (getWriterKind(observed, target.arn)) {
     case 'global-writer':
+      // Users of a lost home cannot wait for a move that may never end.
+      if (targetRefusal !== undefined && home.verdict !== 'lost') return err(targetRefusal);
       return ok(
         adopt(
           mayHaveMovedByForce(context),
@@ -113,8 +117,6 @@ function planAdoption(context: PlanningContext): Result<DatabaseDecision, Refusa
       break;
   }
   if (getWriterMovement(observed) !== 'moving') return undefined;
-  const { application, home, isBegun } = context.topology;
-  const targetRefusal = checkMoveTarget(application, observed, target.arn);
   const { failover } = observed;
   const forced = failover?.dataLossAllowed ?? observed.status !== 'switching-over';
   // A switchover from or to a lost home cannot end, so a failover replaces it.
@@ -163,10 +165,10 @@ function mayHaveMovedByForce({ app, observed, target }: PlanningContext): boolea
  * to it would lose everything since.
  */
 function checkDetachedStandby(context: PlanningContext): Refusal | undefined {
-  const { home, traffic } = context.topology;
+  const { areUsersInStandby, home } = context.topology;
   const { verdict } = home;
   // Users are in the standby, so they write to this database.
-  if (traffic.known && traffic.value.answer === 'standby') return undefined;
+  if (areUsersInStandby) return undefined;
   if (verdict === 'lost' || (verdict === 'impaired' && context.observed.lag.known)) return undefined;
   return refuseNonMember(
     context,

@@ -102,12 +102,12 @@ const MAX_SINCE_FOLLOWED_S = 30 * 60;
  * it, or if it was a replica until home failed. Any other data may be old.
  */
 function hasNewestData(
-  { at, home, isBegun, since, traffic }: PromoteFacts,
+  { areUsersInStandby, at, home, isBegun, since }: PromoteFacts,
   { members }: DatabaseObserved,
   { lagPoints: [newest] }: ReplicaObserved,
 ): boolean {
   // An operation that has begun saw it as a replica, or has adopted it.
-  if (isBegun || members.length > 0 || (traffic.known && traffic.value.answer === 'standby')) return true;
+  if (isBegun || members.length > 0 || areUsersInStandby) return true;
   const lostFor_s = (Date.parse(at) - Date.parse(since?.homeLost ?? at)) / 1000;
   const wasReplicaUntilOutage = newest !== undefined && newest.age_s - lostFor_s <= MAX_SINCE_FOLLOWED_S;
   return wasReplicaUntilOutage && home.verdict !== 'healthy';

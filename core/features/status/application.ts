@@ -2,7 +2,7 @@ import { listRecordNames } from '../../aws/alias.ts';
 import type { ScheduledActionObserved, ServiceObserved } from '../../aws/topology.ts';
 import type { ApplicationConfig, Config } from '../../base/config/schema.ts';
 import type { Observed } from '../../base/observed.ts';
-import { findDecidingOperation, findFenceHolder } from '../../engine/intent.ts';
+import { findDecidingOperation, findFenceHolder, findIntendedRegion } from '../../engine/intent.ts';
 import type { PersonLock } from '../../engine/ledger.ts';
 import { findApprovedRound, type Operation } from '../../engine/operation.ts';
 import { listAllDrillLeftovers } from '../../operations/drill-checks.ts';
@@ -68,6 +68,7 @@ export function buildApplicationStatus(app: ApplicationConfig, config: Config, i
   const topology: Topology = {
     ...input.topology,
     lastMove: findLastMove(recentOperations),
+    intendedRegion: findIntendedRegion(recentOperations),
     isEndpointVerified: isDatabaseEndpointVerified(recentOperations),
   };
   const { canWrite, regions } = summarizeUsers(toPlacement(topology, app));

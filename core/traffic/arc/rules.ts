@@ -31,6 +31,7 @@ export const ARC_STRATEGY: TrafficKind<ArcTraffic> = {
         controls.home === controls.standby ? [{ path: ['controls', 'standby'], value: controls.standby, fix }] : [],
       propagation_s: 60,
       canFailOverWithoutMuster: false,
+      canRouteByLocation: true,
       failback: { fields: {}, notices: [] },
       routesHome: null,
       reverse: () => reverseArcTraffic(traffic),

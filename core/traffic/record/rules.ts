@@ -22,6 +22,7 @@ export const RECORD_STRATEGY: TrafficKind<RecordTraffic> = {
     contradictions: [],
     propagation_s: 60,
     canFailOverWithoutMuster: true,
+    canRouteByLocation: true,
     failback: { fields: {}, notices: [] },
     routesHome: (sets) => sets.some(({ target }) => isTargetAtHome(target, traffic)),
     reverse: () => swapSides(traffic),

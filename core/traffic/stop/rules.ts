@@ -35,6 +35,7 @@ export const STOP_STRATEGY: TrafficKind<StopTraffic> = {
       contradictions: homeCheckId === healthCheckId ? [{ path: ['homeCheckId'], value: homeCheckId, fix }] : [],
       propagation_s: traffic.interval_s * traffic.threshold,
       canFailOverWithoutMuster: homeCheckId !== undefined,
+      canRouteByLocation: false,
       failback: { fields: { flag: 'lifted' }, notices: [UNPIN_NOTICE] },
       routesHome: null,
       reverse: () => swapSides(traffic),

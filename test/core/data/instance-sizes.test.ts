@@ -101,6 +101,7 @@ test('a promote to a headless standby without the key is refused with the comman
     proposal: 'failover',
     database: known(database({ standbyCluster: known(cluster) })),
     traffic: unknown('not asked'),
+    areUsersInStandby: false,
     homeInstance: { class: 'db.r7g.4xlarge' },
   } as const;
   expect(JSON.stringify(getDatabaseRules(shop()).planPromote(facts, 'proposed'))).toMatch(

@@ -179,6 +179,16 @@ test.each([
   expect(await verdicts(getReadinessCheck('read-replica'), answers, APP)).toEqual(expected);
 });
 
+test('an old promoted replica is adopted for the resolvers’ answer, unless they answer by their location', () => {
+  const traffic = known({ answer: 'standby', addresses: [] } as const);
+  const facts = topology('healthy', { database: known(observed(PROMOTED, [])), traffic });
+  const byLatency = { ...APP, traffic: { ...APP.traffic, strategy: 'record', routing: 'latency' } } as const;
+  expect(planPromote('shop', APP, facts).ok).toBe(true);
+  expect(planPromote('shop', byLatency, facts)).toMatchObject({
+    failure: { sentence: expect.stringContaining('NO STANDBY') },
+  });
+});
+
 test('a replica that a person has promoted is adopted', () => {
   expect(plan('lost', observed(PROMOTED))).toMatchObject({
     value: { plan: { forced: true, database: { method: 'adopt' } } },

@@ -198,6 +198,13 @@ describe('a standby that is in no global cluster', () => {
     const led = { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) };
     expect(planned('healthy', { topology: led }).plan.database.method).toBe('adopt');
   });
+  test('is refused beside a healthy home if resolvers give the standby by their location', () => {
+    const traffic = { ...shop().traffic, strategy: 'record', routing: 'latency' } as const;
+    const led = topology('healthy', { ...alone, traffic: known({ answer: 'standby', addresses: [] } as const) });
+    expect(planPromote('shop', { ...shop(), traffic }, led)).toMatchObject({
+      failure: { code: 'standby-not-a-member' },
+    });
+  });
   test('is not taken for a writer while it is being promoted', () => {
     const promoting = seeing({
       members: homeAlone,
@@ -228,6 +235,15 @@ describe('a writer that was moved before the request was moved by force', () => 
   ])('while it is under way, as AWS says (IsDataLossAllowed %s): %s', (dataLossAllowed, forced) => {
     const underWay = seeing({ failover: { status: 'pending', toArn: STANDBY_CLUSTER, dataLossAllowed } });
     expect(planned('healthy', { topology: underWay }).plan).toMatchObject({ forced, database: { method: 'adopt' } });
+  });
+  test('one that is on its way home is adopted only if home is lost', () => {
+    const leaving = seeing({
+      members: members('standby'),
+      failover: { status: 'switching-over', toArn: HOME_CLUSTER },
+    });
+    expect(refusal('healthy', leaving)?.sentence).toContain('already moving the writer');
+    expect(planPromote('shop', shop(), topology('impaired', leaving)).ok).toBe(false);
+    expect(planned('lost', { topology: leaving }).plan.database.method).toBe('adopt');
   });
   test('a move that AWS is taking back is no move', () => {
     const cancelling = seeing({ failover: { status: 'cancelling', toArn: STANDBY_CLUSTER } });
