@@ -65,7 +65,7 @@ export const isolate: Step<IsolationObservation, Action, IsolateData> = {
 };
 
 async function findUsersProblem(context: StepContext): Promise<string | undefined> {
-  const [health, write] = await Promise.all([checkHealthOnce(context), sendTestWrite(context.app)]);
+  const [health, write] = await Promise.all([checkHealthOnce(context), sendTestWrite(context)]);
   return health.fault ?? write.fault;
 }
 

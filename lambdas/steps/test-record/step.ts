@@ -9,6 +9,7 @@ import {
 import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { testRecord as definition } from '../../../core/steps/test-record/definition.ts';
 import { createTestRecord, isTestRecord, observeTestRecordSets } from '../../aws/test-record.ts';
+import { locateAddresses } from '../../aws/traffic.ts';
 import { resolveAddresses } from '../../aws/web.ts';
 import type { Decision, Step, StepChange, StepContext } from '../../engine/runner/step.ts';
 
@@ -22,7 +23,11 @@ const PROPAGATION_DELAY_S = 65;
 export interface TestRecordObservation {
   readonly sets: readonly RecordSetSummary[];
   /** Each resolver's addresses, or undefined if it does not answer. Empty until `PROPAGATION_DELAY_S` has passed. */
-  readonly answers: readonly { readonly resolver: string; readonly addresses: readonly string[] | undefined }[];
+  readonly answers: readonly {
+    readonly resolver: string;
+    readonly addresses: readonly string[] | undefined;
+    readonly leadsHome: boolean;
+  }[];
 }
 
 /**
@@ -39,10 +44,11 @@ export const testRecord: Step<TestRecordObservation, string, StepCheckData> = {
     if (name === undefined) return { sets: [], answers: [] };
     const sets = await observeTestRecordSets(app, name);
     if (!isTestRecordPropagated(sets, context)) return { sets, answers: [] };
-    const answers = app.verify.resolvers.map(async (resolver) => ({
-      resolver,
-      addresses: await resolveAddresses(resolver, name, RESOLVE_TIMEOUT_MS).catch(() => undefined),
-    }));
+    const answers = app.verify.resolvers.map(async (resolver) => {
+      const addresses = await resolveAddresses(resolver, name, RESOLVE_TIMEOUT_MS).catch(() => undefined);
+      const leadsHome = addresses !== undefined && (await locateAddresses(addresses, app, [resolver])) === 'home';
+      return { resolver, addresses, leadsHome };
+    });
     return { sets, answers: await Promise.all(answers) };
   },
   decide: decideTestRecord,
@@ -80,6 +86,15 @@ export function decideTestRecord(
     );
   }
   if (sets.length === 0) return { do: 'change', changes: [createRecordChange(name, app, operation.plan.to)] };
+  const homeAnswer = answers.find(({ leadsHome }) => leadsHome);
+  if (homeAnswer !== undefined) {
+    return completeWith(
+      failedCheck(
+        checkName,
+        `${homeAnswer.resolver} answers with home's addresses (${homeAnswer.addresses?.join(', ')}): check traffic.standby.target, and that traffic.hostedZoneId is the zone that resolvers ask`,
+      ),
+    );
+  }
   const silentResolvers = answers.filter(({ addresses }) => addresses === undefined).map(({ resolver }) => resolver);
   const answersWithAddresses = answers.filter(({ addresses }) => (addresses ?? []).length > 0);
   if (answersWithAddresses.length === 0 || answersWithAddresses.length + silentResolvers.length < answers.length) {

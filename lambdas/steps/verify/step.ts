@@ -1,6 +1,5 @@
 import { getHostToResolve } from '../../../core/aws/alias.ts';
 import { formatScalingProgress, getMinimumHealthy, isServiceUp } from '../../../core/aws/capacity.ts';
-import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import type { Result } from '../../../core/base/result.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
@@ -9,7 +8,7 @@ import { scaleOut } from '../../../core/steps/scale-out/definition.ts';
 import { switchTraffic } from '../../../core/steps/switch-traffic/definition.ts';
 import { verify as definition, type VerifyData } from '../../../core/steps/verify/definition.ts';
 import { type AlarmsObservation, observeAlarms } from '../../aws/alarms.ts';
-import { classifyAddresses, findSideByHeader } from '../../aws/traffic.ts';
+import { classifyAddresses, findSideByHeader, locateAddresses } from '../../aws/traffic.ts';
 import { type ProbeResponse, resolveAddresses, resolveFirstAddress, sendHttpsRequest, sleep } from '../../aws/web.ts';
 import { getClientOptions } from '../../base/client-options.ts';
 import { STANDARD_RETRY } from '../../base/clients.ts';
@@ -97,7 +96,7 @@ export const verify: Step<Verification, CapacityAction, VerifyData> = {
     }
     // Checked last, so that alarms of the first minutes have time to clear, and a reverted step has time to show.
     const [write, alarms, goal] = await Promise.all([
-      sendTestWrite(app),
+      sendTestWrite(context),
       tryCallWithin(
         ALARMS_TIMEOUT_MS,
         'CloudWatch',
@@ -247,10 +246,7 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
       const answer = await tryRequestAtAddress('GET', verifyConfig.healthUrl, address);
       if (typeof answer === 'string') return answer;
       const side = findSideByHeader(answer, app) ?? classifyAddresses(addresses, { home, standby });
-      const isSideAccepted =
-        side === 'standby' ||
-        getStepData(context.operation, switchTraffic)?.isShared === true ||
-        (needsResponseToLocateUsers(context) && (await isHomeSilent(app)));
+      const isSideAccepted = side === 'standby' || (await isAnySideAccepted(context));
       if (!isSideAccepted) return `${resolver} answers ${addresses.join(', ')}: ${side}, not the standby`;
       return findStatusProblem(verifyConfig.healthUrl, answer);
     }),
@@ -265,9 +261,16 @@ export async function checkHealthOnce(context: StepContext): Promise<HealthCheck
   };
 }
 
+/** Returns whether the record sets lead to both regions by design, or only home's silence can tell the side. */
+const isAnySideAccepted = async (context: StepContext): Promise<boolean> =>
+  getStepData(context.operation, switchTraffic)?.isShared === true ||
+  (needsResponseToLocateUsers(context) && (await isHomeSilent(context.app)));
+
+/** A write counts unless the region that is left has answered it. The side of another host, such as a CDN, may be unknown. */
 export async function sendTestWrite(
-  app: ApplicationConfig,
+  context: StepContext,
 ): Promise<{ fault: string | undefined; at: string | undefined }> {
+  const { app } = context;
   const { writeUrl, resolvers } = app.verify;
   if (writeUrl === undefined) return { fault: undefined, at: undefined };
   const address = await resolveFirstAddress(resolvers, new URL(writeUrl).hostname, REQUEST_TIMEOUT_MS);
@@ -275,7 +278,11 @@ export async function sendTestWrite(
   const answer = await tryRequestAtAddress('POST', writeUrl, address);
   if (typeof answer === 'string') return { fault: answer, at: undefined };
   const problem = findStatusProblem(writeUrl, answer);
-  return { fault: problem, at: problem === undefined ? answer.at : undefined };
+  if (problem !== undefined) return { fault: problem, at: undefined };
+  const side = findSideByHeader(answer, app) ?? (await locateAddresses([address], app, resolvers));
+  if (side === 'home' && !(await isAnySideAccepted(context)))
+    return { fault: `${writeUrl} was answered by ${app.home} (${address}), not by ${app.standby}`, at: undefined };
+  return { fault: undefined, at: answer.at };
 }
 
 const formatMissingAlarms = ({ alarms }: Pick<Verification, 'alarms'>): string =>

@@ -213,6 +213,23 @@ describe('a verification notices', () => {
     expect(seen?.writtenAt).toBeUndefined();
   });
 
+  test.each([
+    ['its address is home’s', HOME_IP, undefined, 'wait'],
+    ['its header names home', '198.51.100.1', 'us-east-1', 'wait'],
+    ['its header names the standby', HOME_IP, 'us-west-2', 'done'],
+    ['nothing tells its side', '198.51.100.1', undefined, 'done'],
+  ])('whether home answered a write to another host: %s', async (_, address, region, expected) => {
+    const { resolve } = net;
+    net.resolve = (resolver, name, type) => (name === 'api.example.com' ? [address] : resolve(resolver, name, type));
+    net.ask = ({ method }) => ({ status: 200, headers: method === 'POST' && region ? { 'x-region': region } : {} });
+    const settings = { writeUrl: 'https://api.example.com/muster/check-write', regionHeader: 'x-region' };
+    const { decision, seen } = await look(
+      quiet,
+      app((raw) => void Object.assign(raw, settings)),
+    );
+    expect([decision?.do, seen?.writtenAt !== undefined]).toEqual([expected, expected === 'done']);
+  });
+
   test('that the write address has no answer, and posts nothing', async () => {
     const of = app((raw) => void Object.assign(raw, { writeUrl: 'https://api.shop.example.com/muster/check-write' }));
     expect((await look(quiet, of)).decision).toEqual({

@@ -35,7 +35,7 @@ describe('the test record', () => {
     evaluatesHealth: false,
   };
   const answer = (...addresses: readonly (readonly string[] | undefined)[]) =>
-    addresses.map((one, index) => ({ resolver: `1.1.1.${index}`, addresses: one }));
+    addresses.map((one, index) => ({ resolver: `1.1.1.${index}`, addresses: one, leadsHome: false }));
   const decide = (sets: readonly RecordSetSummary[], answers: ReturnType<typeof answer> = []) =>
     checksIn(decideTestRecord({ sets, answers }, context(200)));
 
