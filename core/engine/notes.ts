@@ -10,6 +10,8 @@ export type Note =
   | { readonly kind: 'failover-waits-for-switchover' }
   /** People are being asked about a detach, and need not decide any more. */
   | { readonly kind: 'failover-accepted-late' }
+  /** AWS shows a failover in place of the switchover, and has accepted none from Muster. */
+  | { readonly kind: 'failover-observed' }
   | ({ readonly kind: 'fence-refused' } & FailureCause)
   | { readonly kind: 'cache-busy'; readonly globalDatastore: string }
   /** AWS takes each part after the one before it. */

@@ -162,6 +162,7 @@ type NoteKindAfterVersion2 =
   | 'experiment-started'
   | 'isolation-failed'
   | 'records-moved'
+  | 'failover-observed'
   | 'minimum-released'
   | 'workers-started'
   | 'some-workers-started'

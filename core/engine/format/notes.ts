@@ -16,6 +16,8 @@ export function formatNote(note: Note): string {
       return 'Aurora takes no failover while its switchover is under way: Muster tries again until it has ended or been given up';
     case 'failover-accepted-late':
       return 'AWS took the failover after all: the standby need not be detached unless that hangs';
+    case 'failover-observed':
+      return 'AWS shows a failover in place of the switchover: writes that were not replicated may be lost';
     case 'fence-refused':
       return `AWS refused to stop a part of the old region: ${note.says}`;
     case 'cache-busy':

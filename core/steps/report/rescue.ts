@@ -4,6 +4,7 @@ import type { Operation } from '../../engine/operation.ts';
 import type { Rescue } from '../../engine/report.ts';
 import { getStepData } from '../../engine/step-result.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
+import { isForcedMove } from '../promote-database/forced.ts';
 
 /** Returns the writes that a forced failover left behind. `failbackCopyId` is one that a failback has made. */
 export function findRescueSnapshot(operation: Operation, failbackCopyId: string | null): Rescue | undefined {
@@ -14,7 +15,8 @@ export function findRescueSnapshot(operation: Operation, failbackCopyId: string 
   const hasFailedOver = (outcome === 'done' || outcome === 'adopted') && method !== 'detach' && method !== 'switchover';
   const state = home.rescue?.state;
   if (!getMoveRules(plan).mayRescueWrites) return undefined;
-  if (!plan.forced || !mayHaveMovedApplication(operation) || !hasFailedOver || state === 'deleted') return undefined;
+  if (!isForcedMove(operation) || !mayHaveMovedApplication(operation) || !hasFailedOver || state === 'deleted')
+    return undefined;
   const snapshot = state === 'kept' ? (home.rescue?.snapshot ?? null) : failbackCopyId;
   if (snapshot === null && state === 'never-came') return undefined;
   const isAtRisk = snapshot === null && (state === 'refused' || state === 'failed');

@@ -1,12 +1,16 @@
 import type { MoveMethod } from '../../../core/aws/acts.ts';
+import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { DatabaseMethod, DatabasePlan } from '../../../core/data/database-plan.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
+import type { NewEvent } from '../../../core/engine/ledger.ts';
 import type { RecordedAct } from '../../../core/engine/recorded-acts.ts';
 import { EFFECT_VISIBLE_S } from '../../../core/engine/waiting.ts';
+import { findFailoverObservedAt } from '../../../core/steps/promote-database/forced.ts';
 import type { StepContext } from '../../engine/runner/step.ts';
 import { secondsSince } from './stuck.ts';
 
 type StepStateContext = Pick<StepContext, 'state'>;
+type Context = Pick<StepContext, 'operation' | 'state'>;
 
 export const getCallMethod = (recordedCall: RecordedAct | undefined): MoveMethod | undefined =>
   recordedCall?.act.kind === 'move-writer' ? recordedCall.act.method : undefined;
@@ -27,16 +31,48 @@ export function mayCallStillTakeEffect(recordedCall: RecordedAct, context: Pick<
   return recordedCall.refusedAt === undefined && secondsSince(recordedCall.at, context) < EFFECT_VISIBLE_S;
 }
 
-/** Returns the call that moved the writer. Calls that AWS accepted come before those without an answer. */
+const showsFailover = ({ failover, status }: DatabaseObserved): boolean =>
+  failover?.dataLossAllowed ?? status === 'failing-over';
+
+/** A failover from before the newest switchover was given up, or AWS would not have taken that one. */
+function isFailoverRecorded(context: Context): boolean {
+  const observedAt = findFailoverObservedAt(context.operation);
+  return observedAt !== undefined && observedAt >= (findNewestCall(context, 'switchover')?.at ?? '');
+}
+
+export const wasFailoverObserved = (observation: DatabaseObserved, context: Context): boolean =>
+  showsFailover(observation) || isFailoverRecorded(context);
+
+/** Records a failover in place of the switchover, because AWS shows no trace of it once it has ended. */
+export function listFailoverEvents(observation: DatabaseObserved, context: Context): readonly NewEvent[] {
+  const expectsSwitchover =
+    (context.operation.plan.database.method === 'switchover' || hasCalledSwitchover(context)) &&
+    findNewestCall(context, 'failover')?.acceptedAt === undefined;
+  if (!expectsSwitchover || !showsFailover(observation) || isFailoverRecorded(context)) return [];
+  const data = { step: 'promote-database', note: { kind: 'failover-observed' } } as const;
+  return [{ type: 'step-noted', by: 'step:promote-database', data }];
+}
+
+/**
+ * Returns the call that moved the writer. Calls that AWS accepted come before those without an answer. A switchover
+ * means that nothing was lost, so it counts only if no failover can have taken its place.
+ */
 export function findMovingCall(
   writerKind: 'global-writer' | 'standalone',
   plan: DatabasePlan,
-  { state }: StepStateContext,
+  observation: DatabaseObserved,
+  context: Context,
 ): RecordedAct | undefined {
   const matchesWriterKind = (method: MoveMethod | undefined): boolean =>
     method !== undefined &&
     (getMoveRules({ database: { ...plan, method } }).oldDatabaseAfterMove === 'stale') ===
       (writerKind === 'standalone');
-  const calls = state?.acts.filter((call) => matchesWriterKind(getCallMethod(call))) ?? [];
-  return calls.findLast(({ acceptedAt }) => acceptedAt !== undefined) ?? calls.at(-1);
+  const calls = context.state?.acts.filter((call) => matchesWriterKind(getCallMethod(call))) ?? [];
+  const likeliestCall = calls.findLast(({ acceptedAt }) => acceptedAt !== undefined) ?? calls.at(-1);
+  if (likeliestCall === undefined || getCallMethod(likeliestCall) !== 'switchover') return likeliestCall;
+  const laterForcedCall = calls
+    .slice(calls.indexOf(likeliestCall))
+    .findLast((call) => getCallMethod(call) !== 'switchover');
+  if (wasFailoverObserved(observation, context)) return laterForcedCall;
+  return laterForcedCall !== undefined && laterForcedCall.refusedAt === undefined ? laterForcedCall : likeliestCall;
 }

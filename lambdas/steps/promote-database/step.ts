@@ -32,7 +32,15 @@ import type { MoveBlocker } from '../blockers.ts';
 import { handleFenceRefusal } from '../fence/step.ts';
 import { readRecordedShape } from '../stale-home.ts';
 import { decideBlockedBeforeCall, findBlockerBeforeCall, findPendingPrerequisite } from './before-call.ts';
-import { findMovingCall, findNewestCall, getCallMethod, hasCalledSwitchover, mayCallStillTakeEffect } from './calls.ts';
+import {
+  findMovingCall,
+  findNewestCall,
+  getCallMethod,
+  hasCalledSwitchover,
+  listFailoverEvents,
+  mayCallStillTakeEffect,
+  wasFailoverObserved,
+} from './calls.ts';
 import { decideIfCancelled, decideIfOtherMoveCancelled } from './cancelled.ts';
 import { applyFallbackFence, decideFallbackFence, observeFallbackFence } from './fallback-fence.ts';
 import { decideHeadlessInstance, handleInstanceRefusal, listInstanceServesEvents } from './headless.ts';
@@ -103,6 +111,7 @@ export const promoteDatabase: Step<
   },
   eventsToRecord: ({ database, oldRegion }, context) => [
     ...listDatabaseEvents(database, context),
+    ...(database?.known === true ? listFailoverEvents(database.value, context) : []),
     ...listLateAcceptanceEvents(context),
     ...listInstanceServesEvents(database, context),
     ...listFenceBrokenEvents(oldRegion, context),
@@ -355,7 +364,8 @@ function completePromotion(
   context: Context,
 ): PromotionDecision {
   const { plan } = context.operation;
-  const movingCall = findMovingCall(writerKind, database, context);
+  const movingCall = findMovingCall(writerKind, database, observation, context);
+  const wasForcedByHand = hasCalledSwitchover(context) && wasFailoverObserved(observation, context);
   const method = getCallMethod(movingCall) ?? null;
   const { standbyCluster } = observation;
   const endpoint = standbyCluster.known ? standbyCluster.value.endpoint : undefined;
@@ -364,8 +374,13 @@ function completePromotion(
   const addressNotice = needsAddress ? `. Give the application its new database address now: ${address}` : '';
   const locationText =
     movingCall === undefined
-      ? `the writer was already in ${plan.to}`
+      ? wasForcedByHand
+        ? `the writer is in ${plan.to}, by a failover that Muster did not call`
+        : `the writer was already in ${plan.to}`
       : `the writer is in ${plan.to}, by ${getMoveRules({ database: { ...database, method: method ?? database.method } }).noun}`;
+  const adoptionReason = wasForcedByHand
+    ? 'a failover by hand took the place of the switchover'
+    : 'the database was moved before this operation';
   const before = movingCall?.change?.before as Partial<CopiedUntil> | undefined;
   return {
     do: 'done',
@@ -375,7 +390,7 @@ function completePromotion(
       by: method,
       // Copied data stays copied, so the first try's figure holds for every later one.
       copiedUntil: before?.copiedUntil ?? null,
-      why: movingCall === undefined ? 'the database was moved before this operation' : explainUnmeasuredLag(context),
+      why: movingCall === undefined ? adoptionReason : explainUnmeasuredLag(context),
       ...(endpoint === undefined ? {} : { endpoint }),
       ...(writerKind === 'standalone' ? { standalone: true } : {}),
     },

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { NewEvent } from '../../../core/engine/ledger.ts';
+import type { StepContext } from '../../../lambdas/engine/runner/step.ts';
 import { decidePromotion, promoteDatabase } from '../../../lambdas/steps/promote-database/step.ts';
 import { DETACH, FAILOVER, SWITCHOVER } from '../../core/acts.ts';
 import {
@@ -234,6 +235,37 @@ describe('a switchover', () => {
     expect(actsIn(next)).toEqual([FAILOVER]);
     const forced = [...approved, ...remembered('promote-database', next, 1411)];
     expect(decidePromotion(switching, at(1412, forced, healthy)).do).toBe('wait');
+  });
+  test('is not credited if the answer to its fallback was lost, but it is if AWS refused that', () => {
+    const approved = [...called, accepted(SWITCHOVER, 706), timed(asked, 1305), timed(decided('approved'), 1410)];
+    const next = decidePromotion(switching, at(1411, approved, healthy));
+    const forced = [...approved, ...remembered('promote-database', next, 1411)];
+    expect(decidePromotion(moved, at(1500, forced, healthy))).toMatchObject({ data: { by: 'failover' } });
+    const data = {
+      step: 'promote-database',
+      note: { kind: 'failover-waits-for-switchover' },
+      refused: FAILOVER,
+    } as const;
+    const refused = [...forced, timed({ type: 'step-noted', by: 'step:promote-database', data }, 1412)];
+    expect(decidePromotion(moved, at(1500, refused, healthy))).toMatchObject({ data: { by: 'switchover' } });
+  });
+  test('is not credited if people forced a failover by hand', () => {
+    const hanging = [...called, accepted(SWITCHOVER, 706)];
+    const listNews = (dataLossAllowed: boolean, events: typeof hanging) => {
+      const seen = known(database({ failover: { status: 'pending', toArn: STANDBY_CLUSTER, dataLossAllowed } }));
+      const news = promoteDatabase.eventsToRecord?.(
+        { database: seen, homeFence: undefined },
+        at(900, events, healthy) as StepContext,
+      );
+      return (news ?? []).filter(({ type }) => type === 'step-noted').map((event) => timed(event, 900));
+    };
+    expect(listNews(false, hanging)).toEqual([]);
+    const noted = [...hanging, ...listNews(true, hanging)];
+    expect(listNews(true, noted)).toEqual([]);
+    expect(decidePromotion(moved, at(1000, noted, healthy))).toMatchObject({
+      outcome: 'adopted',
+      data: { by: null, copiedUntil: null, why: expect.stringContaining('failover by hand') },
+    });
   });
   test('whose fallback people declined has its time again before the next question', () => {
     const declined = [...asking, timed(decided('declined'), 1410)];

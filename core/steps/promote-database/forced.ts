@@ -1,0 +1,9 @@
+import type { Operation } from '../../engine/operation.ts';
+
+/** Returns when AWS last showed a failover in place of the planned switchover. Undefined if it never did. */
+export const findFailoverObservedAt = ({ notes }: Pick<Operation, 'notes'>): string | undefined =>
+  notes.findLast(({ note }) => note.kind === 'failover-observed')?.at;
+
+/** Returns whether a move was forced: by its plan, or by people who made a failover by hand meanwhile. */
+export const isForcedMove = (operation: Pick<Operation, 'plan' | 'notes'>): boolean =>
+  operation.plan.forced || findFailoverObservedAt(operation) !== undefined;
