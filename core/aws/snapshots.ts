@@ -77,15 +77,25 @@ export function findSnapshotProblem(
 export const getRescueCopyName = (rescueSnapshotId: string, digest: Digest): string =>
   fitSnapshotName(rescueSnapshotId.replace(RESCUE_SNAPSHOT_PREFIX, RESCUE_COPY_PREFIX), digest);
 
-/** The newest rescue snapshot of a cluster that is whole, and its copy if there is one. Pure. */
+/**
+ * Returns the newest rescue snapshot of a cluster, and its copy if there is one. Those from before `since` belong to an
+ * earlier failover. Pure.
+ */
 export function findRescueSnapshots(
   cluster: string,
   snapshots: readonly SnapshotObserved[],
   digest: Digest,
+  since: string | undefined,
 ): { readonly rescue: SnapshotObserved | undefined; readonly copy: SnapshotObserved | undefined } {
   const findNewest = (list: readonly SnapshotObserved[]) =>
     list.toSorted((a, b) => ((a.at ?? '') < (b.at ?? '') ? 1 : -1))[0];
-  const clusterSnapshots = snapshots.filter((snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase());
+  // A copy has the time at which it was made, so it may look newer than its failover.
+  const earlierIds = snapshots
+    .filter(({ at }) => at !== undefined && since !== undefined && at < since)
+    .flatMap(({ id }) => [id, getRescueCopyName(id, digest)]);
+  const clusterSnapshots = snapshots.filter(
+    (snapshot) => snapshot.cluster.toLowerCase() === cluster.toLowerCase() && !earlierIds.includes(snapshot.id),
+  );
   const rescue = findNewest(clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_SNAPSHOT_PREFIX)));
   // The rescue snapshot may have expired since, so its copy counts.
   const copies = clusterSnapshots.filter(({ id }) => id.startsWith(RESCUE_COPY_PREFIX));
@@ -107,8 +117,9 @@ export function getRescueState(
   cluster: string,
   snapshots: readonly SnapshotObserved[],
   digest: Digest,
+  since: string | undefined,
 ): RescueSnapshotState {
-  const { rescue, copy } = findRescueSnapshots(cluster, snapshots, digest);
+  const { rescue, copy } = findRescueSnapshots(cluster, snapshots, digest, since);
   if (copy !== undefined) return { state: 'copied', id: copy.id, status: copy.status };
   if (rescue === undefined) return { state: 'none' };
   return rescue.status === 'available'

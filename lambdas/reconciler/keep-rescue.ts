@@ -4,6 +4,8 @@ import type { EventData } from '../../core/engine/ledger.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
+import { isForcedMove } from '../../core/steps/promote-database/forced.ts';
+import { findLastWriterTime } from '../../core/steps/rescue-snapshot/last-writer.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { bestEffortRetry } from '../base/clients.ts';
 import { digest } from '../base/digest.ts';
@@ -44,7 +46,8 @@ export async function preserveRescueSnapshot(
       await recordRescue(deps, operation.id, { state: 'deleted', snapshot, says });
     return;
   }
-  const rescue = getRescueState(cluster, listResult.value, digest);
+  const since = findLastWriterTime(recent.slice(recent.indexOf(operation)), from);
+  const rescue = getRescueState(cluster, listResult.value, digest, since);
   // The next check shows the result. Muster starts the copy again until it exists.
   const copyResult =
     rescue.state === 'to-copy'
@@ -77,9 +80,13 @@ const isPollDue = (now_ms: number): boolean => Math.floor(now_ms / 60_000) % POL
 
 /** Returns the newest operation whose old writer may have unreplicated writes, until their copy is deleted or cannot come. Pure. */
 function findOperationToCheckForRescue(newestFirst: readonly Operation[]): Operation | undefined {
-  const operation = newestFirst.find(({ ended, plan, steps }) => {
-    const promoteOutcome = steps.get('promote-database')?.outcome;
-    return ended !== undefined && plan.forced && (promoteOutcome === 'done' || promoteOutcome === 'adopted');
+  const operation = newestFirst.find((candidate) => {
+    const promoteOutcome = candidate.steps.get('promote-database')?.outcome;
+    return (
+      candidate.ended !== undefined &&
+      isForcedMove(candidate) &&
+      (promoteOutcome === 'done' || promoteOutcome === 'adopted')
+    );
   });
   // Aurora takes this snapshot only in a managed failover. A detached cluster keeps its volume.
   const method = operation === undefined ? undefined : getStepData(operation, promoteDatabase)?.by;

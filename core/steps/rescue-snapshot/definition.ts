@@ -13,7 +13,7 @@ export const rescueSnapshot: StepDefinition<'rescue-snapshot', RescueData> = {
   id: 'rescue-snapshot',
   comment: 'Copies the snapshot that Aurora took of what the old writer had, before it expires.',
   side: 'to',
-  permissions: ['keep-snapshots:to'],
+  permissions: ['keep-snapshots:to', 'read-lock'],
   dataSchema: v.object({ copy: v.nullable(v.string()) }),
   describe: (plan, app) => describeDatabaseTask('rescue', plan, app),
 };

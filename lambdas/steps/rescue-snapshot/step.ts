@@ -1,8 +1,10 @@
 import { getRescueCopyName, getRescueState, type SnapshotObserved } from '../../../core/aws/snapshots.ts';
 import { formatCount } from '../../../core/base/units.ts';
 import { rescueSnapshot as definition, type RescueData } from '../../../core/steps/rescue-snapshot/definition.ts';
+import { findLastWriterTime } from '../../../core/steps/rescue-snapshot/last-writer.ts';
 import { digest } from '../../base/digest.ts';
 import type { RescueSnapshotClient } from '../../data/database-client.ts';
+import { loadOperationsBackTo } from '../../engine/recent-operations.ts';
 import type { Decision, Step, StepContext } from '../../engine/runner/step.ts';
 import { requireRebuildClient } from '../stale-home.ts';
 
@@ -11,18 +13,39 @@ const SEARCH_FOR_S = 60;
 /** Copying a volume takes minutes. No step waits for it, because AWS finishes a started copy by itself. */
 const TIME_LIMIT_S = 10 * 60;
 
+interface RescueObservation {
+  readonly snapshots: readonly SnapshotObserved[];
+  /** When home was last known as the writer. UTC, ISO 8601. */
+  readonly since: string | undefined;
+}
+
 /**
  * Aurora keeps the old writer's unreplicated writes in a snapshot that expires. This step makes a copy that does not.
  */
-export const rescueSnapshot: Step<readonly SnapshotObserved[], string, RescueData> = {
+export const rescueSnapshot: Step<RescueObservation, string, RescueData> = {
   definition,
   limit_s: () => TIME_LIMIT_S,
   atLimit: 'go-on',
-  observe: (context) => requireRescueClient(context).list(),
+  observe: async (context) => {
+    const [snapshots, since] = await Promise.all([requireRescueClient(context).list(), loadLastWriterTime(context)]);
+    return { snapshots, since };
+  },
   decide: decideRescue,
   perform: (snapshotId, context) =>
     requireRescueClient(context).copySnapshot(snapshotId, getRescueCopyName(snapshotId, digest), context.operation.id),
 };
+
+async function loadLastWriterTime({
+  ledger,
+  operation: { application, plan },
+}: StepContext): Promise<string | undefined> {
+  const { recent } = await loadOperationsBackTo(
+    ledger,
+    application,
+    (earlier) => findLastWriterTime([earlier], plan.to) !== undefined,
+  );
+  return findLastWriterTime(recent, plan.to);
+}
 
 function requireRescueClient(context: Pick<StepContext, 'configuredApp'>): RescueSnapshotClient {
   const client = requireRebuildClient(context).getRescueClient?.('home');
@@ -31,7 +54,7 @@ function requireRescueClient(context: Pick<StepContext, 'configuredApp'>): Rescu
 }
 
 function decideRescue(
-  snapshots: readonly SnapshotObserved[],
+  { snapshots, since }: RescueObservation,
   {
     configuredApp,
     operation,
@@ -41,7 +64,7 @@ function decideRescue(
 ): Decision<string, RescueData> {
   const { cluster, within_days } = requireRescueClient({ configuredApp });
   const { to } = operation.plan;
-  const rescue = getRescueState(cluster, snapshots, digest);
+  const rescue = getRescueState(cluster, snapshots, digest, since);
   switch (rescue.state) {
     case 'copied': {
       const outcome = rescue.status === 'failed' ? 'unconfirmed' : (state?.acts.length ?? 0) > 0 ? 'done' : 'adopted';

@@ -20,8 +20,8 @@ const seen = (id: string, at: string, more: Partial<SnapshotObserved> = {}): Sna
 });
 const older = seen(`${RESCUE_SNAPSHOT_PREFIX}${CLUSTER}-1`, '20');
 const newer = seen(`${RESCUE_SNAPSHOT_PREFIX}${CLUSTER}-2`, '21');
-const idsOf = (all: readonly SnapshotObserved[]): readonly (string | undefined)[] => {
-  const { rescue, copy } = findRescueSnapshots(CLUSTER, all, digest);
+const idsOf = (all: readonly SnapshotObserved[], since?: string): readonly (string | undefined)[] => {
+  const { rescue, copy } = findRescueSnapshots(CLUSTER, all, digest, since);
   return [rescue?.id, copy?.id];
 };
 
@@ -51,8 +51,16 @@ test('another cluster’s rescue snapshot and copy are not this one’s, whateve
     seen(`${RESCUE_COPY_PREFIX}${cluster}-9`, '28', { cluster }),
   ]);
   expect(idsOf(foreign)).toEqual([undefined, undefined]);
-  expect(getRescueState(CLUSTER, foreign, digest)).toEqual({ state: 'none' });
+  expect(getRescueState(CLUSTER, foreign, digest, undefined)).toEqual({ state: 'none' });
   expect(idsOf([...foreign, older])).toEqual([older.id, undefined]);
   // RDS answers names in lower case.
-  expect(findRescueSnapshots('Shop-Use1', [older], digest).rescue).toBe(older);
+  expect(findRescueSnapshots('Shop-Use1', [older], digest, undefined).rescue).toBe(older);
+});
+
+test('the snapshot of an earlier failover does not count, nor its copy, however late that was made', () => {
+  const since = '2026-11-21T00:00:00.000Z';
+  const copyOfOlder = (day: string): SnapshotObserved => seen(getRescueCopyName(older.id, digest), day);
+  expect(idsOf([copyOfOlder('20')], since)).toEqual([undefined, undefined]);
+  expect(idsOf([older, copyOfOlder('22')], since)).toEqual([undefined, undefined]);
+  expect(idsOf([older, copyOfOlder('20'), newer], since)).toEqual([newer.id, undefined]);
 });

@@ -148,3 +148,10 @@ test('a copy that people have deleted is noticed once, and is not made again', a
   );
   expect(seen).toEqual({ copies: [], states: ['kept', 'deleted'] });
 });
+
+test('the copy of an earlier failover is not taken for this one’s', async () => {
+  const earlier = { ...snapshot('muster-rescue-shop-use1-2026-10-01'), SnapshotCreateTime: new Date(at_ms(-DAY_S)) };
+  const own = { ...snapshot(RESCUE), SnapshotCreateTime: new Date(at_ms(1_500)) };
+  const seen = await looks(movedBy('failover'), [1_000, [earlier]], [2_000, [earlier, own]]);
+  expect(seen).toEqual({ copies: [COPY], states: ['copying'] });
+});

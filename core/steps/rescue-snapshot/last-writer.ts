@@ -1,0 +1,18 @@
+import { isSuccessfulMove } from '../../engine/intent.ts';
+import type { Operation } from '../../engine/operation.ts';
+
+/**
+ * Returns when the ledger last knew a region as the writer, or undefined if it never did. A rescue snapshot from before
+ * that is of an earlier failover. Pure.
+ */
+export const findLastWriterTime = (newestFirst: readonly Operation[], region: string): string | undefined =>
+  newestFirst.map((operation) => getWriterTime(operation, region)).find((at) => at !== undefined);
+
+function getWriterTime(operation: Operation, region: string): string | undefined {
+  const { plan, request, steps } = operation;
+  const movedAt = steps.get('promote-database')?.endedAt;
+  if (movedAt === undefined) return undefined;
+  if (plan.to === region) return isSuccessfulMove(operation) ? movedAt : undefined;
+  // A move that people began by hand may have left its snapshot before the request.
+  return request.choices[0]?.plan.database.method === 'adopt' ? undefined : request.draftedAt;
+}
