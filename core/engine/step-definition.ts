@@ -20,7 +20,6 @@ export type Permission =
   | `${'read-database' | 'read-clusters' | 'stop-workers' | 'stop-writers' | 'start-workers' | 'replace-tasks' | 'keep-snapshots'}:${PlanSide}`
   | 'observe-placement'
   | 'read-global-cluster'
-  | 'read-home-snapshot'
   | 'snapshot-home'
   | 'delete-home'
   | 'recreate-home'

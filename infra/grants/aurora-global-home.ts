@@ -35,7 +35,7 @@ const GROUPS_REASON = 'muster.yaml does not name the database’s subnet and par
 const SNAPSHOTS_REASON = 'the names of Muster’s snapshots end in the operation';
 const INSTANCES_REASON = 'instances have names of their own, which begin with the cluster’s or are in muster.yaml';
 
-export const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
+const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   ...grantIfAnyResource({
     sid: 'SeeOwnSnapshots',
     actions: ['rds:DescribeDBClusterSnapshots'],

@@ -18,7 +18,6 @@ type DatabaseAccess =
   | 'check'
   | 'move'
   | 'rescue'
-  | 'readSnapshot'
   | 'snapshot'
   | 'delete'
   | 'recreate';
@@ -45,7 +44,6 @@ const GRANTS_BY_DATABASE_KIND: {
     check: () => [],
     move: aurora.allowMoveWriter,
     rescue: aurora.allowCopyRescueSnapshots,
-    readSnapshot: auroraHome.allowCheckBeforeDeletion,
     snapshot: auroraHome.allowSnapshotHome,
     delete: auroraHome.allowDeleteHome,
     recreate: auroraHome.allowRecreateHome,
@@ -62,7 +60,6 @@ const GRANTS_BY_DATABASE_KIND: {
     check: () => allowReadMetrics(true),
     move: replica.allowPromoteReplica,
     rescue: () => [],
-    readSnapshot: replica.allowCheckBeforeDeletion,
     snapshot: replica.allowSnapshotHome,
     delete: replica.allowDeleteHome,
     recreate: replica.allowRecreateHome,

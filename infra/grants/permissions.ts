@@ -111,7 +111,6 @@ const GRANTS_BY_PERMISSION: Readonly<
   'stop-writers': allowFenceToStopWorkers,
   'start-workers': allowStartWorkers,
   'keep-snapshots': allowDatabases('rescue'),
-  'read-home-snapshot': allowDatabases('readSnapshot'),
   'snapshot-home': allowDatabases('snapshot'),
   'delete-home': allowDatabases('delete'),
   'recreate-home': allowDatabases('recreate'),

@@ -37,7 +37,7 @@ export const allowPromoteReplica = (apps: Apps): readonly Grant[] => [
 ];
 
 /** Also whether home's region has what its instance is made of, which is read before the old one is deleted. */
-export const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
+const allowCheckBeforeDeletion = (apps: Apps): readonly Grant[] => [
   {
     sid: 'SeeInstanceSnapshots',
     actions: ['rds:DescribeDBSnapshots'],

@@ -125,7 +125,7 @@ export interface RebuildClient {
   /** Returns undefined if there is none. */
   observeHome(): Promise<ClusterDetails | undefined>;
   observeWriter(): Promise<ClusterObserved>;
-  observeConnections(now_ms: number): Promise<ConnectionSamples>;
+  observeConnections(since_ms: number, now_ms: number): Promise<ConnectionSamples>;
   /** Returns the snapshot with this name, of any database. Undefined if there is none. */
   observeSnapshot(id: string): Promise<SnapshotObserved | undefined>;
   /** Returns `KeyState` as KMS gives it, or undefined if the snapshot has no key. */

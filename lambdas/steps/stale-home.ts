@@ -5,8 +5,9 @@ import { known, unknown } from '../../core/base/observed.ts';
 import type { DatabaseShape } from '../../core/data/shape.ts';
 import type { Operation } from '../../core/engine/operation.ts';
 import { getStepData } from '../../core/engine/step-result.ts';
+import { getKeptSnapshot } from '../../core/steps/delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../../core/steps/promote-database/definition.ts';
-import { type StaleSnapshotData, snapshotStale } from '../../core/steps/snapshot-stale/definition.ts';
+import type { StaleSnapshotData } from '../../core/steps/snapshot-stale/definition.ts';
 import { getClientOptions } from '../base/client-options.ts';
 import { STANDARD_RETRY } from '../base/clients.ts';
 import type { ActiveDatabase, ClusterDetails, RebuildClient } from '../data/database-client.ts';
@@ -59,7 +60,7 @@ export async function loadStaleHomeHistory(
   const keptSnapshot = recent
     .slice(0, oldest && recent.indexOf(oldest))
     .filter((operation) => operation.id !== id)
-    .flatMap((operation) => getStepData(operation, snapshotStale) ?? [])
+    .flatMap((operation) => getKeptSnapshot(operation) ?? [])
     .find(({ snapshot }) => snapshot !== null);
   const moveAway =
     oldest !== undefined && hasMovedWriterAway(oldest) ? getStepData(oldest, promoteDatabase) : undefined;

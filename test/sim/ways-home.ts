@@ -9,7 +9,7 @@ interface Way {
   readonly writer: string | null;
   /** Where the tasks run at the end that are not idle. */
   readonly serves: string;
-  /** Muster's own functions die: how long that takes to come right has no bound. */
+  /** Muster's own functions die, or it takes a second snapshot: the run's bound allows for neither. */
   readonly hasNoBound?: true;
   /** A tighter bound than the one of every run. */
   readonly maxOverhead_s?: number;
@@ -45,6 +45,7 @@ export const STALE_WAYS: readonly Way[] = [
   { scenario: 'delete-declined', ...home },
   { scenario: 'delete-protection-on', ...home },
   { scenario: 'clients-still-connected', ...home },
+  { scenario: 'client-after-snapshot', ...home, hasNoBound: true },
   { scenario: 'recreate-fails-once', ...home },
   { scenario: 'terraform-apply-fails', ...home },
   { scenario: 'crash-while-deleting', ...home, hasNoBound: true },

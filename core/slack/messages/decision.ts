@@ -119,8 +119,11 @@ function formatLockWarning(
 function formatDeletionWarning(plan: Plan): readonly string[] {
   const name = findDatabaseToDelete(plan);
   if (name === undefined) return [];
-  const clientsWarning = getDeletion(plan)?.despiteClients === true ? ' *Clients still use it.*' : '';
-  return [`:warning: *This DELETES the database ${name} in ${plan.to}.* A snapshot keeps its data.${clientsWarning}`];
+  const snapshotText =
+    getDeletion(plan)?.despiteClients === true
+      ? '*Clients still use it.* What they wrote after its snapshot is lost.'
+      : 'A snapshot keeps its data.';
+  return [`:warning: *This DELETES the database ${name} in ${plan.to}.* ${snapshotText}`];
 }
 
 /**

@@ -22,19 +22,20 @@ export async function describeClusterDetails(
 }
 
 const CONNECTIONS_METRIC = { namespace: 'AWS/RDS', name: 'DatabaseConnections', statistic: 'Maximum' } as const;
-const CONNECTIONS_WINDOW_MS = 20 * 60_000;
 
 /** Those of all its instances, a data point a minute (Aurora User Guide, "Instance-level metrics"). */
 export async function readConnectionCounts(
   region: string,
   options: ClientOptions,
   name: string,
+  since_ms: number,
   now_ms: number,
 ): Promise<ConnectionSamples> {
   const selector = {
     ...CONNECTIONS_METRIC,
     dimensions: { DBClusterIdentifier: name },
-    since_ms: now_ms - CONNECTIONS_WINDOW_MS,
+    since_ms,
+    period_s: 60,
   };
   const series = await readSeries(getMetricsClient(region, options), [selector], now_ms);
   return series.flat(2).map(({ value, age_s }) => ({ count: value, age_s }));

@@ -53,7 +53,7 @@ export function createAuroraRebuildClient(
     name,
     observeHome: () => describeClusterDetails(app.home, clientOptions, name),
     observeWriter: () => createAuroraRegionClient(app.standby, clientOptions).readCluster(database.standby),
-    observeConnections: (now_ms) => readConnectionCounts(app.home, clientOptions, name, now_ms),
+    observeConnections: (since_ms, now_ms) => readConnectionCounts(app.home, clientOptions, name, since_ms, now_ms),
     observeSnapshot: snapshots.find,
     observeKeyState: (snapshot) => readSnapshotKeyState(app.home, clientOptions, snapshot),
     takeSnapshot: (id, operation) => snapshots.create(name, id, operation),

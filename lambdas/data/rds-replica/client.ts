@@ -35,6 +35,7 @@ export async function readStandbyMetric(
   name: string,
   window_minutes: number,
   now_ms: number,
+  period_s?: number,
 ): Promise<readonly MetricPoint[]> {
   const dimensions = { DBInstanceIdentifier: database.standby.toLowerCase() };
   const selector = {
@@ -43,6 +44,7 @@ export async function readStandbyMetric(
     dimensions,
     statistic: 'Maximum',
     since_ms: now_ms - window_minutes * 60_000,
+    ...(period_s === undefined ? {} : { period_s }),
   } as const;
   return (await readSeries(getMetricsClient(standby, options), [selector], now_ms)).flat(2);
 }

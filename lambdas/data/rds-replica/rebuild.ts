@@ -53,11 +53,11 @@ export function createReplicaRebuildClient(
       };
     },
     observeWriter: async () => toClusterObserved(app, await describeStandbyInstance(app, options)),
-    observeConnections: async (now_ms) =>
-      (await readStandbyMetric(reversedApp, options, 'DatabaseConnections', 20, now_ms)).map(({ value, age_s }) => ({
-        count: value,
-        age_s,
-      })),
+    observeConnections: async (since_ms, now_ms) => {
+      const window_minutes = Math.ceil((now_ms - since_ms) / 60_000);
+      const points = await readStandbyMetric(reversedApp, options, 'DatabaseConnections', window_minutes, now_ms, 60);
+      return points.map(({ value, age_s }) => ({ count: value, age_s }));
+    },
     observeSnapshot: async (id) => {
       const answer = await ignoreNotFound(
         'DBSnapshot',

@@ -3,9 +3,11 @@ import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import type { Observed } from '../../../core/base/observed.ts';
 import { type Deletion, getDeletion, getRebuild, parseClusterName } from '../../../core/data/rebuild.ts';
 import type { ConnectionSamples } from '../../../core/data/shape.ts';
+import { formatUtc } from '../../../core/engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { deleteStale as definition } from '../../../core/steps/delete-stale/definition.ts';
+import { listRetakenSnapshots, wasUsedSince } from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import {
   DISCONNECT_TIMEOUT_MINUTES,
   findDeletionBlocker,
@@ -18,17 +20,21 @@ import { type AwsCallFailure, toFailureCause } from '../../base/errors.ts';
 import type { ClusterDetails, RebuildCall } from '../../data/database-client.ts';
 import type { Decision, RefusalHandling, Step, StepContext } from '../../engine/runner/step.ts';
 import { findRebuildBlocker, observeActiveDatabase, requireRebuildClient, toActiveDatabase } from '../stale-home.ts';
+import { decideUnfinishedRetake, retakeSnapshot } from './retake.ts';
 
 /** People may take an hour to approve the deletion, and AWS needs some minutes for each part. */
 const TIME_LIMIT_S = 6 * 3600;
 /** AWS refuses to delete a part until the part before it is gone. */
 const REFUSAL_RETRY_WINDOW_S = 20 * 60;
+/** The idle time, and the minutes by which CloudWatch may be late. */
+const MIN_CONNECTIONS_WINDOW_MS = (IDLE_BEFORE_DELETE_MINUTES + 5) * 60_000;
 
 export interface DeleteStaleObservation {
   readonly home: ClusterDetails | undefined;
   readonly activeDatabase: Observed<DatabaseObserved>;
   readonly snapshot: SnapshotObserved | undefined;
   readonly keyState: string | undefined;
+  /** They reach back to the snapshot at least. */
   readonly connectionSamples: ConnectionSamples;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
   readonly rebuildBlocker?: string | undefined;
@@ -49,19 +55,22 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
   pollsWhilePaused: true,
   observe: async (context) => {
     const client = requireRebuildClient(context);
-    const { snapshot: snapshotId, shape } = getStepData(context.operation, snapshotStale) ?? {};
+    const { operation, now_ms } = context;
+    const first = getStepData(operation, snapshotStale);
+    const { snapshot: snapshotId, at } = listRetakenSnapshots(operation).at(-1) ?? first ?? {};
+    const since_ms = Math.min(now_ms - MIN_CONNECTIONS_WINDOW_MS, Date.parse(at ?? operation.request.draftedAt));
     const [home, activeDatabase, snapshot, connectionSamples] = await Promise.all([
       client.observeHome(),
       observeActiveDatabase(context),
       snapshotId == null ? undefined : client.observeSnapshot(snapshotId),
-      client.observeConnections(context.now_ms),
+      client.observeConnections(since_ms, now_ms),
     ]);
     const writer = activeDatabase.known ? activeDatabase.value.standbyCluster : undefined;
     const [keyState, rebuildBlocker] = await Promise.all([
       client.observeKeyState(snapshot),
       home === undefined || !writer?.known
         ? undefined
-        : findRebuildBlocker(context, { ...home, shape: shape ?? home.shape }, writer.value.engineVersion),
+        : findRebuildBlocker(context, { ...home, shape: first?.shape ?? home.shape }, writer.value.engineVersion),
     ]);
     return { home, activeDatabase, snapshot, keyState, connectionSamples, rebuildBlocker };
   },
@@ -79,6 +88,9 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
   if (staleDatabase == null || home === undefined) return decideCleanUp(observation, context);
   if (home.id === staleDatabase.id && home.status === 'deleting')
     return { do: 'wait', why: `${staleDatabase.arn} is being deleted` };
+  const retakeDecision =
+    home.id === staleDatabase.id ? decideUnfinishedRetake(home, observation.snapshot, context) : undefined;
+  if (retakeDecision !== undefined) return retakeDecision;
   const blocker = findDeletionBlocker({ ...observation, home }, operation);
   if (blocker !== undefined) {
     return { do: 'pause', why: `${parseClusterName(staleDatabase.arn)} is not deleted: ${blocker}. Retry looks again` };
@@ -93,21 +105,34 @@ function decideDeletion(observation: DeleteStaleObservation, context: Context): 
   // A cluster without instances has no clients, and CloudWatch has no data points for it.
   const hasLiveInstance = home.instances.some(({ status }) => status !== 'deleting');
   const notIdleReason = hasLiveInstance ? findReasonNotIdle(observation.connectionSamples) : undefined;
+  const snapshotAt = observation.snapshot?.at ?? operation.request.draftedAt;
+  const isOutdated = wasUsedSince(snapshotAt, observation.connectionSamples, context.now_ms);
   const approvedDeletion = getDeletion(operation.plan);
   const isCoveredByApproval =
-    approvedDeletion !== undefined && (notIdleReason === undefined || approvedDeletion.despiteClients === true);
+    approvedDeletion !== undefined &&
+    ((notIdleReason === undefined && !isOutdated) || approvedDeletion.despiteClients === true);
   if (!isCoveredByApproval || approvedDeletion.snapshot !== observation.snapshot?.id)
-    return requestDeletionApproval(home, observation.snapshot?.id ?? '', notIdleReason, context);
+    return requestDeletionApproval(
+      home,
+      { snapshot: observation.snapshot?.id ?? '', snapshotAt, isOutdated },
+      notIdleReason,
+      context,
+    );
   const calls = requireRebuildClient(context).listDeletions(home);
   return { do: 'change', changes: calls.map((action) => ({ action, act: action.act, destroys: true })) };
 }
 
 /**
  * Asks for approval of the deletion alone. Waits up to `DISCONNECT_TIMEOUT_MINUTES` for clients to disconnect first.
+ * If they have, and the snapshot may lack their writes, it takes another before it asks.
  */
 function requestDeletionApproval(
   home: ClusterDetails,
-  snapshot: string,
+  {
+    snapshot,
+    snapshotAt,
+    isOutdated,
+  }: { readonly snapshot: string; readonly snapshotAt: string; readonly isOutdated: boolean },
   notIdleReason: string | undefined,
   context: Context,
 ): Decision<RebuildCall> {
@@ -129,14 +154,15 @@ function requestDeletionApproval(
       why: `Muster waits until no client has used ${name} for ${IDLE_BEFORE_DELETE_MINUTES} minutes: ${notIdleReason}`,
     };
   }
+  if (notIdleReason === undefined && isOutdated) return retakeSnapshot(home, context);
   const deletion: Deletion = { snapshot, ...(notIdleReason === undefined ? {} : { despiteClients: true }) };
-  const clientsNote =
+  const snapshotNote =
     notIdleReason === undefined
-      ? `no client was connected for ${IDLE_BEFORE_DELETE_MINUTES} minutes`
-      : `BUT ${notIdleReason}`;
+      ? `What only it has stays in the snapshot ${snapshot}; no client was connected for ${IDLE_BEFORE_DELETE_MINUTES} minutes`
+      : `Writes after ${formatUtc(snapshotAt)} are LOST: the snapshot ${snapshot} ends there, and ${notIdleReason}`;
   return {
     do: 'ask',
-    why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. What only it has stays in the snapshot ${snapshot}; ${clientsNote}`,
+    why: `the next step deletes ${name} in ${operation.plan.to} for good; then it is made again from the writer. ${snapshotNote}`,
     plan: withDeletion(operation.plan, deletion),
     facts: withObservedAt(operation, now_ms),
     isRenewal: true,
@@ -166,6 +192,9 @@ function handleDeletionRefusal(
   { state, now_ms }: StepContext,
 ): RefusalHandling | undefined {
   const { code } = toFailureCause(failure);
+  // AWS may not list a new snapshot yet right after the call.
+  if (act.kind === 'take-snapshot' && /AlreadyExists/.test(code))
+    return { do: 'retry', note: { kind: 'snapshot-requested' } };
   // AWS's message for a cluster that has left: "is not found in global cluster" (hashicorp/terraform-provider-aws,
   // aws_rds_global_cluster).
   const hasLeftGlobalCluster = act.kind === 'leave-global-cluster' && code === 'InvalidParameterValue';

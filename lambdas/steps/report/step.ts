@@ -14,6 +14,7 @@ import type { Report } from '../../../core/engine/report.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { getApprovedApp } from '../../../core/engine/terms.ts';
 import { addSeconds, type HomeResponse } from '../../../core/plan/loss.ts';
+import { getKeptSnapshot } from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import { formatSnapshotNotes } from '../../../core/steps/delete-stale/stale.ts';
 import { wasIsolationStopped } from '../../../core/steps/isolate/result.ts';
 import { promoteDatabase } from '../../../core/steps/promote-database/definition.ts';
@@ -25,7 +26,6 @@ import { getTotalOutage_s, measureOutage, type WatchRecords } from '../../../cor
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
 import { findSpeedHint } from '../../../core/steps/report/speed-hint.ts';
 import { rescueSnapshot } from '../../../core/steps/rescue-snapshot/definition.ts';
-import { snapshotStale } from '../../../core/steps/snapshot-stale/definition.ts';
 import { switchWorkers } from '../../../core/steps/switch-workers/definition.ts';
 import { verify } from '../../../core/steps/verify/definition.ts';
 import { readBucketCopyFaults } from '../../engine/known-faults.ts';
@@ -189,7 +189,7 @@ function buildReport(operation: Operation, observation: FinalObservation): Repor
   const promotedAt = operation.steps.get('promote-database')?.endedAt ?? null;
   const { instanceToDos = [] } = observation;
   const toDo = [
-    ...formatSnapshotNotes(getStepData(operation, snapshotStale), operation.plan),
+    ...formatSnapshotNotes(getKeptSnapshot(operation), operation.plan),
     ...(getStepData(operation, recreateHome)?.left ?? []).map((item) => `set up ${item} again by hand`),
     ...listVerifyFollowUps(operation),
     ...listWorkersToStart(operation),

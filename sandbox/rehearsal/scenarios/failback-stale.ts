@@ -202,6 +202,23 @@ const clientsStillConnected = back(
   },
 );
 
+const clientAfterSnapshot = back(
+  'client-after-snapshot',
+  'a job still uses home’s old database after its snapshot, and then ends: Muster takes another before it asks',
+  async (world, script) => {
+    await detached(world, script);
+    world.services.rds.setClients(HOME, CLUSTER, 'job', 1);
+    await askAndApprove(world, script);
+    const isKept = (): boolean => lastOf(world, 'failback')?.steps.get('snapshot-stale')?.status === 'done';
+    await watchFor(world, 'the first snapshot', isKept, 12 * 3_600);
+    await script.pause(300, 600);
+    world.services.rds.setClients(HOME, CLUSTER, 'job', 0);
+    await approveTheDeletion(world, script);
+    await approveTheMove(world, script, 2);
+    await ended(world, 'failback', 4);
+  },
+);
+
 const recreateFailsOnce = back(
   'recreate-fails-once',
   'AWS does not bring home’s new database up: people delete the failed half, and Retry makes it again',
@@ -298,6 +315,7 @@ export const STALE_SCENARIOS: readonly Scenario[] = [
   deleteDeclined,
   deleteProtectionOn,
   clientsStillConnected,
+  clientAfterSnapshot,
   recreateFailsOnce,
   terraformApplyFails,
   crashWhileDeleting,

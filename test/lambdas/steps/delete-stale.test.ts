@@ -78,10 +78,12 @@ interface Setting {
   readonly isClaimed?: boolean;
   readonly at_s?: number;
   readonly votesOf?: string;
+  /** What the step has recorded since. */
+  readonly recorded?: readonly NewEvent[];
 }
 
 /** The failback is approved, and people are asked about the deletion since second 200. */
-async function asked({ votes, seen = look(), isClaimed = false, at_s = 400, votesOf = ID }: Setting) {
+async function asked({ votes, seen = look(), isClaimed = false, at_s = 400, votesOf = ID, recorded = [] }: Setting) {
   let seconds = 200;
   const ledger = memoryLedger({ now: () => later(seconds) });
   const op = ledger.op(ID);
@@ -110,6 +112,7 @@ async function asked({ votes, seen = look(), isClaimed = false, at_s = 400, vote
   seconds = 300;
   for (const event of votes) ledger.put(ledger.vote(votesOf), event);
   if (isClaimed) ledger.put(op, decided(2, ['bo', 'chen']));
+  for (const event of recorded) ledger.put(op, event);
   seconds = at_s;
   const called: Act[] = [];
   const step = {
@@ -129,10 +132,11 @@ async function asked({ votes, seen = look(), isClaimed = false, at_s = 400, vote
   const before = (await ledger.read(op)).length;
   await runStep(step, { operation: ID, step: 'delete-stale' }, world);
   const events = (await ledger.read(op)).slice(before).map(({ event }) => event);
+  const questions = events.flatMap((event) => (event.type === 'approval-asked' ? [event.data] : []));
   const said = events.flatMap((event) =>
     event.type === 'step-paused' ? [event.data.why] : event.type === 'step-noted' ? [formatNote(event.data.note)] : [],
   );
-  return { called, said: said.join('\n') };
+  return { called, questions, said: said.join('\n') };
 }
 
 const yes = (who: string, of: Plan = deletion, round = 2, at_s = 300): NewEvent =>
@@ -211,4 +215,46 @@ test('a cluster that has left already, because a function died after its call, r
     do: 'retry',
   });
   expect(tried({ kind: 'delete-cluster', cluster: 'shop-use1' })).toBeUndefined();
+});
+
+describe('a client that was connected after the snapshot began', () => {
+  const AGAIN = `${SNAPSHOT}-again`;
+  const at_s = 1_700;
+  const connectedAt = (seconds: number) => [...quiet, { count: 1, age_s: at_s - seconds }];
+  const act = { kind: 'take-snapshot', snapshot: AGAIN, cluster: HOME } as const;
+  const recorded: NewEvent[] = [{ type: 'step-acting', by: 'step:delete-stale', data: { step: 'delete-stale', act } }];
+  const { snapshot } = look();
+  if (snapshot === undefined) throw new Error('it is there');
+  const runWithRetaken = (status: string) => {
+    const seen = look({
+      connectionSamples: connectedAt(300),
+      snapshot: { ...snapshot, id: AGAIN, status, at: later(1_600) },
+    });
+    return asked({ votes: both, at_s, seen, recorded });
+  };
+
+  test('causes another snapshot, even after the approval', async () => {
+    const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(300) }) });
+    expect(new Set(called.map((one) => JSON.stringify(one)))).toEqual(new Set([JSON.stringify(act)]));
+  });
+  test('is not one whose last data point is from before it', async () => {
+    const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(240) }) });
+    expect(called[0]).toMatchObject({ kind: 'delete-instance' });
+  });
+  test('lets people be asked only when the new snapshot is available, and about that one', async () => {
+    expect(await runWithRetaken('creating')).toMatchObject({ called: [], questions: [] });
+    expect(await runWithRetaken('failed')).toMatchObject({ called: [], said: expect.stringContaining('is failed') });
+    expect(await runWithRetaken('available')).toMatchObject({
+      called: [],
+      questions: [{ plan: { database: { rebuild: { deletion: { snapshot: AGAIN } } } } }],
+    });
+  });
+  test('and stays is named in the question, with the time from which its writes are lost', async () => {
+    const seen = look({ connectionSamples: [{ count: 1, age_s: 60 }, ...quiet] });
+    const data = { step: 'delete-stale', region: 'us-east-1' } as const;
+    const started: NewEvent = { type: 'step-started', by: 'step:delete-stale', data };
+    const { called, questions } = await asked({ votes: both, isClaimed: true, at_s: 3_600, seen, recorded: [started] });
+    expect(called).toEqual([]);
+    expect(questions).toMatchObject([{ why: expect.stringMatching(/Writes after .*UTC are LOST/) }]);
+  });
 });

@@ -1,0 +1,29 @@
+import { getDeletion } from '../../data/rebuild.ts';
+import type { ConnectionSamples } from '../../data/shape.ts';
+import type { Operation } from '../../engine/operation.ts';
+import { getStepData } from '../../engine/step-result.ts';
+import { type StaleSnapshotData, snapshotStale } from '../snapshot-stale/definition.ts';
+
+export interface RetakenSnapshot {
+  readonly snapshot: string;
+  /** When Muster requested it. UTC, ISO 8601. */
+  readonly at: string;
+}
+
+/** Returns the snapshots that `delete-stale` has requested because of clients, oldest first. */
+export const listRetakenSnapshots = ({ steps }: Operation): readonly RetakenSnapshot[] =>
+  (steps.get('delete-stale')?.acts ?? []).flatMap(({ act, at }) =>
+    act.kind === 'take-snapshot' ? [{ snapshot: act.snapshot, at }] : [],
+  );
+
+/** Returns the newest verified snapshot of home's old database: the one that people were last asked about, or the first. */
+export function getKeptSnapshot(operation: Operation): StaleSnapshotData | undefined {
+  const first = getStepData(operation, snapshotStale);
+  const deletion = operation.rounds.flatMap(({ plan }) => getDeletion(plan) ?? []).at(-1);
+  const retaken = listRetakenSnapshots(operation).findLast(({ snapshot }) => snapshot === deletion?.snapshot);
+  return first && { ...first, ...retaken };
+}
+
+/** Returns whether a data point from that time or later shows a client. Pure. */
+export const wasUsedSince = (at: string, connectionSamples: ConnectionSamples, now_ms: number): boolean =>
+  connectionSamples.some(({ count, age_s }) => count > 0 && now_ms - age_s * 1000 >= Date.parse(at));
