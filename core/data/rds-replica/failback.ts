@@ -1,6 +1,6 @@
 import type { RdsInstance } from '../../aws/rds-instance.ts';
 import { findWriter } from '../../aws/topology.ts';
-import { known } from '../../base/observed.ts';
+import { known, unknown } from '../../base/observed.ts';
 import { type Refusal, refuse } from '../../base/refusals.ts';
 import { err, ok, type Result } from '../../base/result.ts';
 import type { DatabasePlan, FailbackDecision, FailbackFacts } from '../database-plan.ts';
@@ -59,7 +59,9 @@ export function planReplicaFailback(app: ReplicaApp, facts: FailbackFacts): Resu
       : [`Afterwards there is no standby until you replace ${database.standby}. Muster prints the commands.`]),
   ];
   const why = isWriterHome ? 'The writer is home already: only what remains is done.' : explainFailback(rebuild);
-  return ok({ plan, why, notices: [], warnings, isWriterHome, loss_s: known(0) });
+  // A promotion by hand may lose writes, and leaves no trace of how many.
+  const loss_s = isWriterHome ? unknown('the writer was moved home before this failback') : known(0);
+  return ok({ plan, why, notices: [], warnings, isWriterHome, loss_s });
 }
 
 /** Returns undefined if home has a replica that works. */

@@ -6,8 +6,10 @@ import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/tex
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
+import { getKeptSnapshot } from '../delete-stale/kept-snapshot.ts';
+import { promoteDatabase } from '../promote-database/definition.ts';
+import { isForcedMove } from '../promote-database/forced.ts';
 import { rescueSnapshot } from '../rescue-snapshot/definition.ts';
-import { snapshotStale } from '../snapshot-stale/definition.ts';
 
 /**
  * Returns the operations since an application left the region to which `operation` returns it, oldest first. The first
@@ -60,31 +62,42 @@ function findResyncTime({ steps, notes }: Operation, { home: { fenceLifted } }: 
   return [rejoinedAt, syncedAt].filter((at) => at !== undefined).toSorted()[0];
 }
 
-function formatFailbackLoss({ plan }: Operation, storeLosses: readonly StoreLoss[] | undefined): string {
+/** The plan's method proves nothing, because people may have moved the writer by hand. */
+const mayHaveLostDatabaseWrites = (operation: Operation): boolean =>
+  getMoveRules(operation.plan).losslessReason !== null && getStepData(operation, promoteDatabase)?.by !== 'switchover';
+
+function formatFailbackLoss(operation: Operation, storeLosses: readonly StoreLoss[] | undefined): string {
   const storesText = formatStoreLosses(storeLosses);
+  if (mayHaveLostDatabaseWrites(operation)) {
+    const databaseText =
+      getStepData(operation, promoteDatabase)?.by == null
+        ? 'not measured, this failback did not move the writer'
+        : 'the writes that were not replicated, the move was forced';
+    return storesText === '' ? databaseText : `${databaseText}; ${storesText}`;
+  }
   if (storesText !== '') return storesText;
-  const { losslessReason } = getMoveRules(plan);
+  const { losslessReason } = getMoveRules(operation.plan);
   if (losslessReason !== null) return `nothing, ${losslessReason}`;
   return storeLosses === undefined ? `not measured, ${NO_STORE_REASON}` : 'nothing';
 }
 
-function formatPromoteLoss({ plan, ended }: Operation): string {
+function formatPromoteLoss(moveAway: Operation): string {
+  const { plan, ended } = moveAway;
   const report = ended?.report;
   const storesText = formatStoreLosses(report?.data);
-  if (!plan.forced && storesText !== '') return storesText;
+  const wentAsPlanned = !plan.forced && !mayHaveLostDatabaseWrites(moveAway);
+  if (wentAsPlanned && storesText !== '') return storesText;
   const isMeasured = getMoveRules(plan).losslessReason !== null || report?.data !== undefined;
-  if (!plan.forced && isMeasured) return 'nothing, it was planned';
+  if (wentAsPlanned && isMeasured) return 'nothing, it was planned';
   if (report === undefined || report.rpo_s === null) return report?.rpoHow ?? 'not measured';
   return `at most the last ${formatDuration(report.rpo_s)} of writes`;
 }
 
 function formatRescue(operation: Operation, moveAway: Operation): string {
-  const staleSnapshot = getMoveRules(moveAway.plan).mayRescueWrites
-    ? undefined
-    : getStepData(operation, snapshotStale)?.snapshot;
+  const staleSnapshot = getMoveRules(moveAway.plan).mayRescueWrites ? undefined : getKeptSnapshot(operation)?.snapshot;
   if (staleSnapshot != null)
     return `Kept: the snapshot ${staleSnapshot} in ${moveAway.plan.from}, with all that the old database had`;
-  if (!moveAway.plan.forced) return 'No snapshot was kept, and none is needed';
+  if (!isForcedMove(moveAway)) return 'No snapshot was kept, and none is needed';
   const keptSnapshot =
     getStepData(operation, rescueSnapshot)?.copy ??
     (moveAway.home.rescue?.state === 'kept' ? moveAway.home.rescue.snapshot : null);

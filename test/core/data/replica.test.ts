@@ -3,9 +3,10 @@ import type { RdsInstance } from '../../../core/aws/rds-instance.ts';
 import type { DatabaseObserved } from '../../../core/aws/topology.ts';
 import { known, unknown } from '../../../core/base/observed.ts';
 import type { ReadRequest } from '../../../core/checks/check.ts';
-import type { MethodChoice } from '../../../core/data/database-plan.ts';
+import type { FailbackFacts, MethodChoice } from '../../../core/data/database-plan.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
 import type { ReplicaApp } from '../../../core/data/rds-replica/config.ts';
+import { planReplicaFailback } from '../../../core/data/rds-replica/failback.ts';
 import { SUCCESSOR_TAG, toClusterObserved, toMembership } from '../../../core/data/rds-replica/instance.ts';
 import {
   findReplicatedUntil_ms,
@@ -218,4 +219,18 @@ test('the runbook sends people to its own sections where no script makes the mov
     expect(page).toContain(`no script: "${title}" below`);
     expect(page).toContain(`## ${title}\n`);
   }
+});
+
+test('a failback that finds the writer at home does not know what was lost', () => {
+  const homeDatabase = known(observed({ ...PROMOTED, DBInstanceArn: HOME_ARN }));
+  const unseen = { traffic: unknown('not asked'), homeServices: [] };
+  const facts = {
+    application: 'shop',
+    database: known(observed(REPLICA)),
+    homeDatabase,
+    ...unseen,
+  } as unknown as FailbackFacts;
+  expect(planReplicaFailback(APP as ReplicaApp, facts)).toMatchObject({
+    value: { plan: { method: 'adopt' }, loss_s: { known: false } },
+  });
 });

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { listOperationsSinceMove, summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
+import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
+import { findLastWriterTime } from '../../../core/steps/rescue-snapshot/last-writer.ts';
+import { ended } from '../../lambdas/steps/fixture.ts';
 import { FAILOVER } from '../acts.ts';
 import { approvedOperation, later, planned } from '../fixture.ts';
 
@@ -58,4 +61,37 @@ test('tells the time without a standby, what was lost and which snapshot is kept
   expect(summarizeFailback(back, [away], undefined).join()).toContain(
     'No snapshot of what only the old writer had is kept so far',
   );
+});
+
+const movedBy = (operation: Operation, by: string | null): Operation => ({
+  ...operation,
+  steps: approvedOperation([ended('promote-database', 300, 'done', { by, copiedUntil: null, why: '' })]).steps,
+});
+const plannedAway: Operation = { ...away, plan: planned('healthy').plan };
+
+test.each([
+  ['switchover', true],
+  ['failover', false],
+  [null, false],
+])('a planned move by %s is said to have lost nothing: %s', (by, isLossless) => {
+  const [, told = ''] = summarizeFailback(movedBy(back, by), [movedBy(plannedAway, by)], undefined);
+  expect(told.includes('Lost on the way home: nothing')).toBe(isLossless);
+  expect(told.includes('nothing, it was planned')).toBe(isLossless);
+});
+
+test('a planned move that people forced by hand has a rescue snapshot to wait for', () => {
+  const note = { step: 'promote-database', note: { kind: 'failover-observed' }, at: later(200) } as const;
+  const forced = { ...movedBy(plannedAway, null), notes: [note] };
+  expect(findRescueSnapshot(forced, null)).toMatchObject({ operation: away.id, snapshot: null });
+  expect(summarizeFailback(back, [forced], undefined).join()).toContain('is kept so far');
+});
+
+test('home was the writer at the request of the move away, or at its last return if that move was adopted', () => {
+  const { from } = away.plan;
+  const moved = movedBy(away, 'failover');
+  expect(findLastWriterTime([back, moved], from)).toBe(away.request.draftedAt);
+  const plan = { ...away.plan, database: { ...away.plan.database, method: 'adopt' } };
+  const adopted = { ...moved, request: { ...moved.request, choices: [{ plan }] } } as unknown as Operation;
+  expect(findLastWriterTime([adopted], from)).toBeUndefined();
+  expect(findLastWriterTime([adopted, { ...movedBy(back, 'switchover'), ended: away.ended }], from)).toBe(later(300));
 });
