@@ -13,8 +13,10 @@ export interface StepState {
   readonly detail: string;
   readonly data: unknown;
   readonly acts: readonly RecordedAct[];
-  /** The act that AWS took and gave up again, the newest. */
-  readonly cancelled: (EventData['step-cancelled'] & { readonly at: string }) | undefined;
+  /** The act that AWS took and gave up again, the newest. `firstCalledAt` is the time of the oldest such call. */
+  readonly cancelled:
+    | (EventData['step-cancelled'] & { readonly at: string; readonly firstCalledAt: string })
+    | undefined;
   readonly pause: (Omit<EventData['step-paused'], 'step'> & { readonly at: string }) | undefined;
   /** What it last reported while it waited. Undefined if it did not wait for long. */
   readonly progress: { readonly says: string; readonly at: string } | undefined;
@@ -54,7 +56,7 @@ export function foldStep(event: LedgerEvent, steps: Map<StepId, StepState>, defa
   if (change !== undefined) steps.set(step, { ...stepState, ...change });
 }
 
-function getStepUpdate(event: LedgerEvent, { acts, retries }: StepState): Partial<StepState> | undefined {
+function getStepUpdate(event: LedgerEvent, { acts, cancelled, retries }: StepState): Partial<StepState> | undefined {
   const { at } = event;
   switch (event.type) {
     case 'step-started':
@@ -70,7 +72,11 @@ function getStepUpdate(event: LedgerEvent, { acts, retries }: StepState): Partia
     case 'step-cancelled':
       return {
         acts: acts.filter((recordedAct) => !isSameAct(recordedAct.act, event.data.act)),
-        cancelled: { ...event.data, at },
+        cancelled: {
+          ...event.data,
+          at,
+          firstCalledAt: cancelled?.firstCalledAt ?? acts.find(({ act }) => isSameAct(act, event.data.act))?.at ?? at,
+        },
       };
     case 'step-looked':
       return { progress: { says: event.data.says, at } };

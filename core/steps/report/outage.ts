@@ -5,6 +5,7 @@ import type { RecordedPlacement } from '../../engine/placement-history.ts';
 import type { Outage } from '../../engine/report.ts';
 import { getStepData } from '../../engine/step-result.ts';
 import { listUserImpactTimes, listUsersObserved } from '../../engine/users.ts';
+import { addSeconds } from '../../plan/loss.ts';
 import { isOutage, summarizeUsers, type UsersObserved } from '../../plan/users.ts';
 import { verify } from '../verify/definition.ts';
 import { getAwsWait_s } from './aws-share.ts';
@@ -129,8 +130,15 @@ export function findOutageStart(
       (observation, index) => index > draftIndex && observation.at < firstImpactAt && isOutage(observation),
     );
     const failedAt = earlierOutage?.at ?? findUnprovokedFailureTime(operation, placements, firstImpactAt);
-    const since = failedAt && getEarliestStart(failedAt);
-    return { since: since !== undefined && since < firstImpactAt ? since : firstImpactAt, bound: 'at-most' };
+    const possibleStarts = [
+      failedAt && getEarliestStart(failedAt),
+      operation.steps.get('promote-database')?.cancelled?.firstCalledAt,
+      plan.forced
+        ? findUnobservedSince(userObservations[findNewestIndex(firstImpactAt)], placements, firstImpactAt)
+        : undefined,
+    ];
+    const since = possibleStarts.reduce<string>((earliest, at) => (at && at < earliest ? at : earliest), firstImpactAt);
+    return { since, bound: 'at-most' };
   }
   const lastServedIndex = userObservations.findLastIndex(
     (observation, index) => index < outageIndex && !isOutage(observation),
@@ -146,6 +154,18 @@ export function findOutageStart(
   // The plan may have found the outage before a watch that had not run for a while.
   const hadWatchGap = placements.find(({ placement }) => placement.at >= since)?.outage?.isUnobservedBefore === true;
   return { since, bound: lastServedIndex < 0 || hadWatchGap ? 'at-least' : 'seen' };
+}
+
+/** Returns from when users may have failed unseen, if the watch could not tell after it had last seen them served. */
+function findUnobservedSince(
+  lastServed: UsersObserved | undefined,
+  placements: readonly RecordedPlacement[],
+  firstImpactAt: string,
+): string | undefined {
+  const next = placements.find(({ placement }) => placement.at > (lastServed?.at ?? ''))?.placement;
+  if (next === undefined || next.at >= firstImpactAt || summarizeUsers(next).canWrite !== 'unknown') return undefined;
+  const earliest = getEarliestStart(next.at);
+  return lastServed === undefined || lastServed.at < earliest ? earliest : addSeconds(lastServed.at, 0.001);
 }
 
 /**
@@ -230,7 +250,8 @@ function listCertainlyServedSpans(
   userObservations: readonly UsersObserved[],
 ): readonly TimeSpan[] {
   const [firstImpactAt = ''] = listUserImpactTimes(operation);
-  const beforeImpact = userObservations.filter(({ at }) => at < firstImpactAt);
+  const cancelledAt = operation.steps.get('promote-database')?.cancelled?.at ?? '';
+  const beforeImpact = userObservations.filter(({ at }) => at > cancelledAt && at < firstImpactAt);
   const recovery = beforeImpact[beforeImpact.findLastIndex(isOutage) + 1];
   return recovery === undefined ? [] : [{ from_ms: Date.parse(recovery.at), to_ms: Date.parse(firstImpactAt) }];
 }
