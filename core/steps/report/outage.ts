@@ -131,11 +131,9 @@ export function findOutageStart(
     );
     const failedAt = earlierOutage?.at ?? findUnprovokedFailureTime(operation, placements, firstImpactAt);
     const possibleStarts = [
-      failedAt && getEarliestStart(failedAt),
+      failedAt && getEarliestStartSinceServed(failedAt, userObservations),
       operation.steps.get('promote-database')?.cancelled?.firstCalledAt,
-      plan.forced
-        ? findUnobservedSince(userObservations[findNewestIndex(firstImpactAt)], placements, firstImpactAt)
-        : undefined,
+      plan.forced ? findUnobservedSince(userObservations, placements, firstImpactAt) : undefined,
     ];
     const since = possibleStarts.reduce<string>((earliest, at) => (at && at < earliest ? at : earliest), firstImpactAt);
     return { since, bound: 'at-most' };
@@ -158,13 +156,20 @@ export function findOutageStart(
 
 /** Returns from when users may have failed unseen, if the watch could not tell after it had last seen them served. */
 function findUnobservedSince(
-  lastServed: UsersObserved | undefined,
+  userObservations: readonly UsersObserved[],
   placements: readonly RecordedPlacement[],
   firstImpactAt: string,
 ): string | undefined {
-  const next = placements.find(({ placement }) => placement.at > (lastServed?.at ?? ''))?.placement;
-  if (next === undefined || next.at >= firstImpactAt || summarizeUsers(next).canWrite !== 'unknown') return undefined;
-  const earliest = getEarliestStart(next.at);
+  const servedAt = userObservations.findLast(({ at }) => at <= firstImpactAt)?.at ?? '';
+  // The observations have every placement that tells.
+  const next = placements.find(({ placement: { at } }) => at > servedAt && at < firstImpactAt)?.placement;
+  return next && getEarliestStartSinceServed(next.at, userObservations);
+}
+
+/** Returns the earliest start of an outage that was found at this time. It is after users were last seen served. */
+function getEarliestStartSinceServed(foundAt: string, userObservations: readonly UsersObserved[]): string {
+  const earliest = getEarliestStart(foundAt);
+  const lastServed = userObservations.findLast((observation) => observation.at < foundAt && !isOutage(observation));
   return lastServed === undefined || lastServed.at < earliest ? earliest : addSeconds(lastServed.at, 0.001);
 }
 

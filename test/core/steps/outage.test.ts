@@ -173,7 +173,8 @@ test('an upper bound includes an outage between the plan and the first change, a
     expect(outage?.bound).toBe('at-most');
     return outage === null ? 0 : getTotalOutage_s(outage);
   };
-  expect([bound_s(false), bound_s(true)]).toEqual([90, 150 + 240 + 90]);
+  // It began after the plan saw users served, 105 s before the watch found it.
+  expect([bound_s(false), bound_s(true)]).toEqual([90, 105 + 240 + 90]);
 });
 
 test('where no write was seen to be served, nothing is measured', () => {
