@@ -94,6 +94,10 @@ function toGuardedChange(setting: DesiredSetting, { home }: ApplicationConfig): 
   const { region, before } = setting.change;
   switch (setting.kind) {
     case 'service': {
+      // A stopped worker only gets its bounds, which takes nothing from users who are there.
+      const counts = [getPreviousCapacity(setting.change).desired, (setting.change.after as Capacity).desired];
+      if (setting.role === 'idle' && isWorkerService(setting.service) && counts.every((count) => count === 0))
+        return { kind: 'keep-capacity', region };
       if (setting.role !== 'active') return { kind: setting.role === 'off' ? 'stop-worker' : 'lower-capacity', region };
       const startsWorker = isWorkerService(setting.service) && getPreviousCapacity(setting.change).desired > 0;
       return startsWorker
