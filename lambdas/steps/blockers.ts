@@ -95,19 +95,23 @@ export const decideBlocked = (
 async function findRecordSetBlocker(context: StepContext): Promise<MoveBlocker | undefined> {
   const { app, operation } = context;
   const { from, oneRegion } = operation.plan;
+  // A health check defeats `writes: one-region`. A closed listener keeps its users out until that is safe.
+  const mustKeepUsersOut = oneRegion !== undefined && app.listener === undefined;
   const sets = await tryCall(readRecordSets(app, getRoute53Retry(from)));
   if (!sets.ok) {
     const needsApi = getTrafficMove(operation.plan)?.calls.some((call) => call.startsWith('route53:'));
     const why = `Users could not follow the move: the Route 53 API does not answer. ${sets.failure.text}`;
-    return needsApi ? { why, isTransient: true } : undefined;
+    if (needsApi) return { why, isTransient: true };
+    if (!mustKeepUsersOut || !isInPreflight(context)) return undefined;
+    const risk = `Both regions may write to ${oneRegion.join(', ')} if a health check moves users early`;
+    return { why: `${risk}. The Route 53 API would tell, and does not answer`, isTransient: true };
   }
   const { fault, candidateSets, failsOverEarly } = await getTrafficClient(app).preview(
     sets.value,
     getUserMove(context),
   );
   if (fault !== undefined) return { why: `Users could not follow the move. ${fault}. Correct that in Route 53` };
-  // A health check defeats `writes: one-region`. A closed listener keeps its users out until that is safe.
-  if (failsOverEarly && oneRegion !== undefined && app.listener === undefined) {
+  if (failsOverEarly && mustKeepUsersOut) {
     const cause = `Route 53 fails over as soon as ${from} stops, before its last writes are copied`;
     return {
       why: `Both regions would write to ${oneRegion.join(', ')}. ${cause}. A listener in muster.yaml would keep users out`,
