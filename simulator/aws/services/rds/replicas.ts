@@ -186,7 +186,7 @@ export function promoteReplica(state: RdsState, input: PromoteReadReplicaMessage
   state.work.after([cluster.region], took_ms / 2, () => setStatus(state, cluster, 'rebooting'));
   state.work.after([cluster.region], took_ms, () => {
     // RDS knows no writer of two separate databases. It is the source, if its clients have come back meanwhile.
-    const isGivenUp = isComplete && source.connections.at(-1)?.count !== 0;
+    const isGivenUp = isComplete && (source.connections.at(-1)?.count ?? 0) > 0;
     const [writer, other] = isGivenUp ? [source, cluster] : [cluster, source];
     pair.members = [{ clusterArn: writer.arn, isWriter: true, sync: 'connected', shownSync: undefined }];
     other.globalClusterId = undefined;
