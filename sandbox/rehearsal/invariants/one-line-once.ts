@@ -21,6 +21,12 @@ export const oneLineOnce: Rule = {
     const postedAt_ms = new Map<string, number>();
     /** Thread -> its operation. */
     const operations = new Map<string, string>();
+    const { environment, deployment, clock } = scene.world;
+    /** `notify` dies with its region too. */
+    const lostAt_ms: number[] = [];
+    environment.onRegionChange((region) => {
+      if (region === deployment.region && !environment.regionServes(region)) lostAt_ms.push(clock.now_ms());
+    });
     return (happened) => {
       if (happened.what === 'ledger') {
         const stream = parseStream(happened.change.keys['stream']?.S ?? '');
@@ -47,7 +53,7 @@ export const oneLineOnce: Rule = {
         askedThen.set(`${key}/${words}`, asked);
         const last_ms = postedAt_ms.get(`${key}/${words}`);
         postedAt_ms.set(`${key}/${words}`, scene.world.clock.now_ms());
-        if (last === line && last_ms !== undefined && diedAfterPost(last_ms, scene)) return NOTHING;
+        if (last === line && last_ms !== undefined && diedAfterPost(last_ms, lostAt_ms, scene)) return NOTHING;
         return words === '' ||
           last === undefined ||
           isAskedAgain ||
@@ -63,7 +69,8 @@ export const oneLineOnce: Rule = {
 const RECORDED_WITHIN_MS = 5_000;
 
 /** If `notify` dies between a post and its record, it cannot know that Slack has the line. A lost one would be worse. */
-const diedAfterPost = (posted_ms: number, { world }: Scene): boolean =>
+const diedAfterPost = (posted_ms: number, lostAt_ms: readonly number[], { world }: Scene): boolean =>
+  lostAt_ms.some((at_ms) => at_ms >= posted_ms && at_ms <= posted_ms + RECORDED_WITHIN_MS) ||
   world.lambda.logs.some(
     ({ at_ms, level, functionName, message }) =>
       level === 'PLATFORM' &&
