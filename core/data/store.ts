@@ -23,6 +23,8 @@ export const METRIC_DELAY_S = 180;
 /** A move that leaves a region on purpose, or because it is lost. */
 export interface StoreMove extends ReplicationDirection {
   readonly isForced: boolean;
+  /** The source may have been lost before the oldest data point. */
+  readonly mayBeLongLost?: boolean;
 }
 
 /** A reason why a copy lacks writes that AWS does not deliver later either. */

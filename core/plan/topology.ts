@@ -49,7 +49,14 @@ export interface Topology {
     readonly standby: Pick<RegionPlacement, 'frontDoor' | 'showsPage'>;
   };
   /** Since when users cannot write, and since when home is silent, according to the watch. Absent if it knows neither. */
-  readonly since?: { readonly outage?: string | undefined; readonly homeLost?: string | undefined } | undefined;
+  readonly since?:
+    | {
+        readonly outage?: string | undefined;
+        readonly homeLost?: string | undefined;
+        /** It began long ago, or while the watch did not run. */
+        readonly mayBeOld?: true;
+      }
+    | undefined;
   /** The record sets of the application's name. Absent if its traffic is not moved by them. */
   readonly recordSets?: Observed<readonly RecordSetSummary[]>;
   /**

@@ -135,6 +135,8 @@ function estimateForcedLoss(bucket: BucketObserved, move: StoreMove): Loss {
   );
   if (bounds_s.length === 0 || hasUnmeasuredRule(bucket))
     return unmeasuredLoss(`${NO_METRICS_REASON}. To turn them on, ${formatMetricsFix(bucket, move)}`);
+  if (move.mayBeLongLost && metrics.value.every(({ latency }) => latency.every(({ value }) => value === 0)))
+    return unmeasuredLoss(`S3 shows no lag for 30 minutes, but ${move.from} may have been lost for longer`);
   const unreadNote = bucket.failedCopies.known ? '' : `; only ${move.from} knows whether copies failed lately`;
   return boundedLoss(
     Math.max(...bounds_s),
