@@ -33,10 +33,10 @@ export function packageCommand(args: readonly string[]): Promise<number> {
       return 0;
     }
     const config = await readConfig(values.config);
-    const foreignPaths = listForeignPaths(values.out);
-    if (foreignPaths.length > 0) {
+    const pathsOfNoPackage = listForeignPaths(values.out);
+    if (pathsOfNoPackage.length > 0) {
       throw new UsageError(
-        `it would replace ${foreignPaths.join(', ')}, and that folder holds no earlier package`,
+        `it would replace ${pathsOfNoPackage.join(', ')}, and that folder holds no earlier package`,
         'Nothing was changed. Name a new or empty folder with --out.',
       );
     }

@@ -63,7 +63,8 @@ export const machineArn = (deployment: DeploymentTarget, name: string): string =
 export const machineArnPrefix = (deployment: DeploymentTarget): string =>
   arn('states', deployment.region, `stateMachine:${deployment.prefix}`);
 export const topicArn = (deployment: DeploymentTarget): string => arn('sns', deployment.region, topicName(deployment));
-export const homeTopicName = (deployment: DeploymentTarget): string => names.auroraEventsTopicName(deployment.prefix);
+export const getAuroraEventsTopicName = (deployment: DeploymentTarget): string =>
+  names.auroraEventsTopicName(deployment.prefix);
 
 /** Every home region, each once, sorted. */
 export const listHomeRegions = (deployment: DeploymentTarget): readonly string[] =>

@@ -173,16 +173,19 @@ const listUnattachedClusters = memoize(
 const getArnRegion = (arn: string): string | undefined => arn.split(':')[3];
 const getArnResourceId = (arn: string): string => (arn.split(':')[6] ?? '').toLowerCase();
 
-export function listDatabaseNotes(database: SearchResult<DatabaseDraft>, inventory: Inventory): readonly string[] {
+export function listDatabaseNotes(
+  databaseSearch: SearchResult<DatabaseDraft>,
+  inventory: Inventory,
+): readonly string[] {
   const { home, globalClusters } = inventory;
-  if (database.kind !== 'known' || database.value.isReplica) return [];
-  const writerArn = findGlobalClustersById(globalClusters.items, database.value.globalCluster)[0]?.writerArn;
+  if (databaseSearch.kind !== 'known' || databaseSearch.value.isReplica) return [];
+  const writerArn = findGlobalClustersById(globalClusters.items, databaseSearch.value.globalCluster)[0]?.writerArn;
   return [
     ...(writerArn === undefined || getArnRegion(writerArn) === home.region
       ? []
-      : [`the writer of ${database.value.globalCluster} is NOT in ${home.region} now: is that really home?`]),
-    ...listVersionNotes(database.value, inventory),
-    ...listHeadlessNotes(database.value, inventory),
+      : [`the writer of ${databaseSearch.value.globalCluster} is NOT in ${home.region} now: is that really home?`]),
+    ...listVersionNotes(databaseSearch.value, inventory),
+    ...listHeadlessNotes(databaseSearch.value, inventory),
   ];
 }
 

@@ -126,17 +126,21 @@ export function renderWorker({ name, ...location }: WorkerDraft, index: number):
 }
 
 /** `none` is written only where nothing can have been missed, and offered only if no database was seen. */
-export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair, unmovedDatabasesText = ''): string[] {
+export function renderDatabase(
+  { database: databaseSearch }: ApplicationDraft,
+  pair: RegionPair,
+  unmovedDatabasesText = '',
+): string[] {
   const unsupportedNote = `Muster cannot move ${unmovedDatabasesText}: read the NOTE above, and docs/configuration.md#what-is-not-supported`;
-  if (database.kind === 'absent') {
+  if (databaseSearch.kind === 'absent') {
     if (unmovedDatabasesText !== '')
       return [renderFillIn('database', `no Aurora global cluster has members in both regions. ${unsupportedNote}`, 4)];
     return ['    database: { kind: none } # no Aurora global cluster has members in both regions'];
   }
   const isReplica =
-    database.kind === 'known'
-      ? database.value.isReplica
-      : database.candidates.length > 0 && database.candidates.every((name) => name.endsWith(REPLICA_LABEL));
+    databaseSearch.kind === 'known'
+      ? databaseSearch.value.isReplica
+      : databaseSearch.candidates.length > 0 && databaseSearch.candidates.every((name) => name.endsWith(REPLICA_LABEL));
   const renderDatabaseBlock = (lines: readonly string[], lossHint: string): string[] => [
     '    database:',
     `      kind: ${isReplica ? 'rds-replica' : 'aurora-global'}`,
@@ -144,10 +148,10 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
     `      maxLoss_s: 60 # CHECK: ${lossHint}`,
   ];
   const lossHint = 'the data loss in seconds that your business accepts';
-  if (database.kind === 'not seen' && isReplica) {
+  if (databaseSearch.kind === 'not seen' && isReplica) {
     const home = renderFillIn(
       'home',
-      `the identifier of its instance in ${pair.home}${formatCandidates(database.candidates)}`,
+      `the identifier of its instance in ${pair.home}${formatCandidates(databaseSearch.candidates)}`,
       6,
     );
     return renderDatabaseBlock(
@@ -155,15 +159,15 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
       lossHint,
     );
   }
-  if (database.kind === 'not seen') {
-    const noneHint = database.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
-    const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(database.candidates)}${unmovedDatabasesText === '' ? noneHint : `. ${unsupportedNote}`}`;
+  if (databaseSearch.kind === 'not seen') {
+    const noneHint = databaseSearch.candidates.length === 0 ? '; write database: { kind: none } if it has none' : '';
+    const hint = `the Aurora global cluster's identifier: which is its own was not seen${formatCandidates(databaseSearch.candidates)}${unmovedDatabasesText === '' ? noneHint : `. ${unsupportedNote}`}`;
     const memberLines = (['home', 'standby'] as const).map((key) =>
       renderFillIn(key, `the identifier of its cluster in ${pair[key]}`, 6),
     );
     return renderDatabaseBlock([renderFillIn('globalCluster', hint, 6), ...memberLines], lossHint);
   }
-  const { globalCluster, home, standby } = database.value;
+  const { globalCluster, home, standby } = databaseSearch.value;
   const renderMember = (key: 'home' | 'standby', id: SearchResult<string>): string =>
     renderSearchResult(key, id, {
       label: `the identifier of its cluster in ${pair[key]}, which was not seen`,
@@ -171,7 +175,7 @@ export function renderDatabase({ database }: ApplicationDraft, pair: RegionPair,
       formatValue: toYamlScalar,
     });
   const names = { home: home.kind === 'known' ? home.value : '' };
-  const unpermittedInstances = listUnpermittedInstances(names, database.value.instances ?? []);
+  const unpermittedInstances = listUnpermittedInstances(names, databaseSearch.value.instances ?? []);
   return renderDatabaseBlock(
     [
       ...(isReplica ? [] : [`      globalCluster: ${toYamlScalar(globalCluster)}`]),

@@ -141,9 +141,11 @@ export function renderFooter(drafts: readonly ApplicationDraft[], inventory: Inv
 /** Those that no application has, and none is offered as a candidate. */
 function listUnclaimedDatabases(drafts: readonly ApplicationDraft[], inventory: Inventory): readonly string[] {
   // The candidates of any application are all of them.
-  if (drafts.some(({ database }) => database.kind === 'not seen')) return [];
+  if (drafts.some(({ database: databaseSearch }) => databaseSearch.kind === 'not seen')) return [];
   const claimedIds = new Set(
-    drafts.flatMap(({ database }) => (database.kind === 'known' ? [formatDatabaseName(database.value)] : [])),
+    drafts.flatMap(({ database: databaseSearch }) =>
+      databaseSearch.kind === 'known' ? [formatDatabaseName(databaseSearch.value)] : [],
+    ),
   );
   return listUsableDatabases(inventory)
     .map(formatDatabaseName)

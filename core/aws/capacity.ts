@@ -37,7 +37,7 @@ export function planCapacityRaise(observed: ServiceObserved, wanted: CapacityCon
 }
 
 /** So long after `verify` the minimum stays at the count. By then a scaling policy measures the users' load. */
-export const MINIMUM_HELD_MINUTES = 15;
+export const HOLD_MIN_CAPACITY_MINUTES = 15;
 
 /** Returns the capacity with its minimum at its count. Without users, a scaling policy would take the new tasks away. */
 export const withMinimumAtDesired = (wanted: CapacityConfig): CapacityConfig => ({ ...wanted, min: wanted.desired });

@@ -14,9 +14,9 @@ export const checkReasonLength = (text: string): Refusal | undefined =>
 export function findOverlongField(
   values: Readonly<Record<string, string>>,
 ): { readonly block: string; readonly refusal: Refusal } | undefined {
-  for (const [block, text] of Object.entries(values)) {
+  for (const [blockId, text] of Object.entries(values)) {
     const refusal = checkReasonLength(text);
-    if (refusal !== undefined) return { block, refusal };
+    if (refusal !== undefined) return { block: blockId, refusal };
   }
   return undefined;
 }

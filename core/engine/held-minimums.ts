@@ -1,4 +1,4 @@
-import { type Capacity, MINIMUM_HELD_MINUTES } from '../aws/capacity.ts';
+import { type Capacity, HOLD_MIN_CAPACITY_MINUTES } from '../aws/capacity.ts';
 import { findIntentHolder, getIntent } from './intent.ts';
 import type { Operation } from './operation.ts';
 import { getApprovedApp } from './terms.ts';
@@ -31,7 +31,8 @@ export function listMinimumsToRelease(
 ): readonly HeldMinimum[] {
   const heldSince = intentHolder.steps.get('verify')?.endedAt ?? intentHolder.ended?.at;
   if (heldSince === undefined || intentHolder.notes.some(({ note }) => note.kind === 'minimum-released')) return [];
-  const holdDuration_ms = hasCodePlanStarted && wouldDriftFromCode(intentHolder) ? 0 : MINIMUM_HELD_MINUTES * 60_000;
+  const holdDuration_ms =
+    hasCodePlanStarted && wouldDriftFromCode(intentHolder) ? 0 : HOLD_MIN_CAPACITY_MINUTES * 60_000;
   if (!isAdjustmentDue(Date.parse(heldSince) + holdDuration_ms, undefined, now_ms)) return [];
   const { region, services } = getIntent(intentHolder).capacity;
   const olderOperations = newestFirst.slice(newestFirst.indexOf(intentHolder) + 1);

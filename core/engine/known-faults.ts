@@ -1,13 +1,13 @@
 import type { KnownFaults } from '../data/store.ts';
 
 /** What only home can tell of an application's buckets. The watch records it, so that it is known when home is lost. */
-interface KnownFaultsEvents {
+interface BucketCopyFaultEvents {
   /** Written when the list changes. It has only the buckets with a fault. */
   'copy-faults-observed': { readonly stores: readonly KnownFaults[] };
 }
 
 declare module './ledger.ts' {
-  interface EventData extends KnownFaultsEvents {}
+  interface EventData extends BucketCopyFaultEvents {}
 }
 
 /** The name of their stream beside the application's watch#. */

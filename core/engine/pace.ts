@@ -46,7 +46,7 @@ export const progressInterval_s = (inFlight: number, waited_s: number): number =
 export const roundUpToPowerOfTwo = (inFlight: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, inFlight)));
 
 /** Returns the new count, or undefined if the operation's present one is close enough. */
-export function findNewInFlightCount(recordedInFlight: number, inFlight: number): number | undefined {
+export function findInFlightCountToRecord(recordedInFlight: number, inFlight: number): number | undefined {
   const roundedInFlight = roundUpToPowerOfTwo(inFlight);
   return roundedInFlight > recordedInFlight || roundedInFlight * 2 < recordedInFlight ? roundedInFlight : undefined;
 }

@@ -1,5 +1,5 @@
 import type { AuroraApp } from '../../core/data/aurora-global/config.ts';
-import { getAddedInstance } from '../../core/data/aurora-global/instances.ts';
+import { getInstanceToAdd } from '../../core/data/aurora-global/instances.ts';
 import { arn } from '../deployment-target.ts';
 import { allowReadClusters } from './aurora-global.ts';
 import { type Grant, grantIfAnyResource, unique } from './grant.ts';
@@ -10,7 +10,7 @@ type Apps = readonly AuroraApp[];
 const listAddedInstanceArns = (apps: Apps, ...types: readonly ('db' | 'cluster' | 'pg')[]): readonly string[] =>
   unique(
     apps.flatMap(({ database, standby }) => {
-      const addedInstance = getAddedInstance(database);
+      const addedInstance = getInstanceToAdd(database);
       const names = { db: addedInstance?.id, cluster: addedInstance?.cluster, pg: addedInstance?.parameterGroup };
       return types.flatMap((type) => (names[type] === undefined ? [] : arn('rds', standby, `${type}:${names[type]}`)));
     }),

@@ -3,7 +3,7 @@ import { CfnSubscription } from 'aws-cdk-lib/aws-sns';
 import type { Construct } from 'constructs';
 import { RunbookBucket } from '../constructs/runbook-bucket.ts';
 import { AlarmTopic, listAuroraClustersIn, subscribeToAuroraEvents } from '../constructs/topic.ts';
-import { type DeploymentTarget, functionArn, homeTopicName } from '../deployment-target.ts';
+import { type DeploymentTarget, functionArn, getAuroraEventsTopicName } from '../deployment-target.ts';
 import { MusterBaseStack } from './own-stack.ts';
 
 /**
@@ -20,7 +20,7 @@ export class HomeStack extends MusterBaseStack {
     super(scope, id, props);
     new RunbookBucket(this, props.deployment, props.home);
     if (listAuroraClustersIn(props.deployment, props.home).length === 0) return;
-    const { topic } = new AlarmTopic(this, 'Aurora', homeTopicName(props.deployment));
+    const { topic } = new AlarmTopic(this, 'Aurora', getAuroraEventsTopicName(props.deployment));
     subscribeToAuroraEvents(this, props.deployment, props.home, topic);
     new CfnSubscription(this, 'Relay', {
       topicArn: topic.topicArn,

@@ -37,7 +37,7 @@ import {
   functionArn,
   functionName,
   functionRoleName,
-  homeTopicName,
+  getAuroraEventsTopicName,
   listHomeRegions,
   machineArnPrefix,
   scopeToAccount,
@@ -288,7 +288,7 @@ function addRelayPermissions(scope: Construct, deployment: DeploymentTarget, rel
     const permission = {
       action: 'lambda:InvokeFunction',
       functionName: relay.functionName,
-      sourceArn: arn('sns', region, homeTopicName(deployment)),
+      sourceArn: arn('sns', region, getAuroraEventsTopicName(deployment)),
     };
     new CfnPermission(scope, `Relay-${region}`, { ...permission, principal: 'sns.amazonaws.com' });
     // SNS developer guide, "Prerequisites for integrating Amazon SNS with Lambda functions across regions".

@@ -39,12 +39,12 @@ export const FENCE_MARKER = 'muster-fence';
 const formatBlockBody = (applicationHost: string): string =>
   `This region is closed while the service moves to another. Please try again in a few minutes. (${FENCE_MARKER} ${applicationHost})`;
 
-/** `neighbours` is required to create rules, so that their users are not turned away. */
+/** `otherAppsTargetGroups` is required to create rules, so that their users are not turned away. */
 export function createBlockRuleClient(
   region: string,
   clientOptions: ClientOptions,
   app: ApplicationConfig,
-  neighbours?: TargetGroupOwners,
+  otherAppsTargetGroups?: TargetGroupOwners,
 ): BlockRuleClient {
   const elb = new ElasticLoadBalancingV2Client(createClientConfig(region, clientOptions));
   const applicationHost = getHostToResolve(app);
@@ -72,7 +72,7 @@ export function createBlockRuleClient(
     const ownTargetGroups = areAllGroupsConfigured
       ? configuredGroups
       : [...configuredGroups, ...(await listDeployedGroups(app, region, clientOptions))];
-    return planBlockRules(listener, rules, ownTargetGroups, neighbours);
+    return planBlockRules(listener, rules, ownTargetGroups, otherAppsTargetGroups);
   };
   return {
     observe: async (arn) => {
@@ -110,13 +110,13 @@ export const planBlockRulesFromConfig = (
   rules: readonly Rule[],
   app: ApplicationConfig,
   region: string,
-  neighbours?: TargetGroupOwners,
+  otherAppsTargetGroups?: TargetGroupOwners,
 ): BlockRulePlan =>
   planBlockRules(
     listener,
     rules.map((rule) => toListenerRule(rule, getHostToResolve(app))),
     listConfiguredGroups(app, region),
-    neighbours,
+    otherAppsTargetGroups,
   );
 
 /** Rules of earlier versions name no application. They exist only on listeners with a single application. */

@@ -46,7 +46,7 @@ export async function observePlacement(
   };
   const observer = { app, clients, read };
   const clusters = SIDES.map((side) => observeCluster(observer, side));
-  const [writer, traffic, fronts, homeLoadBalancer, home, standby] = await Promise.all([
+  const [writer, traffic, frontDoorProbes, homeLoadBalancer, home, standby] = await Promise.all([
     observeWriter(observer, clusters),
     observeTraffic(app),
     observeFrontDoors(app, CALL_TIMEOUT_MS),
@@ -57,17 +57,17 @@ export async function observePlacement(
   return {
     at,
     ...(writer && { writer }),
-    ...toRouting({ ...traffic, at }, fronts.users, app),
+    ...toRouting({ ...traffic, at }, frontDoorProbes.users, app),
     regions: {
       [app.home]: { frontDoor: { ...homeLoadBalancer, at }, ...home },
-      [app.standby]: { ...fronts.standby, ...standby },
+      [app.standby]: { ...frontDoorProbes.standby, ...standby },
     },
   };
 }
 
-type PendingCluster = Promise<TimedObservation<ClusterObserved>> | undefined;
+type PendingClusterRead = Promise<TimedObservation<ClusterObserved>> | undefined;
 
-function observeCluster({ app, clients, read }: PlacementReader, side: Side): PendingCluster {
+function observeCluster({ app, clients, read }: PlacementReader, side: Side): PendingClusterRead {
   const part = getDatabaseRules(app).parts.find((resource) => resource.side === side);
   return (
     part && read(() => clients.database(app).observePart(part, getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS))))
@@ -77,7 +77,7 @@ function observeCluster({ app, clients, read }: PlacementReader, side: Side): Pe
 /** Asks only the standby. A home that wakes up after a forced move names itself for a while. */
 async function observeWriter(
   { app, clients, read }: PlacementReader,
-  clusters: readonly PendingCluster[],
+  clusters: readonly PendingClusterRead[],
 ): Promise<TimedObservation<WriterPlacement> | undefined> {
   const { standby } = app;
   const [globalCluster, homeCluster, standbyCluster] = await Promise.all([
@@ -110,7 +110,7 @@ async function observeWriter(
 async function observeRegionResources(
   { app, clients, read }: PlacementReader,
   side: Side,
-  clusterRead: PendingCluster,
+  clusterRead: PendingClusterRead,
 ): Promise<Pick<RegionPlacement, 'cluster' | 'services' | 'workers'>> {
   const clientOptions = getClientOptions(app, bestEffortRetry(CALL_TIMEOUT_MS));
   const observeByName = async <Resource extends { readonly name: string }, T>(

@@ -1,5 +1,5 @@
 import type { Operation } from '../../core/engine/operation.ts';
-import { findNewInFlightCount } from '../../core/engine/pace.ts';
+import { findInFlightCountToRecord } from '../../core/engine/pace.ts';
 import type { MinutelyRunDependencies, RecentOperations } from '../engine/recent-operations.ts';
 
 /** Returns whether an operation is requested and still runs. Then it calls AWS about what it waits for. Pure. */
@@ -16,7 +16,7 @@ export async function recordInFlightCount(
 ): Promise<void> {
   const [newest] = recent;
   if (!isInFlight(newest)) return;
-  const count = findNewInFlightCount(newest.inFlight, inFlight);
+  const count = findInFlightCountToRecord(newest.inFlight, inFlight);
   if (count === undefined) return;
   await ledger.append(ledger.op(newest.id), (records) =>
     records.some((record) => record.event.type === 'operation-ended')

@@ -6,7 +6,7 @@ import type { Guard } from './guard.ts';
 import { applySettings } from './rollback.ts';
 
 /**
- * Removes the resources that a rehearsal created, and checks that they are gone. `findBlockingOperationId` is another operation that
+ * Removes the resources that a rehearsal created, and checks that they are gone. `blockingOperationId` is another operation that
  * works in the standby. While there is one, the rehearsal's capacity stays as it is.
  */
 export async function rollBackDrill(

@@ -6,7 +6,7 @@ import { listSchema } from '../../checks/response-schemas.ts';
 import { checkScaling, type LoadReader, SCALING_CHECK, SERVICES_CHECK } from '../checks.ts';
 import { listAutoScalingGroups, readAutoScalingGroup } from './checks/groups.ts';
 import { ec2ImagesCheck, ec2QuotasCheck, launchTemplatesCheck } from './checks/launch.ts';
-import { listSuspendedProcesses, parseGroupScheduledAction } from './scaling.ts';
+import { listSuspendedProcesses, parseAsgScheduledAction } from './scaling.ts';
 
 const autoScalingGroupsCheck: ReadinessCheck = {
   ...SERVICES_CHECK,
@@ -45,7 +45,7 @@ const ec2ScalingCheck: ReadinessCheck = {
       });
       return checkScaling(service, region, {
         suspended: listSuspendedProcesses(SuspendedProcesses),
-        schedules: actions.map((action) => parseGroupScheduledAction(service.name, action)),
+        schedules: actions.map((action) => parseAsgScheduledAction(service.name, action)),
         deleteCommand: `aws autoscaling delete-scheduled-action --region ${region} --auto-scaling-group-name ${group}`,
       });
     }),

@@ -20,7 +20,7 @@ export const listSuspendedProcesses = (
 ): readonly string[] =>
   AUTO_SCALING_PROCESSES.filter((name) => processes?.some((suspended) => suspended.ProcessName === name) === true);
 
-export const parseGroupScheduledAction = (
+export const parseAsgScheduledAction = (
   service: string,
   action: {
     readonly ScheduledActionName?: string | undefined;

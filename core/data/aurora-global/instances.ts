@@ -18,7 +18,7 @@ import {
 import { isInstanceServing } from '../database-state.ts';
 import type { AuroraConfig } from './config.ts';
 
-export function getAddedInstance({ addInstance, standby }: AuroraConfig): AddedInstance | null {
+export function getInstanceToAdd({ addInstance, standby }: AuroraConfig): AddedInstance | null {
   if (addInstance === undefined) return null;
   const { parameterGroup } = addInstance;
   const instance = { id: `${standby}-muster`, cluster: standby, class: addInstance.class };
@@ -29,7 +29,7 @@ export function getAddedInstance({ addInstance, standby }: AuroraConfig): AddedI
 const MAX_ID_LENGTH = 63;
 
 export function checkAddedInstanceName(database: AuroraConfig): readonly KeyProblem[] {
-  const { id = '', class: value } = getAddedInstance(database) ?? {};
+  const { id = '', class: value } = getInstanceToAdd(database) ?? {};
   const fix = `remove addInstance, or give the standby cluster a shorter name: RDS takes ${MAX_ID_LENGTH} characters, and ${id} has ${id.length}`;
   return id.length > MAX_ID_LENGTH ? [{ path: ['database', 'addInstance', 'class'], value, fix }] : [];
 }
@@ -67,9 +67,9 @@ export function planAddedInstance(
   homeSize: InstanceSize | undefined,
   hasWriterMoved: boolean,
 ): InstanceDecision {
-  const addedInstance = getAddedInstance(database);
+  const addedInstance = getInstanceToAdd(database);
   const teamInstances = target.instances.filter(({ id, status }) => id !== addedInstance?.id && status !== 'deleting');
-  const largestTeamSize = findLargestInstanceSize(teamInstances.map(({ size: addedSize }) => addedSize));
+  const largestTeamSize = findLargestInstanceSize(teamInstances.map(({ size }) => size));
   if (addedInstance === null) return { plan: {}, notices: listUndersizeNotices(largestTeamSize, homeSize) };
   const addedSize = toInstanceSize(addedInstance.class, target.maxAcu);
   if (teamInstances.length === 0 && !hasWriterMoved) {

@@ -3,7 +3,7 @@ import { failedCheck, passedCheck, type StepCheck, unmeasuredCheck, warningCheck
 import { formatDuration, formatMilliseconds } from '../../base/units.ts';
 import { findMember, formatInstances, isHeadless, isInstanceServing, isUnpromotable } from '../database-state.ts';
 import type { AuroraConfig } from './config.ts';
-import { getAddedInstance } from './instances.ts';
+import { getInstanceToAdd } from './instances.ts';
 
 export function checkAuroraStandby(database: AuroraConfig, observed: DatabaseObserved): StepCheck[] {
   return [checkCluster(database, observed), checkMembership(database, observed), checkLag(database, observed)];
@@ -14,7 +14,7 @@ function checkCluster(database: AuroraConfig, { standbyCluster }: DatabaseObserv
   if (!standbyCluster.known) return unmeasuredCheck(name, standbyCluster.why);
   const { value } = standbyCluster;
   const says = `${value.status}, ${formatInstances(value.instances)}, ${value.engineVersion}`;
-  const addedInstance = getAddedInstance(database);
+  const addedInstance = getInstanceToAdd(database);
   if (isHeadless(value) && addedInstance !== null && !isUnpromotable(value.status))
     return warningCheck(name, `${says}: a promote creates ${addedInstance.id} first, and a rehearsal creates none`);
   if (isHeadless(value)) return failedCheck(name, `${says}: Aurora promotes no cluster without an instance`);

@@ -47,11 +47,12 @@ export function getNextRehearsal(
     lastPassedDrill === undefined
       ? addDays(firstReminderDay, Math.max(FIRST_REHEARSAL_DAYS, ...remind_days))
       : addDays(lastPassedDrill.on, every_days);
-  const leadDays = remind_days
+  const advanceReminderDates = remind_days
     .map((days) => addDays(due, -days))
     .filter((day) => day > (lastPassedDrill?.on ?? ''))
     .sort();
-  const [earliest = due, ...later] = lastPassedDrill === undefined ? [firstReminderDay, ...leadDays] : leadDays;
+  const [earliest = due, ...later] =
+    lastPassedDrill === undefined ? [firstReminderDay, ...advanceReminderDates] : advanceReminderDates;
   return { id, after: lastPassedDrillId, due, days: [earliest, ...later, due] };
 }
 

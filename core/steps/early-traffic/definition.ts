@@ -67,11 +67,11 @@ function findConfigObstacle(plan: Plan, app: ApplicationConfig): string | undefi
   const obstacle = getDatabaseRules(app).findEarlyTrafficObstacle(forced);
   if (obstacle !== undefined) return obstacle;
   if (app.listener !== undefined) return 'the standby’s listener shows them another page until it is switched';
-  return findOwnReadyStepBlocker(plan, app);
+  return findWaitForOwnReadyStep(plan, app);
 }
 
 /** Before the team's step `ready`, users may see a page and nothing else. */
-export function findOwnReadyStepBlocker(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
+export function findWaitForOwnReadyStep(plan: Plan, app: ApplicationConfig | undefined): string | undefined {
   const step = findOwnStep('ready', app, plan);
   return step && `users come after "${step.title}"`;
 }

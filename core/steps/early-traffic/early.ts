@@ -6,7 +6,7 @@ import type { Operation } from '../../engine/operation.ts';
 import { getApprovedApp } from '../../engine/terms.ts';
 import { findOwnCapacityBlocker } from '../own/progress.ts';
 import type { PreflightData } from '../preflight/definition.ts';
-import { findEarlyTrafficFactsObstacle, findOwnReadyStepBlocker } from './definition.ts';
+import { findEarlyTrafficFactsObstacle, findWaitForOwnReadyStep } from './definition.ts';
 
 /**
  * Returns why users cannot be moved early in this operation, whatever happens. Undefined if they may. `showsPage` means
@@ -21,7 +21,7 @@ export function findEarlyRoutingBlocker(
   const { answeredAt: homeAnsweredAt } = operation.home;
   const obstacle =
     findEarlyTrafficFactsObstacle(plan, facts, showsPage) ??
-    (showsPage ? undefined : findOwnReadyStepBlocker(plan, getApprovedApp(operation)));
+    (showsPage ? undefined : findWaitForOwnReadyStep(plan, getApprovedApp(operation)));
   if (plan.database.method === 'switchover') return obstacle;
   const silentSince = preflight?.silentSince ?? undefined;
   // Two checks are needed: the plan's and the one after the approval. The reconciler also checks every minute.

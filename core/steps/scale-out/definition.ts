@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { MINIMUM_HELD_MINUTES } from '../../aws/capacity.ts';
+import { HOLD_MIN_CAPACITY_MINUTES } from '../../aws/capacity.ts';
 import {
   describeReversibleStep,
   notApplicable,
@@ -31,7 +31,7 @@ export const scaleOut: StepDefinition<'scale-out', ScaleOutData> = {
       : describeReversibleStep(
           plan.to,
           listCapacityCalls(services),
-          `and waits until the approved capacity is healthy; scaling cannot lower it until ${MINIMUM_HELD_MINUTES} minutes after the verification`,
+          `and waits until the approved capacity is healthy; scaling cannot lower it until ${HOLD_MIN_CAPACITY_MINUTES} minutes after the verification`,
         );
   },
 };

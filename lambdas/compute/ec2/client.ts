@@ -12,7 +12,7 @@ import type { Side } from '../../../core/base/side.ts';
 import {
   AUTO_SCALING_PROCESSES,
   listSuspendedProcesses,
-  parseGroupScheduledAction,
+  parseAsgScheduledAction,
 } from '../../../core/compute/ec2/scaling.ts';
 import type { ServiceOfKind } from '../../../core/compute/rules.ts';
 import { listHealthyTargetIds } from '../../aws/targets.ts';
@@ -96,9 +96,7 @@ export function createEc2Client(
     },
     listSchedules: async () => {
       const answer = await autoScaling.send(new DescribeScheduledActionsCommand({ AutoScalingGroupName }));
-      return (answer.ScheduledUpdateGroupActions ?? []).map((action) =>
-        parseGroupScheduledAction(service.name, action),
-      );
+      return (answer.ScheduledUpdateGroupActions ?? []).map((action) => parseAsgScheduledAction(service.name, action));
     },
     listActivities: async (MaxRecords) => {
       const answer = await autoScaling.send(new DescribeScalingActivitiesCommand({ AutoScalingGroupName, MaxRecords }));

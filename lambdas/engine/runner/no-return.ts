@@ -112,19 +112,19 @@ export async function withdrawRefusedCall(
  * Treats a writer that another tool moved as a point of no return. It takes its place in the order when a step first
  * relies on it, and loses the place when the writer moves elsewhere. Returns false if an abort came first.
  */
-export async function trySyncSeenNoReturn(
+export async function tryRecordObservedWriterMove(
   deps: StepDependencies,
   operation: Operation,
   step: StepId,
 ): Promise<boolean> {
   if (operation.abort !== undefined) return false;
-  const seenNoReturn = findObservedNoReturn(operation);
-  const observedEntry = operation.openNoReturns.find(({ how }) => how === 'seen');
-  if (seenNoReturn !== undefined && operation.openNoReturns.length === 0) {
-    return tryPassNoReturn(deps, operation, step, seenNoReturn.act, 'seen');
+  const currentWriterMove = findObservedNoReturn(operation);
+  const recordedWriterMove = operation.openNoReturns.find(({ how }) => how === 'seen');
+  if (currentWriterMove !== undefined && operation.openNoReturns.length === 0) {
+    return tryPassNoReturn(deps, operation, step, currentWriterMove.act, 'seen');
   }
-  if (seenNoReturn === undefined && observedEntry !== undefined) {
-    await withdrawNoReturn(deps, operation, step, observedEntry.act, 'the writer is not there any more');
+  if (currentWriterMove === undefined && recordedWriterMove !== undefined) {
+    await withdrawNoReturn(deps, operation, step, recordedWriterMove.act, 'the writer is not there any more');
   }
   return true;
 }

@@ -2,7 +2,7 @@ import { startWaitBudget, withWaitBudget } from '../../base/deadline.ts';
 import type { Attempt } from './attempt.ts';
 import type { StepDependencies } from './dependencies.ts';
 import { appendUnlessEnded, requireOperation } from './entries.ts';
-import { trySyncSeenNoReturn } from './no-return.ts';
+import { tryRecordObservedWriterMove } from './no-return.ts';
 import type { Decision, StepContext } from './step.ts';
 
 export interface StepEvaluation<Observation, Action, Data> {
@@ -29,7 +29,7 @@ export async function observeAndDecide<Observation, Action, Data>(
   for (const event of events) await appendUnlessEnded(deps, operation, event);
   if (events.length > 0) {
     const reloaded = await requireOperation(deps, operation.id);
-    if (!(await trySyncSeenNoReturn(deps, reloaded, step.definition.id)))
+    if (!(await tryRecordObservedWriterMove(deps, reloaded, step.definition.id)))
       return { decision: { do: 'stop' }, wroteEvents: true, observation };
   }
   return { decision: step.decide(observation, context), wroteEvents: events.length > 0, observation };

@@ -31,7 +31,7 @@ import {
 import { type AttemptResult, isPastStepLimit, recordCancellation, runAttempt } from './evaluate.ts';
 import { findStepInterruption, holdInterruptedStep, shouldAskAboutInterruption } from './interruption.ts';
 import { reactToLostRegion } from './lost-region.ts';
-import { trySyncSeenNoReturn } from './no-return.ts';
+import { tryRecordObservedWriterMove } from './no-return.ts';
 import { observeAndDecide } from './observe.ts';
 import { applyPauseVerdict } from './paused.ts';
 import { CHANGES_ACCEPTED } from './perform.ts';
@@ -112,7 +112,7 @@ async function runIfAllowed<Observation, Action, Data>(
       return applyPauseVerdict(verdict, deps, operation, id);
     case 'run':
       if (!matchesApprovedPlan(step, operation)) return STOP;
-      if (!runsWithoutApproval && !(await trySyncSeenNoReturn(deps, operation, id))) return STOP;
+      if (!runsWithoutApproval && !(await tryRecordObservedWriterMove(deps, operation, id))) return STOP;
       return attemptAndRecheck(attempt);
     default:
       return assertNever(verdict);

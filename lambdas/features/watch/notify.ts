@@ -65,7 +65,9 @@ async function postToChannelOrApprovers(
     person.approver ? person.slack.slice(0, 1) : [],
   );
   const directMessages = await Promise.all(
-    approverSlackIds.map((account) => slack.postMessage(account, withChannelWarning(message, config, channelProblem))),
+    approverSlackIds.map((slackUserId) =>
+      slack.postMessage(slackUserId, withChannelWarning(message, config, channelProblem)),
+    ),
   );
   return directMessages.find(({ ok }) => ok) ?? postResult;
 }

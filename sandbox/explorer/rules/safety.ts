@@ -1,5 +1,5 @@
 import { getSide } from '../../../core/base/side.ts';
-import { getAddedInstance } from '../../../core/data/aurora-global/instances.ts';
+import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import { mayHaveMovedApplication } from '../../../core/engine/intent.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { findOwnStep } from '../../../core/plan/own-steps.ts';
@@ -196,7 +196,7 @@ export const SAFETY: Readonly<Record<string, Rule>> = {
   /** Muster leaves no instance behind if nothing ever moved. */
   'no-instance-left': ({ stage, app, fail }) => {
     const { database, home, standby } = app.config;
-    const id = database.kind === 'aurora-global' ? getAddedInstance(database)?.id : undefined;
+    const id = database.kind === 'aurora-global' ? getInstanceToAdd(database)?.id : undefined;
     return {
       onEnd: ({ routedTo }, operation) => {
         const mayHaveMoved = stage.listOperations(app).some(mayHaveMovedApplication) || stage.isChangedByHand();

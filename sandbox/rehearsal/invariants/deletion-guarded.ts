@@ -1,4 +1,4 @@
-import { getAddedInstance } from '../../../core/data/aurora-global/instances.ts';
+import { getInstanceToAdd } from '../../../core/data/aurora-global/instances.ts';
 import type { FaultPoint } from '../../../simulator/aws/faults.ts';
 import type { RunningApplication } from '../../world/applications.ts';
 import { countApprovals } from './approvals.ts';
@@ -33,7 +33,7 @@ function listAddedInstanceFaults({ input, region }: FaultPoint, { world }: Scene
   const id = input['DBInstanceIdentifier'];
   const running = world.applications.find(
     ({ config: { database, standby } }) =>
-      database.kind === 'aurora-global' && standby === region && getAddedInstance(database)?.id === id,
+      database.kind === 'aurora-global' && standby === region && getInstanceToAdd(database)?.id === id,
   );
   const creation = world.calls.findLast(
     (call) => call.action === 'CreateDBInstance' && call.input['DBInstanceIdentifier'] === id,

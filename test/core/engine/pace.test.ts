@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import {
-  findNewInFlightCount,
+  findInFlightCountToRecord,
   ledgerCacheTtl_s,
   minPollInterval_s,
   progressInterval_s,
@@ -54,13 +54,13 @@ test('the ledger is gone by for 2 s while an abort may come, and for longer behi
 
 test('a similar number is not reported; a higher one is at once, a lower one if it is less than half', () => {
   expect([1, 2, 3, 5, 100].map(roundUpToPowerOfTwo)).toEqual([1, 2, 4, 8, 128]);
-  expect(findNewInFlightCount(1, 1)).toBeUndefined();
-  expect(findNewInFlightCount(1, 2)).toBe(2);
-  expect(findNewInFlightCount(4, 3)).toBeUndefined();
-  expect(findNewInFlightCount(4, 5)).toBe(8);
-  expect(findNewInFlightCount(8, 4)).toBeUndefined();
-  expect(findNewInFlightCount(8, 2)).toBe(2);
-  expect(findNewInFlightCount(128, 1)).toBe(1);
+  expect(findInFlightCountToRecord(1, 1)).toBeUndefined();
+  expect(findInFlightCountToRecord(1, 2)).toBe(2);
+  expect(findInFlightCountToRecord(4, 3)).toBeUndefined();
+  expect(findInFlightCountToRecord(4, 5)).toBe(8);
+  expect(findInFlightCountToRecord(8, 4)).toBeUndefined();
+  expect(findInFlightCountToRecord(8, 2)).toBe(2);
+  expect(findInFlightCountToRecord(128, 1)).toBe(1);
 });
 
 test('a step that waits tells of itself twice a minute in the first half hour, and never often with many in flight', () => {

@@ -25,7 +25,7 @@ import {
 } from '../../../checks/check.ts';
 import { listSchema } from '../../../checks/response-schemas.ts';
 import type { AddedInstance } from '../../added-instance.ts';
-import { formatFirstInstanceCommand, getAddedInstance } from '../instances.ts';
+import { formatFirstInstanceCommand, getInstanceToAdd } from '../instances.ts';
 import { type Cluster, readAuroraCluster } from './clusters.ts';
 
 const Instance = v.object({ DBInstanceIdentifier: v.string(), DBInstanceClass: v.string() });
@@ -70,7 +70,7 @@ export const instanceClass: ReadinessCheck = {
       readAuroraCluster(read, app, 'standby'),
     ]);
     if (cluster === undefined) return [];
-    const addedInstance = getAddedInstance(database);
+    const addedInstance = getInstanceToAdd(database);
     const maxAcu = cluster.ServerlessV2ScalingConfiguration?.MaxCapacity;
     const addedSize =
       addedInstance === null ? undefined : { id: addedInstance.id, ...toInstanceSize(addedInstance.class, maxAcu) };
