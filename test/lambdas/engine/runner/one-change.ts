@@ -8,7 +8,7 @@ import { ID, planned, timed } from '../../../core/fixture.ts';
 import { remembered } from '../../steps/fixture.ts';
 
 export const from = planned();
-export const CHANGE: StepChange<string> = { action: 'x', act: FAILOVER, noReturn: true };
+const CHANGE: StepChange<string> = { action: 'x', act: FAILOVER, noReturn: true };
 export const performed: string[] = [];
 afterEach(() => {
   performed.length = 0;
