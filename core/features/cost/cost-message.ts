@@ -29,8 +29,8 @@ export interface ApplicationCost {
 }
 
 /**
- * `since` is the time since when users are not served, or undefined if no outage is known. `moves_s` are the durations of earlier
- * moves. Pure.
+ * `since` is the time since when users are not served, or undefined if no outage is known. `moves_s` are the
+ * durations of earlier moves. Pure.
  */
 export function computeApplicationCost(
   application: string,

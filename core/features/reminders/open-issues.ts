@@ -84,8 +84,9 @@ export function findLastMoveIssue(
       text: formatStaleStandby(standby, standbyCommands),
     };
   }
-  // Home serves again without a failback.
-  if (lastMove.home.fenceLifted?.restores === true) return undefined;
+  // Home was observed to serve again without a failback. `/dr unfence` restores it too, but moves nothing.
+  const { fenceLifted } = lastMove.home;
+  if (fenceLifted?.restores === true && fenceLifted.cause !== 'said-so') return undefined;
   const noStandbyNote = hasNoStandby(lastMove) ? ', without a standby' : '';
   const text = `It runs in ${standby} since ${formatDay(startDay, today)}${noStandbyNote}. When ${home} is healthy, run \`${formatRequestCommand('failback', application)}\`.`;
   return { id: `away:${lastMove.id}`, days: [addDays(startDay, 1)], text };

@@ -72,6 +72,7 @@ describe('an application that is not home', () => {
     const lifted = (cause: string, restores: boolean) =>
       away(operation({ ...promoted, home: { fenceLifted: { cause, restores } } }));
     expect(lifted('home-writes', true)).toBeUndefined();
+    expect(lifted('said-so', true)?.text).toContain('It runs in us-west-2');
     expect(lifted('rejoined', false)?.text).toContain('It runs in us-west-2');
   });
 
