@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll } from 'vitest';
 import type { ApplicationConfig } from '../../core/base/config/schema.ts';
 import { parseConfig } from '../../core/config/parse.ts';
 import { renderRunbook } from '../../core/features/runbook/runbook.ts';
@@ -12,9 +11,6 @@ const parsed = parseConfig(readFileSync(join(ROOT, 'muster.yaml'), 'utf8'));
 if (!parsed.ok) throw new Error('the example is not valid');
 export const { config } = parsed.value;
 export const shop = config.applications['shop'] as ApplicationConfig;
-
-const root = mkdtempSync(join(tmpdir(), 'muster-decisions-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 export const HOME = 'arn:aws:rds:us-east-1:111122223333:cluster:shop-use1';
 export const STANDBY = 'arn:aws:rds:us-west-2:111122223333:cluster:shop-usw2';
@@ -49,11 +45,9 @@ interface Played {
   readonly calls: string;
 }
 
-let runs = 0;
 /** Runs a script with answers that are written down, and a clock that each look at it moves on: by minutes, or hours where home copies. */
 export function play(script: string, args: readonly string[], typed: string, answers: Answers, app = shop): Played {
-  runs += 1;
-  const folder = join(root, String(runs));
+  const folder = mkdtempSync(join(tmpdir(), 'muster-decisions-'));
   const bin = join(folder, 'bin');
   mkdirSync(bin, { recursive: true });
   const put = (name: string, text: string): void => {
@@ -84,6 +78,7 @@ export function play(script: string, args: readonly string[], typed: string, ans
     },
   );
   const calls = existsSync(join(folder, 'calls')) ? readFileSync(join(folder, 'calls'), 'utf8') : '';
+  rmSync(folder, { recursive: true, force: true });
   const changes = calls.split('\n').flatMap((line) => {
     const [, operation = '', region = ''] = line.split(' ');
     return operation === '' || /^(describe|get|list)-/.test(operation) ? [] : [`${operation} ${region}`];

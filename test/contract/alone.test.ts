@@ -17,3 +17,11 @@ test('a test that replaces a module or a global stands alone', () => {
   expect(replacing.length).toBeGreaterThan(5);
   expect(replacing.filter((path) => !ALONE.includes(path))).toEqual([]);
 });
+
+/** A shared module runs once in a process. A hook at its top would belong to the first test file that imports it. */
+test('only test files register hooks and set timeouts', () => {
+  const shared = sources().filter(({ path }) => path.startsWith('test/') && !path.endsWith('.test.ts'));
+  expect(shared.length).toBeGreaterThan(5);
+  const registering = shared.filter(({ text }) => /^(?:(?:before|after)(?:Each|All)|vi\.setConfig)\(/m.test(text));
+  expect(registering.map(({ path }) => path)).toEqual([]);
+});

@@ -1,7 +1,7 @@
 import { test } from 'vitest';
-import { everyFile, WRITTEN } from './every-file.ts';
+import { everyFile, TIMEOUT, WRITTEN } from './every-file.ts';
 import { validFile } from './valid-file.ts';
 
-test(`each of ${WRITTEN} valid files is rehearsed to a good end, or a key of it says why not`, async () => {
+test(`each of ${WRITTEN} valid files is rehearsed to a good end, or a key of it says why not`, TIMEOUT, async () => {
   await everyFile(validFile, WRITTEN, async (text) => text);
 });

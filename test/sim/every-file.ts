@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { expect, vi } from 'vitest';
+import { expect } from 'vitest';
 import { loadScenarioDeployment } from '../../cli/artifacts.ts';
 import type { Config } from '../../core/base/config/schema.ts';
 import type { Scenario } from '../../sandbox/rehearsal/scenario.ts';
@@ -16,7 +16,7 @@ export const WRITTEN = RUNS - DISCOVERED;
 /** The search for a smaller file ends then. */
 const SHRINKS_FOR_MS = 15 * 60_000;
 
-vi.setConfig({ testTimeout: 240_000 + SHRINKS_FOR_MS + RUNS * 120_000 });
+export const TIMEOUT = { timeout: 240_000 + SHRINKS_FOR_MS + RUNS * 120_000 };
 
 /** What each file is rehearsed for: promote, planned promote, failback, drill. */
 const PLAYED = ['home-region-lost', 'planned', 'after-region-lost', 'rehearsal'];

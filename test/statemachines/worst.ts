@@ -1,4 +1,4 @@
-import { afterAll, vi } from 'vitest';
+import { vi } from 'vitest';
 import { unknown } from '../../core/base/observed.ts';
 import { createStreamNames, type Stream } from '../../core/base/streams.ts';
 import { countExtensions, MAX_EXTENSIONS } from '../../core/engine/extension.ts';
@@ -104,8 +104,6 @@ const LONGEST_MINUTES = 120;
 const SYNC_S = 23.5 * 3600;
 const machineOf = (kind: 'promote' | 'failback'): object =>
   JSON.parse(JSON.stringify(compileStateMachine(OPERATION_DEFINITIONS[kind])).replaceAll('$' + '{Prefix}', 'muster'));
-
-afterAll(() => vi.restoreAllMocks());
 
 /**
  * Plays the compiled machine of an operation in Step Functions' simulator with the real runner over a ledger in memory; what

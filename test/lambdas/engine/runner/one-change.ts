@@ -1,4 +1,3 @@
-import { afterEach } from 'vitest';
 import { scaleOut as definition } from '../../../../core/steps/scale-out/definition.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
 import { runStep } from '../../../../lambdas/engine/runner/run.ts';
@@ -10,9 +9,9 @@ import { remembered } from '../../steps/fixture.ts';
 export const from = planned();
 const CHANGE: StepChange<string> = { action: 'x', act: FAILOVER, noReturn: true };
 export const performed: string[] = [];
-afterEach(() => {
+export function clearPerformed(): void {
   performed.length = 0;
-});
+}
 
 /** A step whose change is still to be made; making it fails with `ends`, or succeeds. */
 export function step(

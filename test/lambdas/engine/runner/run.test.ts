@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { createTerms, type Terms } from '../../../../core/engine/terms.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import type { StepDependencies } from '../../../../lambdas/engine/runner/dependencies.ts';
@@ -7,8 +7,9 @@ import { FAILOVER, PUT_FLAG } from '../../../core/acts.ts';
 import { config, digest, later, opening, planned, shop, termsWith, timed, vote } from '../../../core/fixture.ts';
 import { ended } from '../../steps/fixture.ts';
 import { ledgerWith } from './ledger-with.ts';
+import { began, changes, clearPerformed, failing, from, performed, run, step, tried } from './one-change.ts';
 
-import { began, changes, failing, from, performed, run, step, tried } from './one-change.ts';
+afterEach(clearPerformed);
 
 test('a step that does not apply to the plan observes nothing, and ends with the reason that people have read', async () => {
   const terms = termsWith({ ...shop(), services: [] });

@@ -1,11 +1,13 @@
-import { describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
 import { digest, later, timed } from '../../../core/fixture.ts';
 import { remembered } from '../../steps/fixture.ts';
 import { ledgerWith } from './ledger-with.ts';
-import { began, changes, from, performed, run, step } from './one-change.ts';
+import { began, changes, clearPerformed, from, performed, run, step } from './one-change.ts';
+
+afterEach(clearPerformed);
 
 describe('an approval that has grown too old', () => {
   const { plan, facts } = from;
