@@ -141,7 +141,8 @@ const isPastStepOrOutageLimit = <Observation, Action, Data>(
   context: StepContext,
 ): boolean =>
   isPastStepLimit(attempt, context) ||
-  (attempt.step.delaysUsers === true && isOutageLimitExceeded(context.operation, context.state, context.now_ms));
+  (attempt.step.delaysUsers?.(context.operation) === true &&
+    isOutageLimitExceeded(context.operation, context.state, context.now_ms));
 
 /** Returns why the step no longer waits, or undefined if it does. `describeTimeout` says it after the time limit. */
 function findReasonToGiveUp<Observation, Action, Data>(

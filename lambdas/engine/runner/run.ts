@@ -182,7 +182,7 @@ async function recheckPausedStep<Observation, Action, Data>(
   // People who have moved the application home must not be left with a question about something else.
   if (interruption !== undefined)
     return shouldAskAboutInterruption(interruption, now_ms) ? holdInterruptedStep(attempt, interruption) : undefined;
-  const isPausedBeforeLimit = step.delaysUsers === true && !isPastStepLimit(attempt, context);
+  const isPausedBeforeLimit = step.delaysUsers?.(operation) === true && !isPastStepLimit(attempt, context);
   if (step.pollsWhilePaused !== true && !isPausedBeforeLimit) return undefined;
   try {
     const { decision } = await observeAndDecide({ ...attempt, previousObservation: undefined }, context);

@@ -143,7 +143,7 @@ export interface Step<Observation, Action, Data = unknown> {
    * Users may wait for this step. It then ends its wait before its limit (core/engine/outage-limit.ts). After such an early
    * pause it continues its checks until the limit.
    */
-  readonly delaysUsers?: true;
+  readonly delaysUsers?: (operation: Operation) => boolean;
   /** At the time limit or after a final refusal, the step pauses for people, or ends without its goal (best effort). */
   readonly atLimit: 'pause' | 'go-on';
   /**

@@ -24,6 +24,7 @@ export const fence: Step<FenceObservation, FenceAction, FenceData> = {
   limit_s: (_, operation) => getFenceTimeLimit_s(operation) + getCapacityAllowance_s(operation),
   atLimit: 'go-on',
   needsDecisionAtLimit: ({ plan }) => asksPeopleIfNotStopped(plan),
+  delaysUsers: ({ plan }) => asksPeopleIfNotStopped(plan),
   observe: async (context) => observeFence(getFenceScope(context), context.config, getCallTimeout_ms(context)),
   decide: decideFenceStep,
   perform: async (action, context) =>

@@ -24,7 +24,7 @@ export interface CacheObservation {
 export const promoteCaches: Step<readonly CacheObservation[], CacheConfig> = {
   definition,
   limit_s: () => 5 * 60,
-  delaysUsers: true,
+  delaysUsers: () => true,
   atLimit: 'go-on',
   observe: async (context) => {
     const { app, operation } = context;

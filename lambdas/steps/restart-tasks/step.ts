@@ -27,7 +27,7 @@ const DEPLOYMENT_VISIBLE_MS = 10_000;
 export const restartTasks: Step<readonly Observed<TasksObserved>[], TaskAction> = {
   definition,
   limit_s: () => 10 * 60,
-  delaysUsers: true,
+  delaysUsers: () => true,
   atLimit: 'go-on',
   observe: async (context) => {
     if (getPromotedAt_ms(context) === undefined) return [];

@@ -24,7 +24,7 @@ const LOAD_BASED_COUNT_WAIT_S = 120;
 export const scaleOut: Step<readonly Observed<ServiceObserved>[], CapacityAction, ScaleOutData> = {
   definition,
   limit_s: () => 15 * 60,
-  delaysUsers: true,
+  delaysUsers: () => true,
   atLimit: 'pause',
   observe: observeStandbyServices,
   decide: (observation, context) => {

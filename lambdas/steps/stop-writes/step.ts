@@ -30,7 +30,7 @@ export const stopWrites: Step<StopWritesObservation, FenceAction> = {
   definition,
   // It also waits for the database, whose own step asks people. `decide` has the limit for the rest.
   limit_s: () => 6 * 3600,
-  delaysUsers: true,
+  delaysUsers: () => true,
   atLimit: 'pause',
   pollInterval_s: 2,
   // Users are cut off, so it goes on as soon as the last task has ended.

@@ -21,7 +21,7 @@ export interface ListenerSwitchObservation {
 export const switchListener: Step<ListenerSwitchObservation | undefined, ListenerAction> = {
   definition,
   limit_s: () => 5 * 60,
-  delaysUsers: true,
+  delaysUsers: () => true,
   atLimit: 'pause',
   observe: async ({ app, operation }) => {
     if (app.listener === undefined) return undefined;

@@ -31,7 +31,7 @@ export interface SwitchObservation extends SwitchState {
 export const switchTraffic: Step<SwitchObservation, SwitchChange, TrafficData> = {
   definition,
   limit_s: (_, operation) => 15 * 60 + getRoute53Wait_s(operation),
-  delaysUsers: true,
+  delaysUsers: () => true,
   atLimit: 'pause',
   observe: async (context, previous) => {
     const { app, operation, state, now_ms } = context;

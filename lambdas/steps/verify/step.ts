@@ -58,7 +58,7 @@ export interface Verification {
 export const verify: Step<Verification, CapacityAction, VerifyData> = {
   definition,
   limit_s: (app) => app.verify.within_minutes * 60 + (needsSeveralInvocations(app) ? getStreakDuration_s(app) : 0),
-  delaysUsers: true,
+  delaysUsers: () => true,
   atLimit: 'pause',
   observe: async (context) => {
     const { app } = context;

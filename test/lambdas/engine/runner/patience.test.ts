@@ -24,7 +24,7 @@ async function attempt(events: typeof DOWN, seconds: number, change: Partial<Ste
   const step: Step<null, never> = {
     definition,
     limit_s: () => 900,
-    delaysUsers: true,
+    delaysUsers: () => true,
     atLimit: 'pause',
     observe: async () => null,
     decide: () => ({ do: 'wait', why: 'no task starts' }),
