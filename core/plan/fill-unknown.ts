@@ -55,7 +55,7 @@ export function rebaseLagAge(
   newReferenceAt: string,
 ): Observed<DatabaseObserved> | undefined {
   if (database?.known !== true || !database.value.lag.known) return database;
-  const { lag_ms, age_s } = database.value.lag.value;
+  const lag = database.value.lag.value;
   const shift_s = (Date.parse(newReferenceAt) - Date.parse(readAt)) / 1000;
-  return known({ ...database.value, lag: known({ lag_ms, age_s: Math.max(0, age_s + shift_s) }) });
+  return known({ ...database.value, lag: known({ ...lag, age_s: Math.max(0, lag.age_s + shift_s) }) });
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { known, unknown } from '../../../core/base/observed.ts';
-import { fillUnknownFacts, hasUnknownFacts, withEarlierLag } from '../../../core/plan/fill-unknown.ts';
+import { fillUnknownFacts, hasUnknownFacts, rebaseLagAge, withEarlierLag } from '../../../core/plan/fill-unknown.ts';
 import { getLag, getReplicatedUntil } from '../../../core/plan/loss.ts';
 import type { Topology } from '../../../core/plan/topology.ts';
 
@@ -35,4 +35,9 @@ test.each([LATE, known({ lag: LATE })])('a lag that is read later proves no more
 test('a later check without a lag keeps the earlier one, which has aged', () => {
   const first = seen(0, { database: known({ lag: lag(90) }) });
   expect(getLag(withEarlierLag(first, seen(16, { database: known({ lag: LATE }) })).database)).toEqual(lag(106));
+});
+
+test('a replica’s lag keeps its newest value when its age is counted anew', () => {
+  const database = (age_s: number) => known({ lag: known({ lag_ms: 40_000, newest_ms: 2_000, age_s }) });
+  expect(rebaseLagAge(database(60) as Topology['database'], at(0), at(6))).toEqual(database(66));
 });
