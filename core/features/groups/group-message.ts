@@ -126,7 +126,7 @@ function describeApproval({ group, members, config, now }: GroupView, askingMemb
         : [`:warning: *Not started:* ${kit.formatList(unstartedApplications, 3)}.`]),
       ...sortByWorstLoss(plans)
         .slice(0, 3)
-        .map(({ plan, facts }) => `• ${plan.application}: ${formatLossShort(plan, facts).replace(/, .*/, '')}`),
+        .map(({ plan, facts }) => `• ${plan.application}: ${formatLossShort(plan, facts)}`),
     ],
     buttons: [
       ['approve', 'Approve ...'] as const,

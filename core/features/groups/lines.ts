@@ -66,7 +66,12 @@ export function formatGroupSummary(
     ...(warnedCount === 0 ? [] : [`${warnedCount} with warnings`]),
     ...(leftOut.length === 0 ? [] : [`*${leftOut.length} left out*`]),
   ];
-  return [`${countTexts.join(', ')}.`, `*Worst loss:* ${formatLossShort(worstLossPlan.plan, worstLossPlan.facts)}.`];
+  // A store that is not measured may lose more than the worst measured one, whichever application has it.
+  const data = plans.flatMap(({ facts }) =>
+    (facts.data ?? []).filter(({ loss }) => facts === worstLossPlan.facts || loss === 'not-measured'),
+  );
+  const worstLoss = formatLossShort(worstLossPlan.plan, { ...worstLossPlan.facts, data });
+  return [`${countTexts.join(', ')}.`, `*Worst loss:* ${worstLoss}.`];
 }
 
 /** Returns a line for each application, the worst loss first, and then for each that is left out. */

@@ -46,6 +46,19 @@ describe('thirty applications with the longest names', () => {
     expect(message.text.match(/name-\d+/g)).toEqual(['name-7', 'name-29', 'name-28']);
   });
 
+  test('name a store that is not measured, also of an application that is not among the worst', () => {
+    const data = [{ kind: 's3-bucket', name: 'files', loss: 'not-measured', rpo_s: null, how: '' }] as const;
+    const withStore = (member: Operation): Operation => ({
+      ...member,
+      facts: { ...member.facts, data },
+      rounds: member.rounds.map((round) => ({ ...round, facts: { ...round.facts, data } })),
+    });
+    const some = members.slice(8).map((member, nth) => (nth === 0 || nth === 20 ? withStore(member) : member));
+    const { text } = renderGroupMessage({ group, members: some, config, now });
+    expect(text).toMatch(/Worst loss: at most [^.]* lost, 2 stores not measured/);
+    expect(text).toMatch(/name-28: at most [^.•]* lost, 1 store not measured/);
+  });
+
   test('have a line each below the field of the dialog, and so has one that is left out', () => {
     const content = renderGroupModal({ group, members, locksByMember: [], fingerprint: NONCE }, config, '');
     expect(dialogFaults({ type: 'modal', content, draft: {}, errors: {} } as unknown as View)).toEqual([]);
