@@ -5,6 +5,8 @@ export type Note =
   /** The step was called without the approvals that it needs. */
   | { readonly kind: 'not-approved' }
   | { readonly kind: 'approvals-not-verified' }
+  /** The approval of this round no longer holds, and the step has stopped trying a call that may yet show an effect. */
+  | { readonly kind: 'approval-lapsed'; readonly round: number; readonly says: string }
   /** Muster retries the call for so many minutes. Left out while people are asked about the fallback. */
   | ({ readonly kind: 'move-refused'; readonly method: string; readonly minutes?: number } & FailureCause)
   | { readonly kind: 'failover-waits-for-switchover' }

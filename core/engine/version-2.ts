@@ -153,6 +153,7 @@ const parseNames = (sentenceText: string): readonly DnsNameAndTypes[] =>
   }));
 
 type NoteKindAfterVersion2 =
+  | 'approval-lapsed'
   | 'writes-stopped'
   | 'writes-again'
   | 'fence-broken'

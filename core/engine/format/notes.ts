@@ -8,6 +8,8 @@ export function formatNote(note: Note): string {
       return 'refused: the ledger does not show the quorum for this plan';
     case 'approvals-not-verified':
       return 'KMS does not verify the approvals yet; until it does, nothing is called that cannot be undone';
+    case 'approval-lapsed':
+      return `${note.says}, so Muster does not call again. It asks people unless its last try shows an effect`;
     case 'move-refused':
       return note.minutes === undefined
         ? `AWS still refuses the ${note.method} (${note.says})`

@@ -1,8 +1,8 @@
 import { type Act, isSameAct } from '../../../core/aws/acts.ts';
 import { createBallot, evaluateQuorum, getApprovalRule } from '../../../core/engine/approvals.ts';
-import { findApprovalStaleness } from '../../../core/engine/freshness.ts';
+import { findApprovalExpiry, findApprovalStaleness } from '../../../core/engine/freshness.ts';
 import { getStreamHead, type NewEvent } from '../../../core/engine/ledger.ts';
-import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
+import { findApprovedRound, getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import type { StepResult } from '../../../core/engine/protocol.ts';
 import { countNonRenewalRounds, MAX_ROUNDS } from '../../../core/engine/rounds.ts';
 import type { StepId } from '../../../core/engine/steps.ts';
@@ -12,7 +12,7 @@ import { hashPlan, isMove } from '../../../core/plan/plan.ts';
 import { digest } from '../../base/digest.ts';
 import { findArmedObjection } from './armed-approval.ts';
 import type { StepDependencies } from './dependencies.ts';
-import { ASK, finishStep, pauseStep, repeatIn, requireOperation, toIsoTime } from './entries.ts';
+import { ASK, finishStep, pauseStep, recordStepNote, repeatIn, requireOperation, toIsoTime } from './entries.ts';
 import { withdrawIneffectiveCall } from './no-return.ts';
 import type { Step, StepContext } from './step.ts';
 
@@ -82,17 +82,23 @@ export async function askAgainIfStale<Observation, Action, Data>(
   const { id } = step.definition;
   const { outcome, endedAt } = operation.steps.get('preflight') ?? {};
   const isPreflightRecent = outcome === 'done' && secondsSince(endedAt, deps.now_ms()) <= RECENT_CHECK_S;
-  const findStaleness = (at_ms: number): string | undefined =>
-    findApprovalStaleness(operation, getApprovalRule(operation).valid_minutes, at_ms);
-  const staleness = findStaleness(now_ms);
-  const why = staleness ?? (await findArmedObjection(context, isPreflightRecent))?.why;
+  const why =
+    findApprovalStaleness(operation, getApprovalRule(operation).valid_minutes, now_ms) ??
+    findRecordedLapse(operation, id)?.why ??
+    (await findArmedObjection(context, isPreflightRecent))?.why;
   if (why === undefined) return undefined;
   // People are still deciding another question. Wait for that first.
   if (getCurrentRound(operation)?.decision === undefined) return repeatIn(2);
-  // Only a first try is recorded. The last one may have been just before the approval aged, and not show yet.
+  // Only a first try is recorded. The last one may have been just before the approval ended, and not show yet.
   const wasTried = state?.acts.some((entry) => entry.noReturn === true && entry.acceptedAt === undefined) === true;
-  if (wasTried && staleness !== undefined && findStaleness(now_ms - EFFECT_VISIBLE_S * 1000) === undefined)
+  if (wasTried && !hadApprovalEndedBy(operation, id, now_ms - EFFECT_VISIBLE_S * 1000)) {
+    // The ledger tells when an approval expires. Any other end needs a record of its time.
+    if (!hadApprovalEndedBy(operation, id, now_ms)) {
+      const round = findApprovedRound(operation)?.round ?? 0;
+      await recordStepNote(deps, operation, id, { kind: 'approval-lapsed', round, says: why });
+    }
     return repeatIn(2);
+  }
   // The call had no effect in all that time, so it no longer prevents an abort.
   for (const act of calls) {
     const actEntry = state?.acts.find((entry) => isSameAct(entry.act, act));
@@ -100,6 +106,24 @@ export async function askAgainIfStale<Observation, Action, Data>(
     await withdrawIneffectiveCall(deps, operation, id, act, 'it had no effect until the approval was too old');
   }
   return replanAndAsk(step, deps, context, why);
+}
+
+/** A lapse is final for its approval, even if its cause passes. So no try is later than the record. */
+function findRecordedLapse(
+  operation: Operation,
+  id: StepId,
+): { readonly why: string; readonly at: string } | undefined {
+  const round = findApprovedRound(operation)?.round ?? 0;
+  return operation.notes.flatMap(({ step, note, at }) =>
+    step === id && note.kind === 'approval-lapsed' && note.round === round ? [{ why: note.says, at }] : [],
+  )[0];
+}
+
+/** Returns whether the ledger proves that the step has begun no call since that time. */
+function hadApprovalEndedBy(operation: Operation, id: StepId, at_ms: number): boolean {
+  const lapse = findRecordedLapse(operation, id);
+  if (lapse !== undefined && Date.parse(lapse.at) <= at_ms) return true;
+  return findApprovalExpiry(operation, getApprovalRule(operation).valid_minutes, at_ms) !== undefined;
 }
 
 /**

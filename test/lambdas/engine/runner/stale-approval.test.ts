@@ -1,8 +1,10 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { MUSTER_IDENTITY } from '../../../../core/engine/armed.ts';
+import { createTerms } from '../../../../core/engine/terms.ts';
 import { hashPlan } from '../../../../core/plan/plan.ts';
 import type { Step } from '../../../../lambdas/engine/runner/step.ts';
 import { PUT_FLAG } from '../../../core/acts.ts';
-import { digest, later, timed } from '../../../core/fixture.ts';
+import { config, digest, later, opening, planned, timed, vote } from '../../../core/fixture.ts';
 import { remembered } from '../../steps/fixture.ts';
 import { ledgerWith } from './ledger-with.ts';
 import { began, changes, clearPerformed, from, performed, run, step } from './one-change.ts';
@@ -74,5 +76,44 @@ describe('an approval that has grown too old', () => {
     const { world, told } = ledgerWith([began, renewal, said, retried], 1_900);
     await run(renewing(), world);
     expect(told()).toEqual(['approval-asked']);
+  });
+});
+
+describe('Muster’s own approval that lapses after a try without an answer', () => {
+  const armedConfig = config((raw) => {
+    const app = raw.applications.shop;
+    Object.assign(app, { armed: { veto_s: 30 }, traffic: { ...(app['traffic'] as object), homeCheckId: 'home' } });
+  });
+  const terms = createTerms(armedConfig, 'promote', 'shop');
+  const { plan, facts } = planned('lost', { terms });
+  const announced = timed({ type: 'armed-announced', by: 'muster', data: { via: 'page', at: later(7) } }, 7);
+  const request = [...opening(plan, facts, MUSTER_IDENTITY, terms), announced];
+  const tried = remembered('scale-out', changes, 101, true);
+  const homeBack = timed({ type: 'home-observed', by: 'muster', data: { verdict: 'healthy', says: '' } }, 199);
+  const note = { kind: 'approval-lapsed', round: 1, says: 'us-east-1 is no longer silent' } as const;
+  const lapsed = timed({ type: 'step-noted', by: 'step:scale-out', data: { step: 'scale-out', note } }, 200);
+  const runAt = async (seconds: number, events: Parameters<typeof ledgerWith>[0]) => {
+    const ledger = ledgerWith([began, ...events], seconds, [vote(MUSTER_IDENTITY, 'armed', 59, plan)], request);
+    const replan = async () => ({ ok: true, value: { plan, facts } }) as const;
+    const { status } = await run({ ...step(changes, undefined), replan }, ledger.world);
+    expect([status, performed]).toEqual(['again', []]);
+    return ledger;
+  };
+
+  test('is noted, and still prevents an abort', async () => {
+    const { aborts, outcome } = await runAt(200, [...tried, homeBack]);
+    expect([aborts(), outcome()]).toEqual([['no-return'], { step: 'scale-out', note }]);
+  });
+  test('waits until the last try would show, and calls no more although the cause has passed', async () => {
+    const { aborts, outcome } = await runAt(229, [...tried, lapsed]);
+    expect([aborts(), outcome()]).toEqual([['no-return'], { step: 'scale-out', note }]);
+  });
+  test('then withdraws the call and asks people', async () => {
+    const { aborts, outcome } = await runAt(230, [...tried, lapsed]);
+    expect(aborts()).toEqual(['no-return', 'no-return-withdrawn']);
+    expect(outcome()).toMatchObject({ round: 2, why: note.says });
+  });
+  test('asks at once if nothing was tried', async () => {
+    expect((await runAt(200, [homeBack])).outcome()).toMatchObject({ round: 2, why: note.says });
   });
 });
