@@ -109,7 +109,7 @@ export interface PlanObservation {
   readonly lostSince?: string;
 }
 
-/** `not-asked`: the plan does not rest on home's silence. */
+/** `not-asked`: the plan does not rest on home's silence, or Muster had no credentials to ask. */
 export type HomeResponse = 'silent' | 'answered' | 'not-asked';
 
 /** The check after the approval. */

@@ -38,17 +38,19 @@ import {
 
 /**
  * Checks home alone: its front door, and the control planes of its database and its services. Missing credentials say
- * nothing about home.
+ * nothing about home: with `accessError`, the verdict is neither an answer nor a silence.
  */
 export async function sampleHome(
   app: ApplicationConfig,
   limits: ObservationLimits = PLAN_LIMITS,
   routing?: Topology['traffic'],
-): Promise<HomeObservation> {
+): Promise<HomeObservation & Pick<Topology, 'accessError'>> {
   const at = new Date().toISOString();
   const assumeResult = needsAwsAccess(app) ? await tryCall(preloadAccountCredentials(app)) : undefined;
-  if (assumeResult?.ok === false)
-    return evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, assumeResult.failure.text) }]);
+  if (assumeResult?.ok === false) {
+    const accessError = assumeResult.failure.text;
+    return { ...evaluateHomeSamples([{ at, probes: createNoAccessProbes(app, accessError) }]), accessError };
+  }
   const homeClient = (limits.clients ?? UNBATCHED_CLIENTS).capacity(
     app.home,
     'home',

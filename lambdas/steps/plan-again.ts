@@ -81,7 +81,8 @@ function describeChangeSince(
   app: ApplicationConfig,
   topology: Topology,
 ): string | undefined {
-  const { home, at } = topology;
+  const { home, at, accessError } = topology;
+  if (accessError !== undefined) return `${app.home} cannot be checked`;
   const homeResponse: HomeResponse = home.verdict === 'lost' ? 'silent' : 'answered';
   const relevantResponse = facts.verdict === 'lost' ? homeResponse : 'not-asked';
   const invalidation = findApprovalInvalidation(plan, facts, {

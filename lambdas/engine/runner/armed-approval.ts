@@ -4,6 +4,13 @@ import { INTERACTIVE_LIMITS } from '../../plan/limits.ts';
 import { sampleHome } from '../../plan/observe.ts';
 import type { StepContext } from './step.ts';
 
+interface ArmedObjection {
+  readonly why: string;
+  readonly isHomeBack?: true;
+  /** Home could not be checked, so a later check may find no objection. */
+  readonly isUnobserved?: true;
+}
+
 /**
  * Returns why Muster's own approval no longer holds, or undefined if it does or people have approved. It asks home and
  * the resolvers itself, unless a check `wasHomeJustChecked`. So false records of the watch move no database.
@@ -11,7 +18,7 @@ import type { StepContext } from './step.ts';
 export async function findArmedObjection(
   { configuredApp: app, operation }: Pick<StepContext, 'configuredApp' | 'operation'>,
   wasHomeJustChecked = false,
-): Promise<{ readonly why: string; readonly isHomeBack?: true } | undefined> {
+): Promise<ArmedObjection | undefined> {
   if (!isApprovedByMuster(operation)) return undefined;
   const homeBackObjection = { why: `${app.home} is no longer silent`, isHomeBack: true } as const;
   if (operation.home.answeredAt !== undefined) return homeBackObjection;
@@ -19,6 +26,8 @@ export async function findArmedObjection(
   if (operation.request.locksSinceRequest.length > 0) return { why: 'a person has locked the application' };
   if (wasHomeJustChecked) return undefined;
   const [home, traffic] = await Promise.all([sampleHome(app, INTERACTIVE_LIMITS), observeTraffic(app)]);
+  if (home.accessError !== undefined)
+    return { why: `${app.home} cannot be checked (${home.accessError})`, isUnobserved: true };
   if (home.verdict !== 'lost') return homeBackObjection;
   const isRoutedToStandby = traffic.known && traffic.value.answer === 'standby' && !traffic.value.hasSilentResolver;
   return isRoutedToStandby ? undefined : { why: `not all resolvers lead to ${app.standby}` };

@@ -49,7 +49,8 @@ async function recheckHome(
   // The reconciler has checked home every minute since. If home was back for one check, it has written data.
   if (homeAnsweredAt !== undefined && homeAnsweredAt > facts.observedAt) return 'answered';
   const wasResampled = (facts.home?.lookedAt.length ?? 0) > 1;
-  const { verdict } = await sampleHome(app, wasResampled ? INTERACTIVE_LIMITS : PLAN_LIMITS);
+  const { verdict, accessError } = await sampleHome(app, wasResampled ? INTERACTIVE_LIMITS : PLAN_LIMITS);
+  if (accessError !== undefined) return 'not-asked';
   return verdict === 'lost' ? 'silent' : 'answered';
 }
 
@@ -136,6 +137,7 @@ export const preflight: Step<PreflightObservation, never, PreflightData> = {
       findArmedObjection(context),
     ]);
     if (objection?.isHomeBack) return { why: undefined, holdReason: objection.why };
+    if (objection?.isUnobserved) return { why: undefined, unobservedReason: objection.why };
     if (objection !== undefined) return { why: objection.why, topology: await reobserve() };
     const at = new Date(now_ms).toISOString();
     const why = findApprovalInvalidation(getPlanWithArmedLossLimit(operation), operation.facts, { database, at, home });
