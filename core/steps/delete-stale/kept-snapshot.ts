@@ -24,6 +24,21 @@ export function getKeptSnapshot(operation: Operation): StaleSnapshotData | undef
   return first && { ...first, ...retaken };
 }
 
-/** Returns whether a data point from that time or later shows a client. Pure. */
+/** Returns whether people approved a deletion with this snapshot although clients may have written after it. */
+export const wasDeletedDespiteClients = ({ rounds }: Operation, snapshot: string): boolean =>
+  rounds.some(({ plan, decision }) => {
+    const deletion = getDeletion(plan);
+    return decision?.outcome === 'approved' && deletion?.snapshot === snapshot && deletion.despiteClients === true;
+  });
+
+/**
+ * A data point bears the start of its minute, and may be measured at any second of it. So a client that it counts may
+ * have stayed until the end of the next minute.
+ */
+export const CLIENT_MAY_STAY_MS = 120_000;
+
+/** Returns whether a data point shows a client that may have been connected after that time. Pure. */
 export const wasUsedSince = (at: string, connectionSamples: ConnectionSamples, now_ms: number): boolean =>
-  connectionSamples.some(({ count, age_s }) => count > 0 && now_ms - age_s * 1000 >= Date.parse(at));
+  connectionSamples.some(
+    ({ count, age_s }) => count > 0 && now_ms - age_s * 1000 + CLIENT_MAY_STAY_MS > Date.parse(at),
+  );

@@ -6,10 +6,11 @@ import { formatDuration, formatUtc, getElapsed_s } from '../../engine/format/tex
 import { mayHaveMovedApplication } from '../../engine/intent.ts';
 import type { Operation } from '../../engine/operation.ts';
 import { getStepData } from '../../engine/step-result.ts';
-import { getKeptSnapshot } from '../delete-stale/kept-snapshot.ts';
+import { getKeptSnapshot, wasDeletedDespiteClients } from '../delete-stale/kept-snapshot.ts';
 import { promoteDatabase } from '../promote-database/definition.ts';
 import { isForcedMove } from '../promote-database/forced.ts';
 import { rescueSnapshot } from '../rescue-snapshot/definition.ts';
+import { findRescueSnapshot } from './rescue.ts';
 
 /**
  * Returns the operations since an application left the region to which `operation` returns it, oldest first. The first
@@ -46,12 +47,16 @@ export function summarizeFailback(
   if (moveAway === undefined) return [];
   const noStandbySince = report?.noStandbySince ?? undefined;
   const resyncedAt = findResyncTime(operation, moveAway);
+  const staleSnapshotText = formatStaleSnapshot(operation, moveAway, operationsSinceMove);
   return [
     noStandbySince === undefined || resyncedAt === undefined
       ? 'No time without a standby is known'
       : `Without a standby for ${formatDuration(Math.max(0, getElapsed_s(noStandbySince, resyncedAt)))}: ${formatUtc(noStandbySince)} until ${formatUtc(resyncedAt)}`,
     `Lost on the way home: ${formatFailbackLoss(operation, storeLosses)}. Lost when ${moveAway.plan.from} was left (\`${moveAway.id}\`): ${formatPromoteLoss(moveAway)}`,
-    formatRescue(operation, moveAway),
+    ...(staleSnapshotText === undefined ? [] : [staleSnapshotText]),
+    ...(staleSnapshotText === undefined || findRescueSnapshot(moveAway, null)
+      ? [formatRescue(operation, moveAway)]
+      : []),
   ];
 }
 
@@ -93,10 +98,21 @@ function formatPromoteLoss(moveAway: Operation): string {
   return `at most the last ${formatDuration(report.rpo_s)} of writes`;
 }
 
+/** An earlier failback may have taken the snapshot and deleted the old database. Undefined if there is no such snapshot. */
+function formatStaleSnapshot(
+  operation: Operation,
+  { plan }: Operation,
+  operationsSinceMove: readonly Operation[],
+): string | undefined {
+  const { snapshot, at } = getKeptSnapshot(operation) ?? {};
+  if (snapshot == null) return undefined;
+  const keptText = `Kept: the snapshot ${snapshot} in ${plan.from}`;
+  return [...operationsSinceMove, operation].some((failback) => wasDeletedDespiteClients(failback, snapshot))
+    ? `${keptText}. People had the old database deleted despite clients: any writes there after ${at == null ? 'the snapshot' : formatUtc(at)} are lost`
+    : `${keptText}, with all that the old database had`;
+}
+
 function formatRescue(operation: Operation, moveAway: Operation): string {
-  const staleSnapshot = getMoveRules(moveAway.plan).mayRescueWrites ? undefined : getKeptSnapshot(operation)?.snapshot;
-  if (staleSnapshot != null)
-    return `Kept: the snapshot ${staleSnapshot} in ${moveAway.plan.from}, with all that the old database had`;
   if (!isForcedMove(moveAway)) return 'No snapshot was kept, and none is needed';
   const keptSnapshot =
     getStepData(operation, rescueSnapshot)?.copy ??

@@ -32,7 +32,7 @@ export function decideUnfinishedRetake(
   }
   return snapshot.status === 'available'
     ? undefined
-    : { do: 'wait', why: `clients were connected after the last snapshot: ${snapshot.id} is ${snapshot.status}` };
+    : { do: 'wait', why: `clients may have written after the last snapshot: ${snapshot.id} is ${snapshot.status}` };
 }
 
 function takeSnapshot(name: string, home: ClusterDetails, context: Context): Decision<RebuildCall> {

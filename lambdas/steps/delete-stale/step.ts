@@ -7,7 +7,11 @@ import { formatUtc } from '../../../core/engine/format/text.ts';
 import { getCurrentRound, type Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
 import { deleteStale as definition } from '../../../core/steps/delete-stale/definition.ts';
-import { listRetakenSnapshots, wasUsedSince } from '../../../core/steps/delete-stale/kept-snapshot.ts';
+import {
+  CLIENT_MAY_STAY_MS,
+  listRetakenSnapshots,
+  wasUsedSince,
+} from '../../../core/steps/delete-stale/kept-snapshot.ts';
 import {
   DISCONNECT_TIMEOUT_MINUTES,
   findDeletionBlocker,
@@ -34,7 +38,7 @@ export interface DeleteStaleObservation {
   readonly activeDatabase: Observed<DatabaseObserved>;
   readonly snapshot: SnapshotObserved | undefined;
   readonly keyState: string | undefined;
-  /** They reach back to the snapshot at least. */
+  /** They begin before the snapshot. */
   readonly connectionSamples: ConnectionSamples;
   /** Why AWS cannot delete the whole cluster, or Muster cannot create it again. */
   readonly rebuildBlocker?: string | undefined;
@@ -58,7 +62,8 @@ export const deleteStale: Step<DeleteStaleObservation, RebuildCall> = {
     const { operation, now_ms } = context;
     const first = getStepData(operation, snapshotStale);
     const { snapshot: snapshotId, at } = listRetakenSnapshots(operation).at(-1) ?? first ?? {};
-    const since_ms = Math.min(now_ms - MIN_CONNECTIONS_WINDOW_MS, Date.parse(at ?? operation.request.draftedAt));
+    const snapshotAt_ms = Date.parse(at ?? operation.request.draftedAt);
+    const since_ms = Math.min(now_ms - MIN_CONNECTIONS_WINDOW_MS, snapshotAt_ms - CLIENT_MAY_STAY_MS);
     const [home, activeDatabase, snapshot, connectionSamples] = await Promise.all([
       client.observeHome(),
       observeActiveDatabase(context),

@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../core/engine/operation.ts';
+import { withDeletion } from '../../../core/steps/delete-stale/stale.ts';
 import { listOperationsSinceMove, summarizeFailback } from '../../../core/steps/report/failback-summary.ts';
 import { findRescueSnapshot } from '../../../core/steps/report/rescue.ts';
 import { findLastWriterTime } from '../../../core/steps/rescue-snapshot/last-writer.ts';
@@ -94,4 +95,30 @@ test('home was the writer at the request of the move away, or at its last return
   const adopted = { ...moved, request: { ...moved.request, choices: [{ plan }] } } as unknown as Operation;
   expect(findLastWriterTime([adopted], from)).toBeUndefined();
   expect(findLastWriterTime([adopted, { ...movedBy(back, 'switchover'), ended: away.ended }], from)).toBe(later(300));
+});
+
+describe('the snapshot of a deleted database', () => {
+  const plan = { ...away.plan, database: { ...away.plan.database, method: 'detach', rebuild: { stale: null } } };
+  const detached = { ...away, plan } as Operation;
+  const data = { snapshot: 'stale-1', at: later(600), since: null, shape: null };
+  const failback = { ...back, steps: approvedOperation([ended('snapshot-stale', 700, 'done', data)]).steps };
+  const withApproved = (deletion: Parameters<typeof withDeletion>[1]): Operation => ({
+    ...failback,
+    rounds: failback.rounds.map((round) => ({ ...round, plan: withDeletion(detached.plan, deletion) })),
+  });
+  const despiteClients = withApproved({ snapshot: 'stale-1', despiteClients: true });
+
+  test('has all its data if no client was connected', () => {
+    expect(summarizeFailback(withApproved({ snapshot: 'stale-1' }), [detached], undefined).at(-1)).toBe(
+      'Kept: the snapshot stale-1 in us-east-1, with all that the old database had',
+    );
+  });
+  test.each([
+    ['this failback', despiteClients, []],
+    ['an earlier failback', failback, [despiteClients]],
+  ])('lacks later writes if %s deleted despite clients', (_, operation, earlier) => {
+    expect(summarizeFailback(operation, [detached, ...earlier], undefined).at(-1)).toMatch(
+      /^Kept: the snapshot stale-1 in us-east-1\. .* despite clients: any writes there after .*23:24.* are lost$/,
+    );
+  });
 });

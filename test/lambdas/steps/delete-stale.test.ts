@@ -237,8 +237,12 @@ describe('a client that was connected after the snapshot began', () => {
     const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(300) }) });
     expect(new Set(called.map((one) => JSON.stringify(one)))).toEqual(new Set([JSON.stringify(act)]));
   });
-  test('is not one whose last data point is from before it', async () => {
-    const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(240) }) });
+  test.each([240, 131])('may be one that was last counted shortly before it, at second %i', async (seconds) => {
+    const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(seconds) }) });
+    expect(called[0]).toEqual(act);
+  });
+  test('is not one whose last data point is from two minutes before it', async () => {
+    const { called } = await asked({ votes: both, at_s, seen: look({ connectionSamples: connectedAt(130) }) });
     expect(called[0]).toMatchObject({ kind: 'delete-instance' });
   });
   test('lets people be asked only when the new snapshot is available, and about that one', async () => {
