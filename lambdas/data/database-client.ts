@@ -40,6 +40,8 @@ export interface DatabaseObserveOptions {
 interface ReplicationFinding {
   readonly says: string;
   readonly fix: string;
+  /** It has caught up since the watch's read before, and fell behind again. */
+  readonly isNew?: true;
 }
 
 /** One application's database in AWS. An observation is undefined if the kind has nothing to observe. */

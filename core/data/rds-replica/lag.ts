@@ -3,6 +3,7 @@ import type { MetricPoint } from '../../aws/stores.ts';
 import type { LagPoint } from '../../aws/topology.ts';
 import { known, type Observed, unknown } from '../../base/observed.ts';
 import { formatDuration } from '../../base/units.ts';
+import { hasCaughtUpLately } from '../recent-lag.ts';
 import { findSourceArn, getReplicationStatus } from './instance.ts';
 
 const LAG_WINDOW_S = 30 * 60;
@@ -45,9 +46,10 @@ export function findReplicatedUntil_ms(
 /** Returns why an instance does not follow within `acceptedLag_s`, or undefined. The text of a cause stays the same. */
 export function findReplicationProblem(
   instance: RdsInstance,
-  [newest, previousPoint]: readonly MetricPoint[],
+  points: readonly MetricPoint[],
   acceptedLag_s: number,
-): { readonly cause: string; readonly says: string } | undefined {
+): { readonly cause: string; readonly says: string; readonly isNew?: true } | undefined {
+  const [newest, previousPoint] = points;
   const replicationStatus = getReplicationStatus(instance);
   const toProblem = (cause: string, says = cause) => ({ cause, says });
   if (findSourceArn(instance) === undefined) return toProblem('it is no read replica');
@@ -60,7 +62,10 @@ export function findReplicationProblem(
     newest.value,
     previousPoint !== undefined && previousPoint.value >= 0 ? previousPoint.value : newest.value,
   );
-  return lag_s > acceptedLag_s + getIdleLag_s(instance)
-    ? toProblem(`it is more than ${formatDuration(acceptedLag_s)} behind`, `it is ${formatDuration(lag_s)} behind`)
-    : undefined;
+  const limit_s = acceptedLag_s + getIdleLag_s(instance);
+  if (lag_s <= limit_s) return undefined;
+  return {
+    ...toProblem(`it is more than ${formatDuration(acceptedLag_s)} behind`, `it is ${formatDuration(lag_s)} behind`),
+    ...(hasCaughtUpLately(points, limit_s) && { isNew: true }),
+  };
 }

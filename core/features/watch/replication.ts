@@ -1,3 +1,4 @@
+import { REPLICATION_CHECK_INTERVAL_MINUTES } from '../../data/recent-lag.ts';
 import type { LedgerEvent } from '../../engine/ledger.ts';
 
 /** A database or a store whose copy in the standby does not follow. */
@@ -8,6 +9,8 @@ export interface LaggingReplica {
   readonly fix: string;
   /** A long command that the fix refers to. */
   readonly command?: string;
+  /** It has caught up since the read before, and fell behind again. Left out before version 4 of the ledger. */
+  readonly isNew?: true;
 }
 
 /** In a stream of their own beside an application's watch#, because they say nothing of its users. */
@@ -28,7 +31,6 @@ declare module '../../engine/ledger.ts' {
   interface EventData extends ReplicationEvents {}
 }
 
-export const REPLICATION_CHECK_INTERVAL_MINUTES = 5;
 /** Enough for the newest list and the newest message. */
 export const REPLICATION_HISTORY_LENGTH = 10;
 
@@ -63,7 +65,7 @@ function joinShownNames(history: readonly LedgerEvent[], message: ReplicationEve
 
 /**
  * Returns what is new in a read. A copy counts as behind only in the second read in a row, because a peak is over by
- * then. People get one message, which is edited. Pure.
+ * then. A second peak is a first read again. People get one message, which is edited. Pure.
  */
 export function findReplicationUpdate(
   history: readonly LedgerEvent[],
@@ -74,7 +76,11 @@ export function findReplicationUpdate(
   const lastMessage = history.findLast((event) => event.type === 'copies-told');
   const openMessage = lastMessage?.type === 'copies-told' && !lastMessage.data.isOver ? lastMessage.data : undefined;
   const isConsecutive = openMessage !== undefined || now_ms - Date.parse(lastRead?.at ?? '') < CONSECUTIVE_WINDOW_MS;
-  const previouslyLagging = lastRead?.type === 'copies-read' && isConsecutive ? lastRead.data.behind : [];
+  const lastLagging = lastRead?.type === 'copies-read' && isConsecutive ? lastRead.data.behind : [];
+  const previouslyLagging = lastLagging.filter(
+    ({ what }) =>
+      openMessage !== undefined || !laggingReplicas.some((replica) => replica.what === what && replica.isNew),
+  );
   const isLaggingListChanged = joinNames(previouslyLagging) !== joinNames(laggingReplicas);
   const confirmedLagging = laggingReplicas.filter((replica) =>
     previouslyLagging.some(({ what }) => what === replica.what),

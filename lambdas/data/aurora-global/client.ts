@@ -4,6 +4,7 @@ import { formatDuration } from '../../../core/base/units.ts';
 import type { AuroraConfig } from '../../../core/data/aurora-global/config.ts';
 import type { AppRegions } from '../../../core/data/database-rules.ts';
 import { findWriterRegion, getWriterMovement, isInstanceServing } from '../../../core/data/database-state.ts';
+import { hasCaughtUpLately } from '../../../core/data/recent-lag.ts';
 import type { SeriesSelector } from '../../aws/series.ts';
 import type { ClientOptions } from '../../base/clients.ts';
 import { tryCall } from '../../base/errors.ts';
@@ -101,7 +102,8 @@ function createLagMetric(
   return {
     series: [selector, { ...selector, otherDimensions: ['SourceRegion'] }],
     evaluate: async (lagSeries, clientOptions) => {
-      const [newest, previous] = lagSeries.flat(2).toSorted((a, b) => a.age_s - b.age_s);
+      const points = lagSeries.flat(2).toSorted((a, b) => a.age_s - b.age_s);
+      const [newest, previous] = points;
       if (newest === undefined || newest.age_s > MAX_METRIC_AGE_S) {
         // A standby that is headless on purpose may have no metric. Its membership still shows whether it follows.
         const cluster =
@@ -115,7 +117,8 @@ function createLagMetric(
       // A peak of some minutes may be in two reads, and then it is over in one of these.
       const lag_s = Math.min(newest.value, previous?.value ?? newest.value) / 1000;
       const says = `${formatDuration(lag_s)} of writes are not in ${region}. muster.yaml accepts ${formatDuration(maxLoss_s)}`;
-      return lag_s > maxLoss_s ? { says, fix } : undefined;
+      if (lag_s <= maxLoss_s) return undefined;
+      return { says, fix, ...(hasCaughtUpLately(points, maxLoss_s * 1000) && { isNew: true }) };
     },
   };
 }

@@ -161,9 +161,12 @@ export function createReplicaClient(database: ReplicaConfig, { home, standby }: 
         ignoreNotFound('DBInstance', describeStandbyInstance(app, options)),
         readStandbyMetric(app, options, 'ReplicaLag', 10, Date.now()),
       ]);
-      const says = instance ? findReplicationProblem(instance, lags, database.maxLoss_s)?.says : 'it does not exist';
+      const problem = instance && findReplicationProblem(instance, lags, database.maxLoss_s);
+      const says = instance ? problem?.says : 'it does not exist';
       const fix = `aws rds describe-db-instances --region ${standby} --db-instance-identifier ${database.standby}`;
-      return says === undefined ? undefined : { says: `${database.standby}: ${says}`, fix };
+      return says === undefined
+        ? undefined
+        : { says: `${database.standby}: ${says}`, fix, ...(problem?.isNew && { isNew: true }) };
     },
     // The verdict on the lag depends on the engine, so `findDisconnection` reads both.
     lagMetrics: [],

@@ -1,11 +1,11 @@
 import { getDatabaseRules } from '../../../core/data/kinds.ts';
+import { REPLICATION_CHECK_INTERVAL_MINUTES } from '../../../core/data/recent-lag.ts';
 import { listStores } from '../../../core/data/stores.ts';
 import { toEvents } from '../../../core/engine/ledger.ts';
 import { getReportedAvailability } from '../../../core/features/watch/notifications.ts';
 import {
   findReplicationUpdate,
   listReportedReplicas,
-  REPLICATION_CHECK_INTERVAL_MINUTES,
   REPLICATION_HISTORY_LENGTH,
 } from '../../../core/features/watch/replication.ts';
 import { renderReplicationMessage } from '../../../core/features/watch/replication-message.ts';

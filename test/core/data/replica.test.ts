@@ -113,6 +113,8 @@ describe('a planned move', () => {
 test('an idle PostgreSQL replica follows although it reports minutes of lag', () => {
   expect(findReplicationProblem(POSTGRES, points(290, 230), 60)).toBeUndefined();
   expect(findReplicationProblem(REPLICA, points(290, 230), 60)?.says).toContain('behind');
+  expect(findReplicationProblem(REPLICA, points(290, 230, 0), 60)?.isNew).toBe(true);
+  expect(findReplicationProblem(REPLICA, points(290, 230, -1), 60)).not.toHaveProperty('isNew');
 });
 
 test.each<[string, HomeVerdict, DatabaseObserved, string]>([

@@ -17,6 +17,9 @@ test.each<[string, LedgerEvent[], LaggingReplica[], boolean, unknown]>([
   ['the first read', [], [carts], true, undefined],
   ['the second read in a row', [read(carts)], [carts], false, { behind: [carts] }],
   ['a peak that is over', [read(carts)], [], true, undefined],
+  ['a second peak', [read(carts)], [{ ...carts, isNew: true }], true, undefined],
+  ['a second peak that lasts', [read({ ...carts, isNew: true })], [carts], false, { behind: [carts] }],
+  ['a second peak of one that people know', [read(carts), told()], [{ ...carts, isNew: true }], false, undefined],
   ['one that people know', [read(carts), told()], [carts], false, undefined],
   ['a second one, for the first time', [read(carts), told()], [carts, photos], true, undefined],
   [

@@ -4,6 +4,7 @@ import { getMetricsClient } from '../../../lambdas/aws/metric-data.ts';
 import { readSeries } from '../../../lambdas/aws/series.ts';
 import { getClientOptions } from '../../../lambdas/base/client-options.ts';
 import { STANDARD_RETRY } from '../../../lambdas/base/clients.ts';
+import { getDatabaseClient } from '../../../lambdas/data/kinds.ts';
 import { observeStores } from '../../../lambdas/data/stores.ts';
 import { findLaggingReplicas } from '../../../lambdas/features/watch/replication.ts';
 import { shop } from '../../core/fixture.ts';
@@ -62,6 +63,21 @@ describe('the watch', () => {
   ])('judges writes without a latency by the consistency of the table: %s', async (consistency, behind) => {
     fakeAws({ DescribeTable: table(consistency), GetMetricData: results({ Id: 'm1', ...point(40) }) });
     expect((await findLaggingReplicas(app, Date.now())).map(({ what }) => what)).toEqual(behind);
+  });
+
+  test.each([
+    [[900, 900, 1, 1, 1, 900, 900], true],
+    [[900, 900, 900, 900, 900, 1, 1], true],
+    [[900, 900, 900, 900, 900, 900, 1], undefined],
+  ])('tells a second peak of Aurora from a lag that has lasted since the read before: %j', async (lags_s, isNew) => {
+    const Timestamps = lags_s.map((_, index) => new Date(Date.now() - (index + 2) * 60_000));
+    fakeAws({ GetMetricData: results({ Id: 'm0', Values: lags_s.map((lag_s) => lag_s * 1000), Timestamps }) });
+    const now_ms = Date.now();
+    const [metric] = getDatabaseClient(shop()).lagMetrics;
+    const clientOptions = getClientOptions(shop(), STANDARD_RETRY);
+    const series = await readSeries(getMetricsClient(app.standby, clientOptions), metric?.series ?? [], now_ms);
+    const finding = await metric?.evaluate(series, clientOptions);
+    expect([finding?.says, finding?.isNew]).toEqual([expect.stringContaining('of writes are not in'), isNew]);
   });
 
   test('neither begins nor ends an alert while CloudWatch fails', async () => {
