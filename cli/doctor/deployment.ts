@@ -16,12 +16,17 @@ import {
 import { bad, collectFindings, type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
 import { startLedgerChecks } from './ledger.ts';
 import { checkAccountLimits } from './limits.ts';
+import { checkHomeRunbooks } from './runbooks.ts';
 import { checkSelfTest } from './self-test.ts';
 
 const AREA = 'deployment';
 
 /** Whether all of Muster is there, where it belongs, and as `muster.yaml` has it now. */
-export function checkDeployment(config: Config, deployment: DeploymentTarget): Promise<readonly DoctorFinding[]> {
+export function checkDeployment(
+  config: Config,
+  account: string,
+  deployment: DeploymentTarget,
+): Promise<readonly DoctorFinding[]> {
   return collectFindings([
     checkAccountLimits(config, deployment),
     checkFunctions(config, deployment),
@@ -29,6 +34,7 @@ export function checkDeployment(config: Config, deployment: DeploymentTarget): P
     ...OPERATION_KINDS.map((kind) => checkStateMachine(deployment, kind)),
     ...startLedgerChecks(deployment),
     checkSelfTest(deployment),
+    ...deployment.homeRegions.map((home) => checkHomeRunbooks(config, account, deployment, home)),
     ...deployment.homeRegions.map((home) => checkNotDeployedAtHome(deployment, home)),
   ]);
 }

@@ -182,7 +182,7 @@ async function checkMusterAccount(
 ): Promise<readonly DoctorFinding[]> {
   if (!(await isPossiblyDeployed(deployment))) return checkBeforeFirstDeploy(config, account, deployment);
   return [
-    ...(await checkDeployment(config, deployment)),
+    ...(await checkDeployment(config, account, deployment)),
     ...(await checkSessionRoles(config, deployment.region)),
     ...(await checkSecretsAndSlack(config, deployment)),
   ];

@@ -1,0 +1,53 @@
+import { ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
+import type { Config } from '../../core/base/config/schema.ts';
+import { runbookBucketName } from '../../core/base/names.ts';
+import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { createCliClientConfig } from '../aws-account.ts';
+import { readAllPages, withMarker } from '../discover/reader.ts';
+import { type DeploymentTarget, getDeployedNames } from './deployment-target.ts';
+import { type DoctorFinding, ok, runAwsCheck, warn } from './finding.ts';
+
+const AREA = 'deployment';
+
+/** Checks that a home has the runbooks of its applications. No operation needs them, so the worst finding is a warning. */
+export async function checkHomeRunbooks(
+  config: Config,
+  account: string,
+  { prefix, region }: DeploymentTarget,
+  home: string,
+): Promise<readonly DoctorFinding[]> {
+  const bucket = runbookBucketName(prefix, account, home);
+  const applications = Object.entries(config.applications).flatMap(([name, app]) => (app.home === home ? [name] : []));
+  const means = `if ${region} is lost after a promote, only your own copy of the runbooks leads home`;
+  const exportCommand = `aws lambda invoke --region ${region} --function-name ${getDeployedNames(prefix).function('archive')} /dev/null`;
+  const findings = await runAwsCheck({
+    area: AREA,
+    resource: `bucket ${bucket} for the runbooks`,
+    region: home,
+    action: 's3:ListBucket',
+    read: () => listKeys(bucket, account, home),
+    evaluate: (keys) => {
+      const missing = applications.filter((application) =>
+        renderRunbook(config, application).some(({ name }) => !keys.includes(`${application}/${name}`)),
+      );
+      if (missing.length === 0) return [ok(AREA, `${home} has a copy of the runbooks`)];
+      const what = `${home} has no copy of the runbook of ${missing.join(', ')}`;
+      return [warn(AREA, { what, means, todo: `wait for the daily copy, or run ${exportCommand}` })];
+    },
+    whenAbsent: {
+      means,
+      todo: `npx cdk deploy Home-${home}, or keep what npx muster runbook writes outside ${region}`,
+    },
+  });
+  return findings.map((finding) => (finding.status === 'ok' ? finding : { ...finding, status: 'warn' }));
+}
+
+async function listKeys(bucket: string, account: string, region: string): Promise<readonly (string | undefined)[]> {
+  const s3 = new S3Client(createCliClientConfig(region));
+  const objects = await readAllPages(async (marker) => {
+    const input = { Bucket: bucket, ExpectedBucketOwner: account, ...withMarker('ContinuationToken', marker) };
+    const page = await s3.send(new ListObjectsV2Command(input));
+    return { items: page.Contents, next: page.NextContinuationToken };
+  });
+  return objects.map(({ Key }) => Key);
+}

@@ -1,0 +1,46 @@
+import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runDoctor } from '../../cli/doctor/doctor.ts';
+import { checkHomeRunbooks } from '../../cli/doctor/runbooks.ts';
+import { runbookBucketName } from '../../core/base/names.ts';
+import { parseConfig } from '../../core/config/parse.ts';
+import { renderRunbook } from '../../core/features/runbook/runbook.ts';
+import { ACCOUNT } from '../../sandbox/world/world.ts';
+import { type CliWorld, openCliWorld } from './world.ts';
+
+let cli: CliWorld;
+
+beforeAll(async () => {
+  cli = await openCliWorld();
+  Object.assign(process.env, cli.environment);
+});
+afterAll(() => cli.close());
+
+describe('the runbooks at home', () => {
+  const check = (prefix = 'muster') =>
+    checkHomeRunbooks(
+      cli.world.config,
+      ACCOUNT,
+      { prefix, region: 'us-west-2', homeRegions: ['us-east-1'] },
+      'us-east-1',
+    );
+
+  test('are a warning until the daily copy is there', async () => {
+    expect((await runDoctor(parseConfig(cli.yaml), 'muster.yaml', 'muster')).findings).toContainEqual(
+      expect.objectContaining({ status: 'warn', what: 'us-east-1 has no copy of the runbook of shop' }),
+    );
+    for (const { name } of renderRunbook(cli.world.config, 'shop')) {
+      const input = { Bucket: runbookBucketName('muster', ACCOUNT, 'us-east-1'), Key: `shop/${name}`, Body: name };
+      await new S3Client({ region: 'us-east-1' }).send(new PutObjectCommand(input));
+    }
+    expect(await check()).toMatchObject([{ status: 'ok' }]);
+  });
+
+  test('are a warning without the optional stack, and without the right to list them', async () => {
+    expect(await check('other')).toMatchObject([
+      { status: 'warn', todo: expect.stringContaining('npx cdk deploy Home-us-east-1') },
+    ]);
+    cli.deny = ({ service }) => service === 's3';
+    expect(await check()).toMatchObject([{ status: 'warn', what: expect.stringContaining('s3:ListBucket') }]);
+  });
+});
