@@ -124,9 +124,7 @@ test('without Slack a terminal plans, requests, approves and follows a group, an
     expect.stringMatching(/^ALARM: Muster: all needs your approval/),
     expect.stringMatching(/^OK: Muster: all no longer/),
   ]);
-  // Readiness reports the lost home once Slack is back, if its check comes late enough.
-  const roots = listRoots(run).filter(({ text }) => !text.startsWith('Readiness'));
-  expect(roots.map(({ text }) => text)).toEqual([expect.stringMatching(/^DONE/)]);
+  expect(listRoots(run).map(({ text }) => text)).toEqual([expect.stringMatching(/^DONE/)]);
 });
 
 test('a lock needs its reason, a wrong region starts nothing, and a second person keeps their application', async () => {

@@ -13,6 +13,8 @@ const HOURS_PER_DAY = 24;
 const MAX_FLIPS_PER_DAY = 3;
 /** ... unless it has held still for so long since. */
 const STABLE_AFTER_H = 6;
+/** The end of each operation starts a check too, so two checks in a row may be seconds apart. */
+const MIN_UNKNOWN_AGE_MS = 30 * 60_000;
 
 /** Returns whether a finding flaps, so that people would be told of it again and again. */
 export const isFindingFlapping = (key: string, states: readonly ReadinessSnapshot[], now: string): boolean =>
@@ -20,8 +22,8 @@ export const isFindingFlapping = (key: string, states: readonly ReadinessSnapsho
 
 /**
  * Returns what to tell people of `state`. It contains only changes since the last message. Flapping findings are muted
- * until they have been stable for `STABLE_AFTER_H` hours. An unknown result is reported only after two failed checks in a row.
- * `earlierSnapshots` holds the states before, oldest first. Pure.
+ * until they have been stable for `STABLE_AFTER_H` hours. An unknown result is reported only after two failed checks in a row,
+ * half an hour apart or more. `earlierSnapshots` holds the states before, oldest first. Pure.
  */
 export function findReadinessChanges(
   state: Readiness,
@@ -30,10 +32,8 @@ export function findReadinessChanges(
 ): ReadinessChanges {
   const notifiedKeys = new Set(state.told.map(getFindingKey));
   const currentKeys = new Set(state.findings.map(getFindingKey));
-  const previousState = earlierSnapshots.at(-1)?.state;
   const isConfirmed = (candidate: ReadinessFinding): boolean =>
-    candidate.verdict !== 'unknown' ||
-    previousState?.findings.some((finding) => getFindingKey(finding) === getFindingKey(candidate)) === true;
+    candidate.verdict !== 'unknown' || Date.parse(now) - Date.parse(candidate.since) >= MIN_UNKNOWN_AGE_MS;
   const isSteady = (key: string): boolean => !isFindingFlapping(key, [...earlierSnapshots, { at: now, state }], now);
   return {
     added: state.findings.filter(

@@ -56,6 +56,13 @@ describe('people are told', () => {
   test('about an unknown result after the second failed check', () => {
     expect(play([PASS, blind, PASS, blind, blind, blind]).told).toEqual(['', '', '', '', 'unknown', '']);
   });
+
+  test('nothing about an unknown result of two checks in the same minute', () => {
+    const look: CheckRunResults = new Map([['kms-keys', [blind]]]);
+    const first = applyCheckResults(EMPTY_READINESS, look, at(0), at(-1));
+    const second = applyCheckResults(first, look, at(0.01), at(0));
+    expect(findReadinessChanges(second, [{ at: at(0), state: first }], at(0.01)).added).toEqual([]);
+  });
 });
 
 test('a finding stays, with its time, while its check has no answer', () => {
