@@ -20,6 +20,13 @@ export type ReplicationVerdict =
 /** CloudWatch has a data point a minute, and shows it a minute or two later. */
 export const METRIC_DELAY_S = 180;
 
+/** A store's metrics are read for 30 minutes, and may soon have no point from before an older outage. */
+const MAX_RECENT_OUTAGE_MS = 25 * 60_000;
+
+/** Returns whether a store's metrics reach back to an instant (UTC, ISO 8601). */
+export const isWithinMetricWindow = (at: string, now_ms: number): boolean =>
+  now_ms - Date.parse(at) <= MAX_RECENT_OUTAGE_MS;
+
 /** A move that leaves a region on purpose, or because it is lost. */
 export interface StoreMove extends ReplicationDirection {
   readonly isForced: boolean;

@@ -151,7 +151,7 @@ export function planPromote(
   const outageSince = users.canWrite === 'all' ? undefined : topology.since?.outage;
   const lostSince = findLostSince(topology, lag);
   const stores = findDeclaredStores(app);
-  const mayBeLongLost = lostSince !== undefined && topology.since?.mayBeOld === true;
+  const mayBeLongLost = topology.home.verdict !== 'healthy' && topology.since?.isRecent !== true;
   const move = { from: app.home, to: app.standby, isForced: databaseDecision.forced, mayBeLongLost };
   const storeLosses = stores && estimateStoreLosses(stores, topology.stores, move, topology.knownFaults);
   const expectedLoss_s =

@@ -48,13 +48,13 @@ export interface Topology {
     readonly users: Placement['users'];
     readonly standby: Pick<RegionPlacement, 'frontDoor' | 'showsPage'>;
   };
-  /** Since when users cannot write, and since when home is silent, according to the watch. Absent if it knows neither. */
+  /** Since when users cannot write, and since when home is silent, according to the watch. Absent if it knows nothing. */
   readonly since?:
     | {
         readonly outage?: string | undefined;
         readonly homeLost?: string | undefined;
-        /** It began long ago, or while the watch did not run. */
-        readonly mayBeOld?: true;
+        /** The watch saw home serve so lately that a store's metrics reach back to then. */
+        readonly isRecent?: true;
       }
     | undefined;
   /** The record sets of the application's name. Absent if its traffic is not moved by them. */

@@ -1,3 +1,4 @@
+import { isWithinMetricWindow } from '../../core/data/store.ts';
 import { toEvents } from '../../core/engine/ledger.ts';
 import {
   createNextPlacementRecord,
@@ -29,18 +30,20 @@ export async function readCurrentPlacement(
   return newest !== undefined && isPlacementCurrent(newest, new Date().toISOString()) ? newest : undefined;
 }
 
-/** A store's metrics are read for 30 minutes, and may soon have no point from before such an outage. */
-const OLD_OUTAGE_MS = 25 * 60_000;
-
 /** Returns what the watch knows of the start of an outage, for a plan. A plan does without it if the ledger fails. */
 export async function readOutageStarts(ledger: Ledger, application: string, home: string): Promise<Topology['since']> {
   const result = await tryCall(readCurrentPlacement(ledger, application));
   const recorded = result.ok ? result.value : undefined;
-  // Without an outage the watch records only changes, so a gap in its observations would not show.
-  if (recorded?.outage === undefined) return undefined;
-  const { since, isUnobservedBefore } = recorded.outage;
-  const mayBeOld = isUnobservedBefore === true || Date.now() - Date.parse(since) > OLD_OUTAGE_MS;
-  return { outage: since, homeLost: recorded.lostSince[home], ...(mayBeOld && { mayBeOld }) };
+  if (recorded === undefined) return undefined;
+  const { outage } = recorded;
+  const homeLost = recorded.lostSince[home];
+  // Without an outage the watch records only changes, so a gap in its observations would not show. But a current record
+  // of a home that answered is within the metrics' window.
+  if (outage === undefined) return homeLost === undefined ? { isRecent: true } : undefined;
+  const isRecent =
+    outage.isUnobservedBefore !== true &&
+    [outage.since, homeLost ?? outage.since].every((at) => isWithinMetricWindow(at, Date.now()));
+  return { outage: outage.since, homeLost, ...(isRecent && { isRecent }) };
 }
 
 /**

@@ -4,7 +4,7 @@ import type { ApplicationConfig } from '../../../core/base/config/schema.ts';
 import { known, type Observed, unknown } from '../../../core/base/observed.ts';
 import { estimateStoreLosses } from '../../../core/data/evaluate.ts';
 import { getMoveRules } from '../../../core/data/kinds.ts';
-import { type KnownFaults, type StoreLoss, unmeasuredLoss } from '../../../core/data/store.ts';
+import { isWithinMetricWindow, type KnownFaults, type StoreLoss, unmeasuredLoss } from '../../../core/data/store.ts';
 import { findDeclaredStores, getLargestLoss_s } from '../../../core/data/stores.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import { getStepData } from '../../../core/engine/step-result.ts';
@@ -108,18 +108,21 @@ export async function observeStoreLoss(
     observeStores(stores, app, plan, now_ms, limits),
     plan.forced || plan.from !== app.home || stores.length === 0 ? undefined : sampleHome(app, INTERACTIVE_LIMITS),
   ]);
-  return assessStoreLoss(operation, stores, observation, home?.verdict === 'lost', watchedFaults);
+  return assessStoreLoss(operation, stores, observation, home?.verdict === 'lost', now_ms, watchedFaults);
 }
 
 /** A planned move loses nothing only while the region that it left still delivers its copies. Pure. */
 export function assessStoreLoss(
-  { plan, steps, facts }: Operation,
+  { plan, steps, facts, home }: Operation,
   stores: readonly StoreConfig[],
   observation: readonly Observed<StoreObserved>[],
   isSourceLost: boolean,
+  now_ms: number,
   watchedFaults: readonly KnownFaults[] = [],
 ): readonly StoreLoss[] {
-  const move = { from: plan.from, to: plan.to, isForced: plan.forced || isSourceLost };
+  const answeredAt = [home.answeredAt, facts.verdict === 'healthy' ? facts.observedAt : undefined];
+  const mayBeLongLost = !answeredAt.some((at) => at !== undefined && isWithinMetricWindow(at, now_ms));
+  const move = { from: plan.from, to: plan.to, isForced: plan.forced || isSourceLost, mayBeLongLost };
   const losses = estimateStoreLosses(stores, observation, move, [...watchedFaults, ...(facts.data ?? [])]);
   if (steps.get('await-sync')?.outcome !== 'skipped') return losses;
   // S3's metrics do not show the objects that no rule has copied.

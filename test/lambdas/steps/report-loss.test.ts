@@ -4,6 +4,7 @@ import { known } from '../../../core/base/observed.ts';
 import type { StoreLoss } from '../../../core/data/store.ts';
 import type { Operation } from '../../../core/engine/operation.ts';
 import type { HomeVerdict } from '../../../core/plan/home.ts';
+import type { Topology } from '../../../core/plan/topology.ts';
 import {
   assessStoreLoss,
   computeLargestLoss,
@@ -51,8 +52,8 @@ async function reportInSilence(operation: Operation) {
   connect();
   return { loss: (await observeStoreLoss(operation, app, Date.now()))?.[0], calls: namesOf(calls) };
 }
-const judge = (operation: Operation, behind_s: number, isLeftLost: boolean) =>
-  assessStoreLoss(operation, app.data, [bucket(behind_s)], isLeftLost)[0]?.rpo_s;
+const judge = (operation: Operation, behind_s: number, isLeftLost: boolean, after_s = 300) =>
+  assessStoreLoss(operation, app.data, [bucket(behind_s)], isLeftLost, Date.parse(later(after_s)))[0]?.rpo_s;
 
 describe('the loss of a bucket', () => {
   test('is none after a planned move while home delivers', () => {
@@ -60,6 +61,20 @@ describe('the loss of a bucket', () => {
   });
   test('is its lag and the age of that figure if home was lost during a planned move', () => {
     expect(judge(move('healthy'), 600, true)).toBe(660);
+  });
+  test('is not measured if S3 shows no lag, and home last answered before the metrics begin', () => {
+    expect(judge(move('healthy'), 0, true)).toBe(60);
+    expect(judge(move('healthy'), 0, true, 3600)).toBeNull();
+    expect(judge(move('lost', [answered]), 0, false, 3600)).toBeNull();
+  });
+  test.each<[string, HomeVerdict, number, Topology['since'], string]>([
+    ['no lag, and no watch', 'lost', 0, undefined, 'not-measured'],
+    ['no lag, and an outage that may be old', 'lost', 0, { homeLost: later(-60) }, 'not-measured'],
+    ['no lag, and a recent outage', 'lost', 0, { homeLost: later(-60), isRecent: true }, 'up-to'],
+    ['a lag from before the loss, and no watch', 'lost', 10, undefined, 'up-to'],
+  ])('in a plan with %s', (_, verdict, behind_s, since, loss) => {
+    const { facts } = planned(verdict, { app, topology: { stores: [bucket(behind_s)], since } });
+    expect(facts.data?.[0]?.loss).toBe(loss);
   });
   test('is never none after a forced move, although home answers', () => {
     expect(judge(move('lost'), 10, false)).toBe(70);

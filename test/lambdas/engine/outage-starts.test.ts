@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import type { Ledger } from '../../../lambdas/engine/ledger.ts';
+import { readOutageStarts } from '../../../lambdas/engine/placement-history.ts';
+import { HOME } from '../../core/fixture.ts';
+
+const ago = (minutes: number): string => new Date(Date.now() - minutes * 60_000).toISOString();
+const lostFor = (minutes: number) => ({ outage: { since: ago(minutes) }, lostSince: { [HOME]: ago(minutes) } });
+
+test.each<[string, object | undefined, true | undefined]>([
+  ['no watch', undefined, undefined],
+  ['a home that answered in the last record', { lostSince: {} }, true],
+  ['an outage of ten minutes', lostFor(10), true],
+  ['an outage of an hour', lostFor(60), undefined],
+  [
+    'an outage whose start no one saw',
+    { ...lostFor(1), outage: { since: ago(1), isUnobservedBefore: true } },
+    undefined,
+  ],
+  ['a home that was lost long before the outage', { ...lostFor(60), outage: { since: ago(1) } }, undefined],
+  ['a lost home without an outage', { lostSince: { [HOME]: ago(60) } }, undefined],
+])('a store’s metrics reach back to a home that served: %s', async (_, recorded, isRecent) => {
+  const event = { type: 'placement-observed', data: { placement: { at: ago(0) }, ...recorded } };
+  const ledger = { placement: () => 'placement', readNewest: async () => (recorded ? [{ event }] : []) };
+  expect((await readOutageStarts(ledger as unknown as Ledger, 'shop', HOME))?.isRecent).toBe(isRecent);
+});
