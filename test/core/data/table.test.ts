@@ -58,6 +58,11 @@ test('a lost home leaves only a strongly consistent table without a loss', () =>
   expect(estimateTableLoss(table(), { ...way, isForced: false })).toMatchObject({ loss: 'none' });
 });
 
+test('a planned move of a table that is behind loses up to its latency and the age of that figure', () => {
+  const behind = table({ metrics: known({ latency: [at(45_000, 120)], writes: [at(3)] }) });
+  expect(estimateTableLoss(behind, { ...way, isForced: false })).toMatchObject({ loss: 'up-to', rpo_s: 165 });
+});
+
 test('strong consistency proves nothing of a table that is no replica of home’s', () => {
   const stranger = table({ description: known({ ...ACTIVE, isStrong: true, replicas: [] }) });
   expect(estimateTableLoss(stranger, { ...way, isForced: true })).toMatchObject({ loss: 'not-measured', rpo_s: null });

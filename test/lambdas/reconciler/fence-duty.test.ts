@@ -57,6 +57,18 @@ describe('the fence of home', () => {
     expect(calls.filter(({ name }) => name in sets)).toEqual([]);
     expect(types()).not.toContain('fence-observed');
   });
+  test('touches nothing if a newer operation takes the lock while the changes are recorded', async () => {
+    const { run, types, taken, ledger } = await found(past, 200);
+    const calls = fakeAws({ ...running, ...sets });
+    const { append } = ledger;
+    vi.spyOn(ledger, 'append').mockImplementationOnce((...args) => {
+      taken();
+      return append(...args);
+    });
+    await run(enforceFence);
+    expect(calls.filter(({ name }) => name in sets)).toEqual([]);
+    expect(types()).toEqual(['fence-acting', 'fence-acting']);
+  });
   test('is not kept before the point of no return, nor after it was lifted', async () => {
     for (const events of [past.slice(0, 2), [...over, lifted(500)]]) {
       const { run, types } = await found(events, 600);

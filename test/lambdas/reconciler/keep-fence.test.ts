@@ -25,9 +25,13 @@ const cron = (value: FenceWorkerObservation | undefined): FenceObservation['work
   { worker: rule, result: value === undefined ? { ok: false, failure: silent } : { ok: true, value } },
 ];
 
-const decide = (services: readonly Seen[], workers: FenceObservation['workers'] = []) => {
+const decide = (
+  services: readonly Seen[],
+  workers: FenceObservation['workers'] = [],
+  listeners: FenceObservation['listeners'] = [],
+) => {
   const { plan } = promoted('unreachable');
-  return decideFence({ listeners: [], services, workers }, { plan, app: shop(), parts: ALL_FENCE_PARTS });
+  return decideFence({ listeners, services, workers }, { plan, app: shop(), parts: ALL_FENCE_PARTS });
 };
 
 describe('home after the point of no return', () => {
@@ -69,6 +73,16 @@ describe('home after the point of no return', () => {
     expect(decide(rest, cron(undefined)).fence).toBe('unknown');
     expect(decide(rest, cron({ state: 'changing', awsState: 'Disabling' })).fence).toBe('draining');
     expect(decide(rest, cron({ state: 'disabled', awsState: 'DISABLED' })).fence).toBe('fenced');
+  });
+
+  test.each<[string, FenceWorkerObservation | undefined, string]>([
+    ['is disabled', { state: 'disabled', awsState: 'DISABLED' }, 'closed'],
+    ['is being disabled', { state: 'changing', awsState: 'Disabling' }, 'draining'],
+    ['may not be switched', { state: 'enabled', awsState: 'ENABLED', blocker: 'it has another role' }, 'draining'],
+    ['cannot be read', undefined, 'draining'],
+  ])('counts as closed behind its 503 only if no schedule works: one that %s', (_, schedule, expected) => {
+    const listener = { ok: true, value: { arn: 'listener', isClosed: true, blocker: undefined } } as const;
+    expect(decide([stopped('web', 6), stopped('orders')], cron(schedule), [listener]).fence).toBe(expected);
   });
 
   test('keeps a schedule that Muster may not switch, with the reason', () => {

@@ -73,6 +73,10 @@ describe('a silent Route 53', () => {
     });
     expect(decide({ ...silent, routing: unknown('none') })).toMatchObject({ do: 'wait', isEndless: true });
   });
+  test('is waited for while the users of a silent resolver may be led elsewhere', () => {
+    const routing = known<TrafficObserved>({ answer: 'standby', addresses: ['192.0.2.1'], isIncomplete: true });
+    expect(decide({ ...silent, routing })).toMatchObject({ do: 'wait', isEndless: true });
+  });
   test('leaves resolvers their time once it has taken the change', () => {
     const limit = (seconds: number, events: Parameters<typeof contextOf>[2]) => {
       const { app, operation } = contextOf('switch-traffic', seconds, events) as unknown as StepContext;
